@@ -157,7 +157,7 @@ expect "the last write" '^yes$' "$SCRIPTS/cairn" get after-etcd
 step "a damaged file is rejected, and no cluster is created"
 "$SCRIPTS/stop-cluster.sh" --purge >/dev/null
 head -c 1000000 "$CAIRN_DATA/etcd.db" >"$CAIRN_DATA/cut.db"
-expect_failure "a cut file" 'cut short' "$SCRIPTS/start-cluster.sh" --secure --from-etcd "$CAIRN_DATA/cut.db"
+expect_failure "a cut file" 'truncated' "$SCRIPTS/start-cluster.sh" --secure --from-etcd "$CAIRN_DATA/cut.db"
 [[ ! -e $CAIRN_DATA/tls ]] || die "the next cluster would have TLS without being asked"
 [[ -z $(compgen -G "$CAIRN_DATA/n?") ]] || die "something was made of a cut file"
 
@@ -167,7 +167,7 @@ etcd_pid=$!
 eventually as_root put only-logged yes >/dev/null 2>&1
 kill -KILL "$etcd_pid"
 wait "$etcd_pid" 2>/dev/null || true
-expect_failure "a killed etcd" 'could lose writes: its log has entries' "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/etcd"
+expect_failure "a killed etcd" 'could lose writes: its write-ahead log has entries' "$SCRIPTS/start-cluster.sh" --from-etcd "$CAIRN_DATA/etcd"
 expect "its advice to accept the loss" '^n1 ' "$SCRIPTS/cairn" import etcd --skip-hash-check "$CAIRN_DATA/etcd/member/snap/db" \
   --all "$CAIRN_DATA/lossy" --initial-cluster=n1=http://127.0.0.1:2380
 

@@ -24,7 +24,7 @@ const put = (key, value) => call("kv/put", { key: base64(key), value: base64(val
 
 async function seesTheCluster(page) {
   await says(page, "#verdict", /^n[123] leads$/);
-  await says(page, "#outlook", "3 of 3 peers respond. Writes go on if any one peer fails.");
+  await says(page, "#outlook", "3 of 3 peers respond. Writes continue if any one peer fails.");
   await says(page, "#writes", /^[\d,]+$/);
   assert.equal(await page.locator("#findings li").count(), 0, await page.locator("#findings").innerText());
   assert.equal(await page.locator("#peers tr").count(), 3);
@@ -60,7 +60,7 @@ async function showsWhatNeedsAttention(chrome) {
     three.overview.status.transfers = [{ ...two.overview.status.transfers[0], sending: true, peer_id: two.id, peer_name: "n2", bytes: "36000000" }];
     await route.fulfill({ response, json });
   });
-  await says(page, "#findings", "Writes are refused for lack of space (alarm NOSPACE)");
+  await says(page, "#findings", "Writes are rejected for lack of space (alarm NOSPACE)");
   await says(page, "#findings", "n1 has 1 GB left on its disk (level: low)");
   await says(page, "#findings", "The last good backup is 9h old");
   assert.equal(await page.locator("#findings li").count(), 3, "one peer knows that the archive is recent");

@@ -75,7 +75,8 @@ public record Authority(Authority.Issued own) {
     /**
      * Finds the CA that a private key in PEM belongs to.
      *
-     * @param certificates its certificate; while a CA is being replaced, those of others may come before or after it
+     * @param certificates the candidate certificates. While a CA is being replaced, the list also contains the
+     *     certificates of other CAs, in any order
      * @throws IOException with a human-readable message if the key is unreadable or matches none of the certificates
      */
     public static Authority read(List<X509Certificate> certificates, byte[] key) throws IOException {
@@ -194,7 +195,7 @@ public record Authority(Authority.Issued own) {
 
     /** A certificate and the private key that belongs to it. */
     public record Issued(X509Certificate certificate, PrivateKey key) {
-        /** Whether the certificate's public key verifies a signature of the private key. */
+        /** Returns whether the certificate's public key verifies a signature of the private key. */
         public boolean keyMatches() throws GeneralSecurityException {
             Signature signature = Signature.getInstance(signatureAlgorithm(key));
             byte[] probe = {1, 2, 3};

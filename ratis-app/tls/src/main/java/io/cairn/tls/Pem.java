@@ -41,7 +41,10 @@ import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.bouncycastle.pkcs.PKCS8EncryptedPrivateKeyInfo;
 import org.bouncycastle.util.io.pem.PemObject;
 
-/** PEM as OpenSSL, cfssl, cert-manager and kubeadm write it: keys in PKCS#8, PKCS#1 and SEC 1. */
+/**
+ * Reads and writes PEM. It reads the files of OpenSSL, cfssl, cert-manager and kubeadm, with keys in PKCS#8, PKCS#1 or
+ * SEC 1.
+ */
 public final class Pem {
     private Pem() {}
 
@@ -149,7 +152,7 @@ public final class Pem {
     }
 
     /**
-     * The serial numbers in all revocation lists of a file.
+     * Returns the serial numbers in all revocation lists of a file.
      *
      * @throws IOException with a human-readable message
      */

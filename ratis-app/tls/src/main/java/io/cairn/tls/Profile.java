@@ -36,7 +36,11 @@ public record Profile(String subject, List<String> hosts, Set<Use> uses, Instant
         return valid(commonName(name), hosts, Set.of(Use.SERVER, Use.CLIENT), validity);
     }
 
-    /** @param user the client's identity if peers authenticate by certificate; empty for none */
+    /**
+     * Returns a profile that is valid for client use only.
+     *
+     * @param user the client's identity if peers authenticate by certificate; empty for none
+     */
     public static Profile ofClient(String user, Duration validity) {
         return valid(user.isEmpty() ? ANONYMOUS : commonName(user), List.of(), Set.of(Use.CLIENT), validity);
     }

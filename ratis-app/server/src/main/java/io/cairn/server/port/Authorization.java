@@ -105,7 +105,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
         };
     }
 
-    /** The tenant of an HTTP request with these headers, which can only be authenticated by a token. */
+    /** Returns the tenant of an HTTP request with these headers, which can only be authenticated by a token. */
     Tenant tenant(Metadata headers) {
         TokenKey key = reads.tokenKey();
         String token = token(headers);
@@ -117,7 +117,10 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
         }
     }
 
-    /** A token takes precedence over a certificate. JSON gateway calls carry no certificate: it would not be their client's. */
+    /**
+     * Identifies the caller. A token takes precedence over a certificate. JSON gateway calls carry no certificate,
+     * because it would not belong to the original client.
+     */
     private Caller identify(ServerCall<?, ?> call, Metadata headers, TokenKey key, View view) {
         String token = token(headers);
         Principal principal = token == null ? certified(call) : tokens.identify(token, key, view.auth());

@@ -22,8 +22,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges the calls of one method for what the transport cannot see: large headers, the heap of a parsed request, and
- * responses. It works on encoded messages.
+ * Charges the calls of one method to the port's memory budgets, for the memory that the transport cannot see: large
+ * headers, the parsed request, and responses. It works on encoded messages.
  */
 final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
     /** Headers and fields up to these sizes are part of {@link InboundFrames#CALL_BYTES}. */
@@ -41,7 +41,7 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
     private static final long CANCELLED_SECONDS = 10;
 
     private final ServerCallHandler<InputStream, InputStream> next;
-    /** Its descriptor takes long to build, and is needed only for large requests. */
+    /** An empty request. Its descriptor is slow to build, and is needed only for large requests. */
     private final Message prototype;
 
     private final PortBudgets budgets;
@@ -76,7 +76,10 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
                 connection == null ? null : connection.inbound().opening().largeRequestError());
     }
 
-    /** Names and values are kept both as Netty decoded them and as gRPC converted them. */
+    /**
+     * Returns the bytes to charge for large headers, or 0 for ordinary headers. The size counts twice, because names
+     * and values are kept both as Netty decoded them and as gRPC converted them.
+     */
     private static long largeHeaderBytes(Metadata headers) {
         long bytes = 0;
         for (byte[] part : InternalMetadata.serialize(headers)) {
@@ -89,7 +92,10 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
         private final MeteredCall call;
         private final Runnable ended;
 
-        /** Null unless the caller is unauthenticated, and so gets no part of the request budget. */
+        /**
+         * The error for a large request from an unauthenticated caller, who may not use the request budget. Null for
+         * other callers.
+         */
         private final @Nullable Status largeRequestError;
 
         private int requestBytes;
@@ -129,7 +135,10 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             }
         }
 
-        /** A compressed message, or one from this process, has to be read to know its length. */
+        /**
+         * Charges the message, and returns a stream of its bytes. A compressed or in-process message is read completely
+         * first, because its length is unknown.
+         */
         private InputStream charged(InputStream encoded) throws IOException {
             boolean plain = encoded instanceof KnownLength && encoded.markSupported();
             InputStream message = plain ? encoded : new ByteArrayInputStream(encoded.readAllBytes());

@@ -17,9 +17,9 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Counts and times calls under etcd's gRPC metric names. A tracer, not an interceptor: it also sees calls that the
- * client cancels or the transport rejects. Only methods that are served are counted, since clients can make up any
- * number of others.
+ * Counts and times calls under etcd's gRPC metric names. This class is a tracer rather than an interceptor, so that it
+ * also sees calls that the client cancels or the transport rejects. Only methods that are served are counted, since
+ * clients can make up any number of others.
  */
 final class CallCounts extends ServerStreamTracer.Factory {
     private static final ServerStreamTracer NOTHING = new ServerStreamTracer() {};
@@ -44,7 +44,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         Method method = methods.get(fullMethodName);
         if (method == null) {
-            // The writes of a stream are counted as calls of their own.
+            // Each write of a write stream is counted as a separate call.
             return WriteStreamHandlers.isWriteStream(fullMethodName) ? new Traffic() : NOTHING;
         }
         method.started.inc();

@@ -24,8 +24,8 @@ final class ClientListeners {
     private static final long CLOSE_SECONDS = 1;
 
     /**
-     * Connections take turns after each read of up to 64 KiB. With Netty's 16 reads, a pass of the event loop over 16 busy
-     * connections took a quarter of a second, and a request needs several passes.
+     * Serves connections round-robin, with one read of up to 64 KiB each. With Netty's default of 16 reads, a pass of
+     * the event loop over 16 busy connections took a quarter of a second, and a request needs several passes.
      */
     private static final RecvByteBufAllocator READ_BUFFERS = new AdaptiveRecvByteBufAllocator().maxMessagesPerRead(1);
 
@@ -69,7 +69,7 @@ final class ClientListeners {
         return servers;
     }
 
-    /** Stops the threads, after the servers have ended. */
+    /** Stops the threads, after the servers have terminated. */
     void close() {
         loops.forEach(loop ->
                 loop.shutdownGracefully(0, CLOSE_SECONDS, TimeUnit.SECONDS).awaitUninterruptibly());

@@ -94,7 +94,10 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
                 : new Handshake(with, handshakes, names -> new FirstBytes(connection, names));
     }
 
-    /** Charges the connection, and replaces itself with the handler for its local address, since TLS may differ per address. */
+    /**
+     * Charges the connection, and replaces itself with the handler for its local address, since TLS may differ per
+     * address.
+     */
     private final class ByAddress extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler connection;
 
@@ -144,7 +147,7 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
             }
         }
 
-        /** gRPC starts negotiating on connect; hold that back until the first bytes arrive. */
+        /** Defers gRPC's negotiation, which would start on connect, until the first bytes arrive. */
         @Override
         public void userEventTriggered(ChannelHandlerContext ctx, Object event) throws Exception {
             if (!(event instanceof ProtocolNegotiationEvent)) {
@@ -172,7 +175,7 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
             ctx.pipeline().remove(this);
         }
 
-        /** The attributes that grpc-netty's own negotiation would set. */
+        /** Returns the attributes that grpc-netty's own negotiation would set. */
         private Attributes attributes(Channel channel, GrpcConnection metered) {
             return client.toBuilder()
                     .set(GrpcConnection.KEY, metered)

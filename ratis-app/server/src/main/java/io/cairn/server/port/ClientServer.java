@@ -22,7 +22,10 @@ import org.jspecify.annotations.Nullable;
  * up: clients use the other peers until then.
  */
 public final class ClientServer {
-    /** Messages up to this far over the limit are read and rejected with etcd's error; larger ones are cut off. */
+    /**
+     * Messages up to this far over the limit are read and rejected with etcd's error; larger ones fail without being
+     * read.
+     */
     private static final int TOO_LONG_MAX_BYTES = 2 << 20;
 
     /** Tokens may be long. grpc-java defaults to 8 KiB; grpc-go allows far more. */
@@ -37,7 +40,7 @@ public final class ClientServer {
     private static final long PING_TIMEOUT_SECONDS = 20;
 
     /**
-     * Where the port listens.
+     * The addresses on which the port listens, and their TLS settings.
      *
      * @param addresses any number of addresses; Unix sockets among them never have TLS
      * @param tls the TLS endpoint; null to disable TLS
@@ -51,7 +54,7 @@ public final class ClientServer {
     private final ClientListeners listeners;
 
     /**
-     * The port stays closed until {@link #open}.
+     * Creates the server. The port stays closed until {@link #open}.
      *
      * @param http the handler for connections that speak HTTP/1; must not block
      */
@@ -102,7 +105,7 @@ public final class ClientServer {
         return connections;
     }
 
-    /** The bound addresses, with the actual port where 0 was requested. */
+    /** Returns the bound addresses, with the actual port where 0 was requested. */
     public List<SocketAddress> addresses() {
         return listeners.servers().stream()
                 .<SocketAddress>flatMap(server -> server.getListenSockets().stream())

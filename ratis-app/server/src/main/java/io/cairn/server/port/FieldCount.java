@@ -17,7 +17,7 @@ final class FieldCount {
     /** Deeper than any request may be nested; the parser rejects the rest. */
     private static final int DEPTH_MAX = 512;
 
-    /** Holds many small fields, while most of a large field is skipped without being copied. */
+    /** The buffer holds many small fields, while most of a large field is skipped without being copied. */
     private static final int BUFFER_BYTES_MAX = 2 << 10;
 
     private final CodedInputStream in;

@@ -7,10 +7,14 @@ import io.netty.handler.codec.http2.Http2ConnectionHandler;
 
 /** The handlers that keep one gRPC connection within its port's budgets. */
 record GrpcConnection(ConnectionMemory memory, InboundFrames inbound, OutboundFrames outbound) {
-    /** Absent from calls that come from this process. */
+    /** The call attribute that holds the connection. In-process calls do not have it. */
     static final Attributes.Key<GrpcConnection> KEY = Attributes.Key.create("connection");
 
-    /** @param before the context after which gRPC's handler is in the pipeline, or is about to be */
+    /**
+     * Adds the handlers to a connection's pipeline.
+     *
+     * @param before the context that precedes gRPC's handler in the pipeline. gRPC's handler may be added later
+     */
     static GrpcConnection install(ChannelHandlerContext before, Http2ConnectionHandler http2, int messageBytesMax) {
         ConnectionMemory memory = ConnectionMemory.of(before.channel());
         OutboundFrames outbound = new OutboundFrames(http2, before.channel(), memory);

@@ -12,7 +12,7 @@ import java.util.stream.Stream;
 /**
  * gRPC's server logs a stack trace for every malformed message and failed connection. This filter shortens each to one
  * line and limits their rate. It sits on gRPC's own loggers, so it works with any logging backend, and also applies to
- * other gRPC servers in a program that embeds a peer.
+ * other gRPC servers in an application that embeds a peer.
  */
 final class GrpcLoggingFilter implements Filter {
     /** Held here, because java.util.logging forgets a logger, and its filter, once nothing refers to it. */
@@ -27,7 +27,7 @@ final class GrpcLoggingFilter implements Filter {
 
     private GrpcLoggingFilter() {}
 
-    /** Idempotent. Keeps any filter that the embedding program has set. */
+    /** Installs the filter, except on loggers for which the embedding application has set its own. Idempotent. */
     static synchronized void install() {
         LOGGERS.stream()
                 .filter(logger -> logger.getFilter() == null)

@@ -28,12 +28,13 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The gRPC services behind the interceptors that every call passes, whether it comes from the client port or from this process.
- * Until {@link #open}, only the status is served.
+ * The gRPC services behind the interceptors that every call passes, whether it comes from the client port or from this
+ * process. Until {@link #open}, only the status is served.
  *
- * <p>Handlers run right on the event loop that read the request. None of them blocks: they parse, check, and hand over to the
- * proposer, the read barrier or {@code Workers}. An executor in between would cost each request two more thread switches:
- * measured on two cores, client in the same process, a put took 16 to 17 us of CPU this way and 20 to 28 us with a pool.
+ * <p>Handlers run directly on the event loop that read the request. None of them blocks: they parse, check, and hand
+ * over to the proposer, the read barrier or {@code Workers}. An executor in between would cost each request two more
+ * thread switches. On two cores, with the client in the same process, a put took 16 to 17 us of CPU without an executor
+ * and 20 to 28 us with a pool.
  */
 public final class GrpcServices implements AutoCloseable {
     /** How long to wait for cancelled calls to end. */
@@ -59,8 +60,8 @@ public final class GrpcServices implements AutoCloseable {
     private final Scheduler leaderChecks;
 
     /**
-     * @param electionTimeout this peer's election timeout; streams that require a leader end after several timeouts
-     *     without a leader
+     * @param electionTimeout this peer's election timeout; streams that require a leader are closed after several
+     *     timeouts without a leader
      * @param leaderChecks runs the checks for a leader; closed with these services
      */
     public GrpcServices(
@@ -106,7 +107,7 @@ public final class GrpcServices implements AutoCloseable {
         return counts;
     }
 
-    /** A server for these services. */
+    /** Builds a server for these services. */
     Server build(ServerBuilder<?> builder) {
         return builder.addServices(definitions)
                 .addStreamTracerFactory(counts)
@@ -114,7 +115,7 @@ public final class GrpcServices implements AutoCloseable {
                 .build();
     }
 
-    /** The tenant of an in-process call with these headers. */
+    /** Returns the tenant of an in-process call with these headers. */
     public Tenant tenant(Metadata headers) {
         return authorization.tenant(headers);
     }
@@ -125,7 +126,7 @@ public final class GrpcServices implements AutoCloseable {
     }
 
     /**
-     * An in-process channel to all services.
+     * Creates an in-process channel to all services.
      *
      * @param callbacks the executor that runs the caller's listeners; must not reject tasks
      */
@@ -136,8 +137,8 @@ public final class GrpcServices implements AutoCloseable {
     }
 
     /**
-     * Stops accepting connections, ends streams so that their clients fail over, lets other calls finish within the timeout, then
-     * cancels the rest. Idempotent.
+     * Stops accepting connections, closes streams so that their clients fail over, lets other calls finish within the
+     * timeout, then cancels the rest. Idempotent.
      *
      * @param listeners servers made by {@link #build}
      */
@@ -150,7 +151,7 @@ public final class GrpcServices implements AutoCloseable {
                 .filter(Streaming.class::isInstance)
                 .map(Streaming.class::cast)
                 .forEach(Streaming::endStreams);
-        // End the streams only after the port is closed, or their clients would reconnect to it.
+        // Close the streams only after the port is closed, or their clients would reconnect to it.
         admission.endStreams();
         writeStreams.stop();
         try {

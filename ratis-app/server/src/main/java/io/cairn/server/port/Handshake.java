@@ -38,7 +38,9 @@ final class Handshake extends ChannelInboundHandlerAdapter {
         handshakes.ended(ctx.channel());
     }
 
-    /** Holds back the negotiation that gRPC starts on connect. */
+    /**
+     * Handles the result of the handshake. Drops other events, to defer the negotiation that gRPC starts on connect.
+     */
     @Override
     public void userEventTriggered(ChannelHandlerContext ctx, Object event) {
         if (!(event instanceof SslHandshakeCompletionEvent done)) {

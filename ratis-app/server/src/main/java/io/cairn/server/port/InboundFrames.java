@@ -18,11 +18,11 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stands between Netty's HTTP/2 decoder and gRPC, which would accept any number of calls and buffer any number of
+ * Sits between Netty's HTTP/2 decoder and gRPC, which would accept any number of calls and buffer any number of
  * unfinished messages. Charges each stream, and routes its data through an {@link InboundStream}. Event loop only.
  */
 final class InboundFrames extends Http2FrameListenerDecorator {
-    /** The state of a call in Netty, gRPC and the handlers, with ordinary headers and a small request. */
+    /** The memory that a call takes in Netty, gRPC and the handlers, with ordinary headers and a small request. */
     static final long CALL_BYTES = 4 << 10;
 
     private final Http2ConnectionHandler http2;
@@ -34,7 +34,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
     private @Nullable ChannelHandlerContext context;
 
     /**
-     * Takes the place of the handler's frame listener.
+     * Installs itself in front of the handler's frame listener.
      *
      * @param messageBytesMax gRPC's own limit, beyond which it fails the call without reading the message
      */
@@ -60,7 +60,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
         });
     }
 
-    /** The stream whose call is being started. gRPC runs interceptors while it handles the stream's headers. */
+    /** Returns the stream whose call is being started. gRPC runs interceptors while it handles the stream's headers. */
     InboundStream opening() {
         return Objects.requireNonNull(opening, "a call was started outside of its headers");
     }
@@ -93,7 +93,7 @@ final class InboundFrames extends Http2FrameListenerDecorator {
             throw Http2Exception.connectionError(Http2Error.PROTOCOL_ERROR, "a gRPC request has no trailers");
         }
         if (!memory.beginCall(CALL_BYTES)) {
-            // Tells the client that nothing was done, so that it may try again.
+            // REFUSED_STREAM signals that the request was not processed, so the client may retry it.
             http2.resetStream(ctx, id, Http2Error.REFUSED_STREAM.code(), ctx.newPromise());
             return;
         }
@@ -112,7 +112,10 @@ final class InboundFrames extends Http2FrameListenerDecorator {
         }
     }
 
-    /** gRPC returns the window for the data when it reads the message. */
+    /**
+     * Passes the data to its stream. Only the padding counts as processed, because gRPC returns the flow-control window
+     * for the data when it reads the message.
+     */
     @Override
     public int onDataRead(ChannelHandlerContext ctx, int id, ByteBuf data, int padding, boolean endOfStream) {
         InboundStream stream = streams.get(id);
@@ -130,7 +133,10 @@ final class InboundFrames extends Http2FrameListenerDecorator {
         }
     }
 
-    /** grpc-java keeps the stream of a call that it has ended until the client ends its side too. RFC 9113, section 8.1, allows this reset. */
+    /**
+     * Schedules a reset of a stream that the server has closed. grpc-java would keep the stream until the client closes
+     * its side too. RFC 9113, section 8.1, allows this reset.
+     */
     private void resetLater(int id) {
         InboundStream stream = streams.get(id);
         ChannelHandlerContext ctx = context;

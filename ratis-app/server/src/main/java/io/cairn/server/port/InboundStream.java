@@ -43,7 +43,7 @@ final class InboundStream {
     private @Nullable Message message;
     private int widened;
 
-    /** What has arrived while the stream was blocked; null if there is nothing. */
+    /** The data that arrived while the stream was blocked, or null if there is none. */
     private @Nullable ByteBuf backlog;
 
     private long backlogCharged;
@@ -70,22 +70,24 @@ final class InboundStream {
     }
 
     /**
+     * Associates the stream with its call.
+     *
      * @param oneMessage whether the call has a single request, which stays charged until the stream closes. The
      *     requests of other calls are charged until gRPC has read them
-     * @param reject a callback that ends the call if there is no memory to buffer its data while it waits
+     * @param reject a callback that fails the call if there is no memory to buffer its data while it waits
      */
     void bind(boolean oneMessage, Runnable reject) {
         this.oneMessage = oneMessage;
         this.reject = reject;
     }
 
-    /** Ends the call with the error, through the callback, if a message would need the request budget. */
+    /** Fails the call with the error, through the callback, if a message would need the request budget. */
     void acceptOnlySmallMessages(Status error, Consumer<Status> endCall) {
         largeRequestError = error;
         fail = endCall;
     }
 
-    /** Null unless {@link #acceptOnlySmallMessages} was called. */
+    /** Returns the error that was passed to {@link #acceptOnlySmallMessages}, or null if that method was not called. */
     @Nullable
     Status largeRequestError() {
         return largeRequestError;
@@ -96,7 +98,7 @@ final class InboundStream {
         reset = scheduled;
     }
 
-    /** The size of the message that is being collected or waits, with its prefix. */
+    /** Returns the size of the message that is being collected or is waiting for admission, including its prefix. */
     int messageBytes() {
         return messageBytes;
     }
@@ -169,7 +171,7 @@ final class InboundStream {
      * Buffers the remaining data. Waiting for the request budget is not the client's fault and has no timeout. A call
      * that stops reading requests usually is the client's fault, so that wait is timed.
      */
-    @SuppressWarnings("ReferenceEquality") // The same buffer, not the same bytes.
+    @SuppressWarnings("ReferenceEquality") // This compares buffer identity, not contents.
     private void block(ByteBuf rest) {
         if (unreadBacklog != null) {
             unreadBacklog.end();
@@ -233,7 +235,11 @@ final class InboundStream {
         }
     }
 
-    /** @param arrived the bytes that have arrived after the prefix */
+    /**
+     * Starts collecting an admitted message.
+     *
+     * @param arrived the bytes that have arrived after the prefix
+     */
     private void begin(ByteBuf arrived) {
         if (!isSmall()) {
             admittedBytes += messageBytes;

@@ -2,7 +2,9 @@ package io.cairn.server.port;
 
 import io.cairn.server.rpc.PeerInfo;
 
-/** Ends streams that require a leader once this peer has had none for a while, so that their clients try another peer. */
+/**
+ * Closes streams that require a leader once this peer has had none for a while, so that their clients try another peer.
+ */
 final class LeaderLoss {
     /** Consecutive checks that must find no leader. */
     private static final int CHECKS = 3;
@@ -17,12 +19,15 @@ final class LeaderLoss {
         this.streams = streams;
     }
 
-    /** Whether to reject streams that require a leader: not during a mere election, nor once a leader is back. Thread-safe. */
+    /**
+     * Returns whether to reject streams that require a leader. The result is false during a brief election, and as soon
+     * as a leader is known again. Thread-safe.
+     */
     boolean isLost() {
         return lost && peer.leaderId() == 0;
     }
 
-    /** Call once per election timeout, as etcd does, on one thread. */
+    /** Checks for a leader. Call once per election timeout, as etcd does, on one thread. */
     void check() {
         checksWithoutLeader = peer.leaderId() == 0 ? checksWithoutLeader + 1 : 0;
         lost = checksWithoutLeader >= CHECKS;

@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * memory, is sent from a {@link Spool}. Thread-safe, since the transport may reject a call while its handler responds.
  */
 final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStream> {
-    /** The usual error would say that the stream's running write is not applied, which nobody knows yet. */
+    /**
+     * Replaces "too many requests" on a write stream. That error would imply that the running write was not applied,
+     * although its outcome is still unknown.
+     */
     private static final Status TOO_MANY_WRITES =
             Status.UNAVAILABLE.withDescription("cairn: too many writes are waiting on this stream");
 
@@ -64,7 +67,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
         }
     }
 
-    /** Completes when the handler has ended the call, and so no longer holds the request. */
+    /** Returns a future that completes when the handler has closed the call, and so no longer holds the request. */
     CompletableFuture<Void> handled() {
         return handled;
     }

@@ -30,13 +30,13 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Who may call which method while authentication is on. The server does not start if a method has no rule. */
+/** Defines who may call each method while authentication is on. The server does not start if a method has no rule. */
 final class MethodRules {
-    /** What is required of a caller before its request is read. */
+    /** The requirement that a caller must meet before its request is read. */
     enum Rule {
-        /** Nothing; the token is ignored. */
+        /** Anyone may call the method, and the token is ignored. */
         PUBLIC,
-        /** Nothing, but a token must be valid if present. */
+        /** Anyone may call the method, but a token must be valid if present. */
         OPTIONAL_TOKEN,
         /** The handler checks, because the permission depends on the request or because validation comes first. */
         HANDLER,
@@ -110,7 +110,7 @@ final class MethodRules {
                 entry(LeaseGrpc.getLeaseLeasesMethod(), USER));
     }
 
-    /** These require the same permissions as the underlying key and lease requests. */
+    /** Locks and elections require the same permissions as the underlying key and lease requests. */
     private static Map<MethodDescriptor<?, ?>, Rule> lockAndElection() {
         return Map.ofEntries(
                 entry(LockGrpc.getLockMethod(), HANDLER),
@@ -186,7 +186,7 @@ final class MethodRules {
                 .collect(Collectors.toMap(method -> method, method -> ADMIN));
     }
 
-    /** A backup contains all keys and the password hashes, and so does the Raft log. */
+    /** Reading a backup or the Raft log needs the root role, because both contain all keys and password hashes. */
     private static Map<MethodDescriptor<?, ?>, Rule> own() {
         return Map.ofEntries(
                 entry(AdminGrpc.getStatusMethod(), USER),

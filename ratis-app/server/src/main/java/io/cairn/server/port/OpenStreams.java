@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Tracks calls that may run indefinitely. They are ended on shutdown or, if they require a leader, on leader loss, so
+ * Tracks calls that may run indefinitely. They are closed on shutdown or, if they require a leader, on leader loss, so
  * that their clients fail over to another peer.
  */
 final class OpenStreams {
@@ -27,7 +27,7 @@ final class OpenStreams {
     private final Set<OpenStream<?, ?>> open = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    /** Whether a call has to be started through this class. */
+    /** Returns whether a call has to be started through this class. */
     static boolean isStream(MethodDescriptor<?, ?> method) {
         return !isUnary(method) || isEndless(method);
     }
@@ -40,7 +40,11 @@ final class OpenStreams {
         return method.getType() == MethodType.BIDI_STREAMING || ENDLESS.contains(method.getFullMethodName());
     }
 
-    /** @param needsLeader whether the client prefers failing over to waiting on a leaderless peer */
+    /**
+     * Starts a call and tracks it until it is closed.
+     *
+     * @param needsLeader whether the client prefers failing over to waiting on a leaderless peer
+     */
     <Q, R> ServerCall.Listener<Q> start(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next, boolean needsLeader) {
         OpenStream<Q, R> stream = new OpenStream<>(call, needsLeader && !isUnary(call.getMethodDescriptor()));
@@ -64,14 +68,14 @@ final class OpenStreams {
         };
     }
 
-    /** Ends the streams that require a leader. Thread-safe. */
+    /** Closes the streams that require a leader. Thread-safe. */
     void loseLeader() {
         open.stream()
                 .filter(stream -> stream.needsLeader)
                 .forEach(stream -> stream.close(EtcdError.NO_LEADER.status(), new Metadata()));
     }
 
-    /** Ends all current and future calls that would not end by themselves. Thread-safe. */
+    /** Closes all current and future calls that could otherwise run indefinitely. Thread-safe. */
     void stop() {
         stopped = true;
         open.forEach(OpenStream::stop);

@@ -29,14 +29,14 @@ import org.jspecify.annotations.Nullable;
 /**
  * Charges the messages of one connection until they are written to its socket.
  *
- * <p>gRPC copies a whole message to direct memory before it sends the first byte. So it gets only a placeholder for a
- * spooled message, and this handler swaps that for a {@link SpooledMessage} on its way to the HTTP/2 encoder. The
- * placeholder keeps the message's place among the headers, other messages and trailers of its stream.
+ * <p>gRPC copies a whole message to direct memory before it sends the first byte. It therefore gets only a placeholder
+ * for a spooled message, and this handler swaps that for a {@link SpooledMessage} on its way to the HTTP/2 encoder. The
+ * placeholder keeps the message's position among the headers, other messages and trailers of its stream.
  *
  * <p>The handler's methods run on the event loop; the others are thread-safe.
  */
 final class OutboundFrames extends ChannelOutboundHandlerAdapter {
-    /** Up to this size, a message costs less to copy at once than to spool. */
+    /** Up to this size, a message costs less to copy directly than to spool. */
     private static final int DIRECT_BYTES_MAX = 64 << 10;
 
     /** The heap size of the commands, promises and queue entries of a queued frame. */
@@ -53,7 +53,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
 
     private static final int SCARCE_SMALL_MESSAGES = 128;
 
-    /** How much of its spooled messages a connection sends before the other connections have their turns. */
+    /** How much of its spooled messages a connection sends before it yields to the other connections. */
     private static final int TURN_BYTES = 64 << 10;
 
     /** The index of this handler's user-defined writability flag. Netty's traffic shapers use 1 to 3. */
@@ -110,7 +110,8 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Whether a stream should send more. While memory is short, a connection may have only a few messages in flight.
+     * Returns whether a stream should send more. While memory is short, a connection may have only a few messages in
+     * flight.
      *
      * @param small whether the stream has only small messages, which must not wait for the large ones of other streams
      * @param resume a callback that runs on the event loop some time after this method has returned false

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets the requests of one connection wait, in order, for their turn at the request budget. While requests are waiting,
- * HTTP/2 flow control keeps their bytes at the client: the window of new streams is reduced, and widened for each
+ * Queues the requests of one connection, in order, until the request budget admits them. While requests are waiting,
+ * HTTP/2 flow control applies backpressure to the client. The window of new streams is reduced, and is widened for each
  * request that is admitted. Event loop only.
  */
 final class RequestAdmission {
@@ -30,7 +30,10 @@ final class RequestAdmission {
     /** How many bytes a connection may have in flight, and so may still send after its stream windows were reduced. */
     private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
-    /** The window is restored after the budget has been free for a moment, not between any two requests. */
+    /**
+     * How often to check whether the full window can be restored. Polling avoids resizing the window between any two
+     * requests.
+     */
     private static final long RESTORE_POLL_SECONDS = 1;
 
     private final Http2ConnectionHandler http2;
@@ -49,7 +52,7 @@ final class RequestAdmission {
         this.requests = requests;
     }
 
-    /** Call it when the client has sent its settings. */
+    /** Sets up the connection's flow-control windows. Call it when the client has sent its settings. */
     void start(ChannelHandlerContext connection) {
         if (ctx == null) {
             ctx = connection;
@@ -89,7 +92,10 @@ final class RequestAdmission {
         return isWithinShare(bytes) && requests.tryAcquire(bytes);
     }
 
-    /** One connection gets half of the budget, so that it cannot keep the others waiting even for a while. */
+    /**
+     * Returns whether the request fits in this connection's share. A connection gets half of the budget, so that it
+     * cannot block the other connections, even temporarily. Its first request always fits.
+     */
     private boolean isWithinShare(long bytes) {
         long held = requests.held();
         return held == 0 || held + bytes <= requests.budget().limit() / 2;

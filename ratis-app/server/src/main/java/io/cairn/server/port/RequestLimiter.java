@@ -20,8 +20,8 @@ import java.io.InputStream;
 
 /**
  * The outermost layer of every service. It sees messages before they are parsed, and so can respond as etcd does when
- * one is too long or malformed, where grpc-java would say "Application error processing RPC". It also catches anything
- * a handler throws: the client gets a status and the event loop survives.
+ * one is too long or malformed, where grpc-java would return "Application error processing RPC". It also catches
+ * anything a handler throws: the client gets a status and the event loop survives.
  */
 record RequestLimiter(int messageBytes, Failures failures) {
 

@@ -64,7 +64,7 @@ final class RoleInterceptor implements ServerInterceptor {
         open = true;
     }
 
-    /** Ends streams and waiting calls on shutdown, so that their clients fail over. */
+    /** Closes streams and waiting calls on shutdown, so that their clients fail over. */
     void endStreams() {
         streams.stop();
     }
@@ -120,7 +120,10 @@ final class RoleInterceptor implements ServerInterceptor {
                 && !OWN_DATA_SERVICES.contains(called.getServiceName());
     }
 
-    /** More lenient for streams, because etcd clients treat a rejected watch as permanently ended. */
+    /**
+     * Returns whether the call's requirement of a leader is met. The check is more lenient for streams, because etcd
+     * clients treat a rejected watch as permanently ended.
+     */
     private boolean hasLeader(MethodDescriptor<?, ?> called) {
         return called.getType() == MethodType.BIDI_STREAMING ? !leaderLoss.isLost() : peer.leaderId() != 0;
     }
@@ -129,7 +132,10 @@ final class RoleInterceptor implements ServerInterceptor {
         return "true".equals(first(headers, HAS_LEADER));
     }
 
-    /** etcd uses the first of several values, where {@link Metadata#get} takes the last. */
+    /**
+     * Returns the first value of a header, or null. etcd uses the first of several values, whereas {@link Metadata#get}
+     * takes the last.
+     */
     static <T> @Nullable T first(Metadata headers, Metadata.Key<T> key) {
         Iterable<T> all = headers.getAll(key);
         return all == null ? null : all.iterator().next();

@@ -12,7 +12,9 @@ import java.nio.ByteBuffer;
 import java.util.function.IntConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** A gRPC message that is read from its spool only as fast as the client's window and socket take it. Event loop only. */
+/**
+ * A gRPC message that is read from its spool only as fast as the client's window and socket take it. Event loop only.
+ */
 final class SpooledMessage implements FlowControlled {
     private final Http2FrameWriter frames;
     private final int streamId;

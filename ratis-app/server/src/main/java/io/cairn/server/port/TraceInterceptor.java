@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 record TraceInterceptor(Tracer tracer) implements ServerInterceptor {
     private static final TextMapGetter<Metadata> HEADERS = new TextMapGetter<>() {
         @Override
-        @SuppressWarnings("deprecation") // An embedding program may have a version in which it is abstract.
+        @SuppressWarnings("deprecation") // The method is abstract in versions that an embedder may use.
         public Iterable<String> keys(Metadata headers) {
             return headers.keys();
         }

@@ -13,11 +13,12 @@ import java.util.concurrent.Future;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits a call whose caller has not authenticated while authentication is on. Such a call is not rejected at once, because etcd reports
- * an invalid request before a missing login, and because a login is such a call too. It gets a deadline, and no part of the request budget.
+ * Limits a call whose caller has not authenticated while authentication is on. Such a call is not rejected immediately,
+ * because etcd reports an invalid request before a missing login, and because a login is such a call too. It gets a
+ * deadline, and no part of the request budget.
  */
 final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q> {
-    /** As long as a new connection has to send its first bytes. */
+    /** The same time that a new connection is given to send its first bytes. */
     static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private static final Status NO_REQUEST = Status.DEADLINE_EXCEEDED.withDescription(
@@ -33,8 +34,11 @@ final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q>
     }
 
     /**
+     * Starts the call with these limits.
+     *
      * @param call a call that any thread may close
-     * @param noLogin the error for the missing login; null for a method that needs none, whose deadline only applies to its request
+     * @param noLogin the error for the missing login; null for a method that needs none, whose deadline only applies to
+     *     its request
      */
     static <Q, R> ServerCall.Listener<Q> start(
             ServerCall<Q, R> call,

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of writes, as {@code session.proto} defines it. Each request becomes a unary call that passes all
- * interceptors, so it is authorized, counted and traced as if it had come by itself. It works on encoded messages.
+ * interceptors, so it is authorized, counted and traced like a standalone call. It works on encoded messages.
  * Thread-safe, since a write may end on any thread.
  */
 final class WriteStream extends ServerCall.Listener<InputStream> {
@@ -31,13 +31,16 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
     private final ServerStreamTracer.Factory counts;
     private final Consumer<WriteStream> whenEnded;
 
-    /** Without the connection, whose memory is charged for the stream and not again for each write. */
+    /**
+     * The attributes of each write. They omit the connection, because its memory is charged once for the stream and not
+     * again for each write.
+     */
     private final Attributes attributes;
 
     private @Nullable Write running;
     private boolean requested;
 
-    /** How the stream ends once no write runs; null while more may follow. */
+    /** The status with which to close the stream once no write is running. Null while more writes may follow. */
     private @Nullable Status ending;
 
     /** @param unary the method for each request, whose handler must not throw */
@@ -89,7 +92,10 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
         write.listener.onHalfClose();
     }
 
-    /** The transport releases a large request once it is read. {@link CallBudget} charges one of unknown length. */
+    /**
+     * Hides the length of a large request, so that {@link CallBudget} charges it. The transport releases its own charge
+     * as soon as the request is read.
+     */
     private static InputStream chargeable(InputStream request) {
         try {
             return request.available() <= RequestAdmission.SMALL_BYTES ? request : new FilterInputStream(request) {};
@@ -125,7 +131,10 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** Asks for the next request only once the client reads responses, so that these cannot pile up. */
+    /**
+     * Reads the next request or closes the stream, unless a write is running. The next request is read only while the
+     * client consumes responses, so that responses cannot pile up.
+     */
     private void proceed() {
         boolean ready = stream.isReady();
         Status last;
@@ -172,7 +181,7 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
                 RequestIds.advance(headers);
                 running = null;
             }
-            // The response must leave first, since gRPC resets the stream if the next request is too long to read.
+            // The response must be sent first, since gRPC resets the stream if the next request is too long to read.
             EventLoops.afterReading(WriteStream.this::proceed);
         }
 
@@ -181,11 +190,11 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
             stream.sendMessage(response);
         }
 
-        /** The request is delivered without being asked for. */
+        /** Does nothing, because the stream delivers the request unconditionally. */
         @Override
         public void request(int messages) {}
 
-        /** The stream has sent its own. */
+        /** Does nothing, because the stream has already sent its headers. */
         @Override
         public void sendHeaders(Metadata none) {}
 

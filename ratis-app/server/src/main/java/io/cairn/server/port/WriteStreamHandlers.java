@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 
-/** Serves the methods that are {@link WriteStream}s, and ends their calls when the peer stops. Thread-safe. */
+/** Serves the methods that are {@link WriteStream}s, and closes their calls when the peer stops. Thread-safe. */
 final class WriteStreamHandlers {
     /** The unary method that handles the requests of each such method, by full name. */
     private static final Map<String, String> UNARY_METHODS = Map.of(
@@ -28,7 +28,7 @@ final class WriteStreamHandlers {
     private final Set<WriteStream> open = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
-    /** @param counts is asked only once calls arrive */
+    /** @param counts supplies the call metrics. It is not called before the first call arrives */
     WriteStreamHandlers(PortBudgets budgets, Authorization authorization, Supplier<CallCounts> counts) {
         this.authorization = authorization;
         this.budgets = budgets;
@@ -40,10 +40,12 @@ final class WriteStreamHandlers {
     }
 
     /**
-     * Serves a service's streams of writes outside its interceptors, which see each of their writes instead. The stream itself is only identified, for its share and its deadline.
+     * Returns the service with handlers for its write streams. A write stream bypasses the service's interceptors,
+     * which see each of its writes instead. The stream itself only passes authorization, which determines its tenant's
+     * share and its deadline.
      *
      * @param encoded the service behind a {@link RequestLimiter}
-     * @param parsed the same service before it
+     * @param parsed the same service without the limiter
      */
     @SuppressWarnings("unchecked") // All methods behind the limiter work on encoded messages.
     ServerServiceDefinition addTo(ServerServiceDefinition encoded, ServerServiceDefinition parsed) {
@@ -79,7 +81,7 @@ final class WriteStreamHandlers {
         return stream;
     }
 
-    /** Ends all current and future streams, each once its running write has responded. */
+    /** Closes all current and future streams, each as soon as its running write has responded. */
     void stop() {
         stopped = true;
         open.forEach(WriteStream::stop);

@@ -29,7 +29,11 @@ public record Audit(@Nullable Principal user, String from) {
                 address == null ? "this process" : address.getHostString() + ":" + address.getPort());
     }
 
-    /** @param change the change to log; its {@code toString} must hold no secret */
+    /**
+     * Logs a change that was applied.
+     *
+     * @param change the change to log; its {@code toString} must hold no secret
+     */
     public void changed(Object change) {
         LOG.info(
                 "{} by {} from {}",

@@ -10,8 +10,9 @@ import io.cairn.store.model.Principal;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Keeps the writes of unauthenticated callers out of the Raft log, where every peer would store them before it rejects them. This peer may
- * not have applied an {@code auth disable} or a new user yet, so a linearizable read decides. Thread-safe.
+ * Keeps the writes of unauthenticated callers out of the Raft log, where every peer would store them before it rejects
+ * them. This peer may not have applied an {@code auth disable} or a new user yet, so the caller is checked against a
+ * linearizable view. Thread-safe.
  */
 public record AuthenticatedWrites(Proposals next, Reads reads) implements Proposals {
     @Override

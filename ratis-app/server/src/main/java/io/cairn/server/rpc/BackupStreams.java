@@ -17,12 +17,15 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends each backup on a thread of its own. A stalled client blocks only its own stream, until a timeout. */
+/** Sends each backup on a dedicated thread. A stalled client blocks only its own stream, until a timeout. */
 public final class BackupStreams {
     /** A client that reads nothing for this long is dropped, because its snapshot holds disk space. */
     public static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
-    /** Lets the sender read ahead of the network. With gRPC's default of 32 KiB, the two would take turns for every chunk. */
+    /**
+     * Lets the sender read ahead of the network. With gRPC's default of 32 KiB, reading and sending would alternate for
+     * every chunk instead of overlapping.
+     */
     private static final int UNSENT_BYTES_MAX = 1 << 20;
 
     private static final Logger LOG = LoggerFactory.getLogger(BackupStreams.class);
@@ -106,7 +109,7 @@ public final class BackupStreams {
         return !call.isCancelled();
     }
 
-    /** Ends the streams in progress and rejects new ones. */
+    /** Aborts the streams in progress and rejects new ones. */
     public void stop() {
         threads.shutdownNow();
     }

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * @param principal null if anonymous or if authentication is off
  * @param unknownToken whether the call carries an invalid or expired token
  * @param tokenExpired whether a token that was valid when the call began is no longer valid in a later view
- * @param tenant whose shares the call counts against
+ * @param tenant the tenant whose shares the call counts against
  * @param address the client's address; null for a call from this process
  * @param requester the client that the call is queued under for fair scheduling, and whether the call was cancelled
  */
@@ -39,7 +39,7 @@ public record Caller(
 
     private static final Context.Key<Caller> OF_CALL = Context.keyWithDefault("caller", ANONYMOUS);
 
-    /** The caller of the call being handled on this thread. */
+    /** Returns the caller of the call being handled on this thread. */
     public static Caller ofCall() {
         return OF_CALL.get();
     }
@@ -48,7 +48,10 @@ public record Caller(
         return requester.client();
     }
 
-    /** The same caller for work that must continue after its call was cancelled, such as releasing a lock. */
+    /**
+     * Returns the same caller without cancellation, for work that must continue after its call was cancelled, such as
+     * releasing a lock.
+     */
     public Caller detached() {
         return new Caller(principal, unknownToken, tokenExpired, tenant, address, Requester.of(client()));
     }
@@ -62,7 +65,7 @@ public record Caller(
         return roles != null && roles.contains(role);
     }
 
-    /** A context that exposes this caller to handlers. */
+    /** Returns a context that exposes this caller to handlers. */
     public Context context() {
         return Context.current().withValue(OF_CALL, this);
     }
@@ -86,7 +89,9 @@ public record Caller(
         }
     }
 
-    /** Throws if the token has expired since the call began. For a token that is renewed by use, this counts as a use. */
+    /**
+     * Throws if the token has expired since the call began. For a token that is renewed by use, this counts as a use.
+     */
     public void checkToken(View view) {
         if (tokenExpired.test(view)) {
             throw EtcdError.INVALID_TOKEN.exception();

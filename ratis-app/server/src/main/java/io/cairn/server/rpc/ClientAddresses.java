@@ -20,7 +20,7 @@ public record ClientAddresses(List<HostPort> listen, List<Path> sockets, List<St
         advertisedUrls = List.copyOf(advertisedUrls);
     }
 
-    /** The distinct hosts that clients may use to reach this peer. */
+    /** Returns the distinct hosts that clients may use to reach this peer. */
     public List<String> hosts() {
         Stream<String> advertised = advertisedUrls.stream()
                 .filter(url -> !url.startsWith("unix://"))
@@ -33,7 +33,7 @@ public record ClientAddresses(List<HostPort> listen, List<Path> sockets, List<St
                 .distinct()
                 .toList();
     }
-    /** The URLs on which the client API is served, in the form used in flags. */
+    /** Returns the URLs on which the client API is served, in the form used in flags. */
     public List<String> listenUrls() {
         return Stream.concat(
                         listen.stream().map(HostPort::url), sockets.stream().map(file -> "unix://" + file))

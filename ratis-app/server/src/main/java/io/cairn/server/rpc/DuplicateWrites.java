@@ -23,8 +23,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives a write whose idempotency key is known its first outcome, even while the store is full or the state machine is suspended. Such a
- * write is refused before its key is looked up, and its client would otherwise conclude that it was never applied. Thread-safe.
+ * Returns the original outcome for a retried write with a known idempotency key, even while the store is full or the
+ * state machine is suspended. In those states the write is rejected before its key is looked up, and its client would
+ * otherwise conclude that it was never applied. Thread-safe.
  *
  * @param reader the executor for the lookup
  */
@@ -39,7 +40,9 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
                 .thenCompose(refused -> refused ? lookUp(command, requester, proposed) : proposed);
     }
 
-    /** If the lookup fails, so does the write, as one whose outcome is unknown. */
+    /**
+     * Looks up the original outcome of a rejected write. If the lookup fails, the write fails with an unknown outcome.
+     */
     private CompletableFuture<Outcome> lookUp(
             Command command, Requester requester, CompletableFuture<Outcome> refused) {
         return reads.linearizable()
@@ -89,7 +92,11 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
         return new Outcome.Submitted(refused.revision(), outcomes);
     }
 
-    /** While the members' data differs, this peer's result may be from a copy that will be discarded, so it is not returned. */
+    /**
+     * Returns the original outcome of the write, or null if its key is unknown. While the members' data has diverged,
+     * the outcome only states that the write was applied, because this peer's result may come from a copy that will be
+     * discarded.
+     */
     private static @Nullable Outcome firstOutcome(View view, String user, Command write) {
         IdempotencyKeys keys =
                 new IdempotencyKeys(new TableOverlay(view.machine().table()), bytes -> {});

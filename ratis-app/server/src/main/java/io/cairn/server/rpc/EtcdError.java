@@ -100,9 +100,10 @@ public enum EtcdError {
     NO_RECORDS("cairn: an append needs at least one record", Code.INVALID_ARGUMENT),
     NEGATIVE("cairn: a position, limit or duration must not be negative", Code.INVALID_ARGUMENT),
     PREFIX_POSITION("cairn: a prefix has no positions; start after a sequence number", Code.INVALID_ARGUMENT),
-    DUPLICATE_FOLLOWER("cairn: the call already has a follower with this id", Code.INVALID_ARGUMENT),
+    DUPLICATE_FOLLOWER("cairn: the call already has a subscriber with this id", Code.INVALID_ARGUMENT),
     TOO_MANY_FOLLOWERS(
-            "cairn: this peer has as many followers as it can hold; follow a prefix instead", Code.RESOURCE_EXHAUSTED),
+            "cairn: this peer has reached its limit of subscribers; subscribe to a prefix instead",
+            Code.RESOURCE_EXHAUSTED),
     FENCED(
             "cairn: fenced; the cursor was acquired by another consumer, reset, deleted, or restored from a backup",
             Code.FAILED_PRECONDITION),
@@ -112,7 +113,7 @@ public enum EtcdError {
                     + " machine status`",
             Code.FAILED_PRECONDITION),
     MACHINE_CHANGED(
-            "cairn: another request has changed the state machine meanwhile; see `cairn machine status`",
+            "cairn: a concurrent request has changed the state machine; see `cairn machine status`",
             Code.FAILED_PRECONDITION),
     IDEMPOTENCY_KEY(
             "cairn: an idempotency key must have at most 128 bytes, and a command in a transaction cannot have one",
@@ -124,13 +125,16 @@ public enum EtcdError {
     INTERNAL(Code.UNKNOWN, "internal error, the request changed nothing; see the log of the server");
 
     /**
-     * Tells Cairn's own client that a write was never sent. The text of {@link #NOT_SENT} cannot do so, because etcd
-     * uses the same text for writes that may be applied.
+     * Signals to Cairn's own client that a write was never sent. The text of {@link #NOT_SENT} cannot do so, because
+     * etcd uses the same text for writes that may be applied.
      */
     private static final Metadata.Key<String> NOT_SENT_TRAILER =
             Metadata.Key.of("cairn-not-sent", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Explains an error in UTF-8. The text cannot, because etcd's clients recognize an error by its exact text. */
+    /**
+     * Carries details of an error in UTF-8. They cannot be part of the error text, because etcd's clients recognize an
+     * error by its exact text.
+     */
     private static final Metadata.Key<byte[]> DETAIL_TRAILER =
             Metadata.Key.of("cairn-detail-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
@@ -151,7 +155,7 @@ public enum EtcdError {
         this.status = code.toStatus().withDescription(this.text);
     }
 
-    /** The message that clients see. */
+    /** Returns the message that clients see. */
     public String text() {
         return text;
     }
@@ -231,7 +235,7 @@ public enum EtcdError {
         };
     }
 
-    /** The error etcd would return in the same situation. */
+    /** Returns the error etcd would return in the same situation. */
     public static EtcdError of(UnavailableException.Reason reason) {
         return switch (reason) {
             case NO_LEADER -> NO_LEADER;

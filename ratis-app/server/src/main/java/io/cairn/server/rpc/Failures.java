@@ -27,7 +27,7 @@ public final class Failures {
 
     /**
      * @param failStop the handler for a {@link FaultException}, which leaves the peer's state in doubt. Any other
-     *     failure, even a JVM error, ends only its call, because serving a call changes no state
+     *     failure, even a JVM error, fails only its call, because serving a call changes no state
      */
     public Failures(Consumer<Throwable> failStop) {
         this.failStop = failStop;
@@ -69,7 +69,7 @@ public final class Failures {
             failStop.accept(fault);
             if (fault.isDamage()) {
                 return Status.UNKNOWN
-                        .withDescription("cairn: this peer's store is damaged; run cairn doctor")
+                        .withDescription("cairn: this peer's store is corrupt; run cairn doctor")
                         .asRuntimeException();
             }
         } else {

@@ -4,7 +4,7 @@ import io.cairn.store.model.LogGap;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
-/** The errors about places in logs. Clients parse their texts; see {@code log.proto}. */
+/** The errors about positions and sequence numbers in logs. Clients parse their texts; see {@code log.proto}. */
 public final class LogErrors {
     private LogErrors() {}
 

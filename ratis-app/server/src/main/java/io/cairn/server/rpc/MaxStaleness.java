@@ -24,7 +24,7 @@ public final class MaxStaleness {
         return headers.containsKey(HEADER);
     }
 
-    /** The requested bound, or null if it is not a number of milliseconds. */
+    /** Returns the requested bound, or null if it is not a number of milliseconds. */
     public static @Nullable Duration read(Metadata headers) {
         String text = headers.get(HEADER);
         boolean number = text != null
@@ -34,12 +34,12 @@ public final class MaxStaleness {
         return number ? Duration.ofMillis(Long.parseLong(text)) : null;
     }
 
-    /** A context that exposes the bound to the service. */
+    /** Returns a context that exposes the bound to the service. */
     public static Context context(Duration atMost) {
         return Context.current().withValue(OF_CALL, atMost);
     }
 
-    /** The bound of the current call, or null if unbounded. */
+    /** Returns the bound of the current call, or null if unbounded. */
     public static @Nullable Duration ofCall() {
         return OF_CALL.get();
     }

@@ -14,7 +14,7 @@ public interface PeerInfo {
 
     long term();
 
-    /** The leader's id, or 0 if unknown. */
+    /** Returns the leader's id, or 0 if unknown. */
     long leaderId();
 
     Role role();
@@ -23,9 +23,12 @@ public interface PeerInfo {
         return role() == Role.LISTENER;
     }
 
-    /** Whether the disk hangs, so that a call that must respond had better not access it. */
+    /** Returns whether the disk is stalled. If so, a call that must respond should not access the disk. */
     boolean isDiskStalled();
 
-    /** The status without the store's fields. Accesses the disk unless that is stalled, so do not call it for every request. */
+    /**
+     * Returns the status without the store's fields. This method accesses the disk unless the disk is stalled, so do
+     * not call it for every request.
+     */
     PeerStatusResponse status();
 }

@@ -42,7 +42,7 @@ public final class ReadAttempt {
         this.cancelled = cancelled;
     }
 
-    /** A new spool, which the caller must close. */
+    /** Creates a spool, which the caller must close. */
     public Spool spool() {
         return spools.create(this::awaitDiskSpace);
     }

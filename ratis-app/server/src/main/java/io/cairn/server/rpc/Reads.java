@@ -11,28 +11,28 @@ import org.jspecify.annotations.Nullable;
 /** The interface through which services read. Callers must close the views. Thread-safe; never blocks. */
 public interface Reads {
     /**
-     * A view that holds every write acknowledged before the call, on whichever peer; fails with
+     * Returns a view that holds every write acknowledged before the call, on whichever peer; fails with
      * {@link UnavailableException}. May complete on an RPC thread or the apply thread, so callbacks need their own
      * executor.
      */
     CompletableFuture<View> linearizable();
 
     /**
-     * The local view, if it includes every write acknowledged up to {@code atMost} ago. If this peer cannot prove that
-     * locally, it asks the leader for up to a second, then fails with {@link TooStaleException}.
+     * Returns the local view, if it includes every write acknowledged up to {@code atMost} ago. If this peer cannot
+     * prove that locally, it queries the leader for up to one second, then fails with {@link TooStaleException}.
      */
     CompletableFuture<View> fresh(Duration atMost);
 
-    /** The token signing key in the local state, or null if authentication is off. Cheap. */
+    /** Returns the token signing key in the local state, or null if authentication is off. Cheap. */
     @Nullable
     TokenKey tokenKey();
 
-    /** The current local view: possibly stale, but always consistent. */
+    /** Returns the current local view: possibly stale, but always consistent. */
     View local();
 
     /**
-     * Whether a call of the state machine keeps this peer from applying entries, so that only {@link #local} can
-     * succeed.
+     * Returns whether a call of the state machine keeps this peer from applying entries, so that only {@link #local}
+     * can succeed.
      */
     default boolean isStalled() {
         return false;

@@ -44,14 +44,15 @@ public final class Replies {
     }
 
     /**
-     * A single thread for the current call's replies. Its tasks must be quick and must not throw. A lookup of one key
-     * is cheaper there than a handoff to a read thread, but delays the thread's other calls if it hits the disk.
+     * Returns a single thread for the current call's replies. Its tasks must be quick and must not throw. A lookup of
+     * one key is cheaper there than a handoff to a read thread, but delays the thread's other calls if it hits the
+     * disk.
      */
     public Executor replier() {
         return workers.replier();
     }
 
-    /** The executor for small reads, which queues tasks under the current call's client. */
+    /** Returns the executor for small reads, which queues tasks under the current call's client. */
     public Executor reader() {
         return lane(Lane.SMALL, Caller.ofCall().client());
     }
@@ -162,7 +163,9 @@ public final class Replies {
         result.complete(value);
     }
 
-    /** Responds with a lookup of one key: at once if the view is there, and otherwise on the {@link #replier}. */
+    /**
+     * Responds with a lookup of one key: immediately if the view is available, and otherwise on the {@link #replier}.
+     */
     public <R> void lookUp(CompletableFuture<View> future, StreamObserver<R> call, Function<View, R> response) {
         respond(future, future.isDone() ? Runnable::run : replier(), call, response);
     }
@@ -192,7 +195,7 @@ public final class Replies {
 
     /** Writes a response of unknown size. */
     public interface Encoder {
-        /** Encodes the response. May be called again after the attempt has ended it with an exception. */
+        /** Encodes the response. May be called again after the attempt has aborted it with an exception. */
         void encode(View view, ReadAttempt attempt, ResponseWriter out);
     }
 

@@ -19,17 +19,19 @@ public final class RequestIds implements ServerInterceptor {
     private static final Context.Key<String> OF_CALL = Context.keyWithDefault(NAME, "");
     private static final Pattern FORMAT = Pattern.compile("([0-9]{1,9})-([0-9a-f]{1,16})/([0-9]{1,18})");
 
-    /** The session id as the client sees it. */
+    /** Returns the session id as the client sees it. */
     public static String session(long slot, long nonce) {
         return slot + "-" + Long.toHexString(nonce);
     }
 
-    /** Whether the call being handled on this thread has a request id, well-formed or not. */
+    /** Returns whether the call being handled on this thread has a request id, well-formed or not. */
     public static boolean isPresent() {
         return !OF_CALL.get().isEmpty();
     }
 
-    /** The request id of the call being handled on this thread. Throws the client-facing error if there is none. */
+    /**
+     * Returns the request id of the call being handled on this thread. Throws the client-facing error if there is none.
+     */
     public static RequestId ofCall() {
         Matcher id = FORMAT.matcher(OF_CALL.get());
         if (!id.matches()) {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param bytes etcd's max-request-bytes: the largest Raft log entry that one request may produce
  * @param txnOps etcd's max-txn-ops: maximum operations per transaction
- * @param streams etcd's max-concurrent-streams: maximum calls at once on one connection
+ * @param streams etcd's max-concurrent-streams: maximum concurrent calls on one connection
  */
 public record RequestLimits(int bytes, int txnOps, int streams) {
     /**
@@ -28,12 +28,12 @@ public record RequestLimits(int bytes, int txnOps, int streams) {
         return request.getSerializedSize() > bytes - FRAME_BYTES ? EtcdError.REQUEST_TOO_LARGE : null;
     }
 
-    /** The longest body of a JSON request: the longest message in base64, and some text around it. */
+    /** Returns the longest body of a JSON request: the longest message in base64, and some text around it. */
     public int jsonBytes() {
         return messageBytes() / 2 * 3;
     }
 
-    /** The longest message that a client may send. */
+    /** Returns the longest message that a client may send. */
     public int messageBytes() {
         return bytes + MESSAGE_OVERHEAD_BYTES;
     }

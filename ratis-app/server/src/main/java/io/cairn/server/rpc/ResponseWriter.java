@@ -9,8 +9,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * Encodes a message field by field into a {@link Spool}, so that it never has to be on the heap as a whole. Throws what
- * the spool throws. Not thread-safe.
+ * Encodes a message field by field into a {@link Spool}, so that it never has to be on the heap as a whole. Exceptions
+ * from the spool are propagated. Not thread-safe.
  */
 public final class ResponseWriter implements AutoCloseable {
     /** Larger values bypass the buffer. */
@@ -69,7 +69,7 @@ public final class ResponseWriter implements AutoCloseable {
         return bytes;
     }
 
-    /** The spool with everything written so far; this writer still owns it. */
+    /** Returns the spool with everything written so far; this writer still owns it. */
     public Spool finish() {
         write(out::flush);
         return spool;

@@ -13,13 +13,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** What the gRPC services share. Thread-safe. */
+/** The dependencies that all gRPC services share. Thread-safe. */
 public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, RequestLimits limits, Replies replies) {
     public ServiceContext withProposals(Proposals other) {
         return new ServiceContext(peer, other, reads, limits, replies);
     }
 
-    /** @param revision the store's revision, never the requested one; 0 in responses about the cluster */
+    /**
+     * Returns a response header.
+     *
+     * @param revision the store's revision, never the requested one; 0 in responses about the cluster
+     */
     public ResponseHeader header(long revision) {
         return ResponseHeader.newBuilder()
                 .setClusterId(peer.clusterId())
@@ -43,7 +47,7 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
         return error != null;
     }
 
-    /** A view at the consistency level that the current call asks for. */
+    /** Returns a view at the consistency level that the current call requests. */
     public CompletableFuture<View> view(boolean serializable) {
         Duration atMost = MaxStaleness.ofCall();
         if (!serializable) {
@@ -53,11 +57,11 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
     }
 
     /**
-     * Like {@link #view(boolean)}, for a read that names a revision. A client may have learned the revision from a peer
-     * that is ahead of this peer, so the view lacks the revision only if it was not committed when the call began.
+     * Like {@link #view(boolean)}, for a read at a specific revision. A client may have learned the revision from a
+     * peer that is ahead of this peer, so the view lacks the revision only if it was not committed when the call began.
      * Fails with UNAVAILABLE if this peer cannot ensure that.
      *
-     * @param revision the highest revision that the read names; 0 or less for none
+     * @param revision the highest revision that the read requests; 0 or less for none
      */
     public CompletableFuture<View> view(boolean serializable, long revision) {
         CompletableFuture<View> view = view(serializable);
@@ -78,7 +82,7 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
     private static StatusRuntimeException unconfirmed(long revision) {
         return Status.UNAVAILABLE
                 .withDescription("cairn: this peer has not applied revision " + revision
-                        + " and cannot tell whether it exists; ask another peer")
+                        + " and cannot confirm that it exists; try another peer")
                 .asRuntimeException();
     }
 

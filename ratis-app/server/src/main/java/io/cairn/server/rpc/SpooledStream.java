@@ -32,7 +32,9 @@ public final class SpooledStream extends FilterInputStream implements KnownLengt
         return new SpooledStream(message.open());
     }
 
-    /** Sends an encoded message on a call of the client port, whose marshallers take a spool in place of any response. */
+    /**
+     * Sends an encoded message on a call of the client port, whose marshallers take a spool in place of any response.
+     */
     @SuppressWarnings("unchecked")
     public static void send(Spool message, StreamObserver<?> call) {
         ((StreamObserver<Object>) call).onNext(message);

@@ -1,7 +1,7 @@
 package io.cairn.server.rpc;
 
-/** A service that must end its own streams when the server stops. */
+/** A service that must close its own streams when the server stops. */
 public interface Streaming {
-    /** Ends open streams with a descriptive error and rejects new ones. Thread-safe; returns immediately. */
+    /** Closes open streams with a descriptive error and rejects new ones. Thread-safe; returns immediately. */
     void endStreams();
 }

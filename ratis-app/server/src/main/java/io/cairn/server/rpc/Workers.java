@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  * {@link Lane} of reads have their own threads, so that they cannot delay each other.
  */
 public final class Workers implements AutoCloseable {
-    /** A class of reads, by the amount of data that they read. Within a lane, clients take turns. */
+    /** A class of reads, by the amount of data that they read. Within a lane, clients are served round-robin. */
     public enum Lane {
         /**
          * Reads of a few milliseconds each. They spend some of that time waiting for the disk, so there are more
@@ -97,7 +97,9 @@ public final class Workers implements AutoCloseable {
         replies.add(task);
     }
 
-    /** A single thread for the current call's replies: its event loop if it has one, otherwise the reply thread. */
+    /**
+     * Returns a single thread for the current call's replies: its event loop if it has one, otherwise the reply thread.
+     */
     Executor replier() {
         Executor loop = EventLoops.current();
         return loop != null ? loop : this::reply;
@@ -120,9 +122,9 @@ public final class Workers implements AutoCloseable {
 
     /**
      * Takes replies from the apply thread at the cost of one queue node each. The apply thread finishes a whole batch
-     * at once; waking a thread per command would cost it more than the command did. So one wake-up drains the queue,
-     * and since the replies are sent together, the event loops write many of them with one system call. The queue holds
-     * no more than the commands in flight, which the proposer bounds.
+     * together, and waking a thread per command would cost it more than the command did. One wake-up therefore drains
+     * the queue, and since the replies are sent together, the event loops write many of them with one system call. The
+     * queue holds no more than the commands in flight, which the proposer bounds.
      */
     static final class ReplyQueue implements Runnable {
         private final Queue<Runnable> queue = new ConcurrentLinkedQueue<>();

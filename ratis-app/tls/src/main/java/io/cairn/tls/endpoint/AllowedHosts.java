@@ -36,7 +36,7 @@ record AllowedHosts(Set<String> hosts) implements StrictTrustPolicy.Rule {
                 || name.get(0).equals(IP_ADDRESS) && isForAddress(text, host);
     }
 
-    /** A wildcard matches the first label of a name, as in RFC 6125, section 6.4.3. */
+    /** Matches a DNS name. A wildcard matches the first label, as in RFC 6125, section 6.4.3. */
     private static boolean isForName(String name, String host) {
         int dot = host.indexOf('.');
         return name.equalsIgnoreCase(host)

@@ -73,7 +73,7 @@ public final class AutoTls {
 
     /**
      * Replaces the file atomically. If a power loss undoes the replacement, the files are checked again at the next
-     * start.
+     * startup.
      */
     private static void write(Path file, String text, String permissions) throws IOException {
         Path next = file.resolveSibling(file.getFileName() + ".new");

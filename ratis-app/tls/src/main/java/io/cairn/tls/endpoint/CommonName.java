@@ -13,7 +13,7 @@ import javax.net.ssl.SSLSession;
 public final class CommonName {
     private CommonName() {}
 
-    /** The common name of the remote certificate; empty if there is no certificate or no common name. */
+    /** Returns the common name of the remote certificate; empty if there is no certificate or no common name. */
     public static String of(SSLSession session) {
         try {
             return of((X509Certificate) session.getPeerCertificates()[0]);
@@ -22,7 +22,10 @@ public final class CommonName {
         }
     }
 
-    /** If there are several common names, the last one wins, as in Go. */
+    /**
+     * Returns the certificate's common name, or an empty string. If there are several, returns the last one, as Go
+     * does.
+     */
     static String of(X509Certificate certificate) {
         String last = "";
         try {

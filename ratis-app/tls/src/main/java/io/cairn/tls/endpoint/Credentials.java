@@ -20,7 +20,7 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A port's identity and trust material, as loaded from its files at one moment.
+ * A port's identity and trust material, as loaded from its files at one point in time.
  *
  * @param chain the certificate chain, which begins with the port's own certificate
  * @param revocations the revocation lists; null if none are known
@@ -34,6 +34,8 @@ record Credentials(
     private static final char[] PASSWORD = "memory".toCharArray();
 
     /**
+     * Parses the contents of a port's TLS files.
+     *
      * @param before the revocations in force so far, if any
      * @throws IOException with the file and a human-readable reason
      */

@@ -14,13 +14,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks connections with a handshake in progress. At the limit the oldest connection of the host with the most is closed, so that stalled
- * handshakes cannot lock out other clients. Thread-safe.
+ * Tracks connections with a handshake in progress. At the limit, the oldest connection of the host with the most
+ * handshakes is closed, so that stalled handshakes cannot lock out other clients. Thread-safe.
  */
 public final class Handshakes {
     /**
      * The maximum number of handshakes in progress, each of which holds tens of kilobytes. A handshake takes
-     * milliseconds, so this is enough for all clients of a cluster to connect at once.
+     * milliseconds, so this is enough for all clients of a cluster to connect concurrently.
      */
     static final int MAX = 1000;
 

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The credentials of one port. Polls their files every few seconds. The certificate with its key, the CAs and the
- * revocation lists are reloaded independently, so that one broken file cannot keep a removed CA or a revoked certificate
- * trusted. Thread-safe.
+ * revocation lists are reloaded independently, so that one broken file cannot keep a removed CA or a revoked
+ * certificate trusted. Thread-safe.
  */
 public final class LiveCredentials implements AutoCloseable {
     /** Polling reads only a few kilobytes, and certificates are renewed hours before expiry, not seconds. */
@@ -77,8 +77,8 @@ public final class LiveCredentials implements AutoCloseable {
     }
 
     /**
-     * Like {@link #forClients}, beside these credentials of the peer port. If both ports have the same certificate file,
-     * both hold back the same certificates, so that the mistake does not lock out the clients either.
+     * Like {@link #forClients}, but called on the credentials of the peer port. If both ports use the same certificate
+     * file, both reject the same new certificates, so that a bad certificate does not lock out the clients either.
      */
     public LiveCredentials openClientPort(TlsFiles clientFiles) throws IOException {
         if (peerCheck == null || !clientFiles.certificate().equals(files.certificate())) {
@@ -105,28 +105,28 @@ public final class LiveCredentials implements AutoCloseable {
         changed = action;
     }
 
-    /** Whether the common name of a client's certificate is the client's user name. */
+    /** Returns whether the common name of a client's certificate is the client's user name. */
     public boolean clientCertAuth() {
         return files.clientCertAuth();
     }
 
-    /** Whether the remote side must present a certificate. */
+    /** Returns whether the remote side must present a certificate. */
     public boolean requiresCertificate() {
         return files.requiresCertificate();
     }
 
-    /** Why the current files could not be loaded; empty if they were. */
+    /** Returns the reason why the current files could not be loaded; empty if they were. */
     public String reloadError() {
         return reloadError;
     }
 
-    /** Days until the port's own certificate expires; negative once expired. */
+    /** Returns the days until the port's own certificate expires; negative once expired. */
     public double daysLeft() {
         Duration left = Duration.between(Instant.now(), expiry());
         return (double) left.toSeconds() / Duration.ofDays(1).toSeconds();
     }
 
-    /** Whether a certificate of the port's own chain should have been renewed by now. */
+    /** Returns whether a certificate of the port's own chain should have been renewed by now. */
     public boolean isDueForRenewal(Instant now) {
         return current.chain().stream().map(LiveCredentials::renewalTime).anyMatch(now::isAfter);
     }
@@ -177,7 +177,8 @@ public final class LiveCredentials implements AutoCloseable {
 
     private Credentials load(TlsContents contents, Credentials before) throws IOException {
         Credentials loaded = Credentials.of(contents, files.allowed(), before.revocations());
-        // Only a certificate is ever held back. A removed CA or a revocation applies even if it cuts this peer off.
+        // Only a new certificate can be rejected here. A removed CA or a revocation applies even if it cuts this peer
+        // off.
         if (peerCheck != null && !loaded.chain().equals(before.chain())) {
             peerCheck.checkRenewal(before, loaded);
         }

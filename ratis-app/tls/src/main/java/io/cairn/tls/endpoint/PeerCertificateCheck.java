@@ -24,8 +24,9 @@ import javax.net.ssl.X509TrustManager;
  */
 record PeerCertificateCheck(TlsFiles files, String host, Function<Credentials, X509TrustManager> trust) {
     /**
-     * Requires of a new certificate only what the old one satisfies: the other peers may have other settings, or know
-     * this peer under another host. An old certificate that has expired or was revoked gives way to any new one.
+     * Checks whether a renewed certificate may replace the old one. It must meet only the requirements that the old
+     * certificate meets, because the other peers may have other settings, or know this peer under another host. An old
+     * certificate that has expired or was revoked may be replaced by any new one.
      *
      * @throws IOException if the old certificate should stay in use, with the file and a human-readable reason
      */
@@ -39,7 +40,7 @@ record PeerCertificateCheck(TlsFiles files, String host, Function<Credentials, X
         }
     }
 
-    /** Why other peers would reject the certificate; empty if they would accept it. */
+    /** Returns the reason why other peers would reject the certificate; empty if they would accept it. */
     Optional<String> rejection(Credentials credentials) {
         return namesHost(credentials) ? verify(credentials) : Optional.of(describe("it is not valid for " + host));
     }
@@ -70,7 +71,10 @@ record PeerCertificateCheck(TlsFiles files, String host, Function<Credentials, X
         return "other peers would reject " + files.certificate() + ": " + reason;
     }
 
-    /** The JDK's messages for the common mistakes name its own classes rather than the mistake. */
+    /**
+     * Describes a validation failure. For the common errors, the JDK's messages name its own classes rather than the
+     * cause.
+     */
     private static String reason(Throwable failure) {
         if (failure instanceof CertificateExpiredException) {
             return "it has expired";

@@ -58,7 +58,7 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StrictTrust
         return new Revocations(Stream.concat(lists.stream(), kept).toList(), verified);
     }
 
-    /** The chain that the remote side presented; throws if there is none. */
+    /** Returns the chain that the remote side presented; throws if there is none. */
     static X509Certificate[] peerChain(SSLSession session) throws SSLPeerUnverifiedException {
         return Stream.of(session.getPeerCertificates())
                 .map(X509Certificate.class::cast)
@@ -91,7 +91,7 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StrictTrust
         }
     }
 
-    /** The earliest next-update time of the CRLs; empty if none has one. */
+    /** Returns the earliest next-update time of the CRLs; empty if none has one. */
     Optional<Instant> nextUpdate() {
         return lists.stream()
                 .map(X509CRL::getNextUpdate)

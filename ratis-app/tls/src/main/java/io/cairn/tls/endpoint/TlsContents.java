@@ -8,7 +8,7 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
-/** The files of one port, read at one moment. Compared byte for byte. */
+/** The files of one port, read at one point in time. Instances are compared byte for byte. */
 record TlsContents(
         Content certificate,
         Content key,

@@ -96,7 +96,7 @@ public final class TlsEndpoint {
         credentials.onChange(this::closeUntrusted);
     }
 
-    /** Whether the common name of a client's certificate is the client's user name. */
+    /** Returns whether the common name of a client's certificate is the client's user name. */
     public boolean clientCertAuth() {
         return credentials.clientCertAuth();
     }
@@ -144,7 +144,7 @@ public final class TlsEndpoint {
 
     /**
      * Closes connections that are no longer trusted. Revalidates chains only if a CA was removed: a routine renewal
-     * must not end connections that have outlived their certificate.
+     * must not close connections that have outlived their certificate.
      */
     private void closeUntrusted(Credentials before) {
         boolean removed = !List.of(credentials.current().trust().getAcceptedIssuers())
@@ -222,8 +222,8 @@ public final class TlsEndpoint {
     }
 
     /**
-     * BoringSSL is faster, especially after startup, but supports fewer cipher suites and key types than Go's TLS and
-     * the JDK's.
+     * Selects the TLS provider. BoringSSL is faster, especially after startup, but supports fewer cipher suites and key
+     * types than Go's TLS and the JDK's.
      */
     private SslProvider provider(Credentials current) {
         Stream<X509Certificate> certificates = credentials.requiresCertificate()
@@ -236,14 +236,17 @@ public final class TlsEndpoint {
         return supported ? SslProvider.OPENSSL : SslProvider.JDK;
     }
 
-    /** Whether BoringSSL accepts signatures by such a key: RSA, or a curve of at most 384 bits. */
+    /** Returns whether BoringSSL accepts signatures by such a key: RSA, or a curve of at most 384 bits. */
     private static boolean isSupported(PublicKey key) {
         return key instanceof RSAPublicKey
                 || key instanceof ECPublicKey curve
                         && curve.getParams().getCurve().getField().getFieldSize() <= P_384_BITS;
     }
 
-    /** As in Go, the TLS 1.3 suites are all secure and not configurable. Only older suites name a key exchange. */
+    /**
+     * Returns the cipher suites to enable. As in Go, the TLS 1.3 suites are all secure and not configurable. Only older
+     * suites name a key exchange.
+     */
     private List<String> cipherSuites() {
         if (protocols.cipherSuites().isEmpty()) {
             return Http2SecurityUtil.CIPHERS;

@@ -23,7 +23,7 @@ public record TlsFiles(
         AllowedCertificates allowed,
         boolean automatic) {
 
-    /** Whether the remote side must present a certificate. As in etcd, configuring a CA implies this. */
+    /** Returns whether the remote side must present a certificate. As in etcd, configuring a CA implies this. */
     public boolean requiresCertificate() {
         return clientCertAuth || authorities != null;
     }

@@ -288,7 +288,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
         });
     }
 
-    /** The response to every change has a header and nothing else. */
+    /** Returns the response with its header set. The response to an auth change has no other fields. */
     @SuppressWarnings("unchecked") // A message's builder builds messages of the same type.
     private <R extends Message> R withHeader(R empty, long revision) {
         FieldDescriptor header = empty.getDescriptorForType().findFieldByName("header");

@@ -20,7 +20,10 @@ final class AuthValidation {
         return name.isEmpty() ? EtcdError.ROLE_NAME_EMPTY : null;
     }
 
-    /** etcd would keep a permission of an unknown type, which then permits nothing; here it is rejected. */
+    /**
+     * Validates a grant. Unlike etcd, which stores a permission of an unknown type that then permits nothing, Cairn
+     * rejects such a permission.
+     */
     static @Nullable EtcdError check(AuthRoleGrantPermissionRequest request) {
         if (!request.hasPerm()) {
             return EtcdError.PERMISSION_NOT_GIVEN;

@@ -11,10 +11,10 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Passwords that wait to be hashed. A client that logs in is not authenticated yet and can open any number of
- * connections, so fairness between clients is not enough. Turns are taken on three levels, least recently served first:
- * between logins and new passwords, then between addresses, then between the connections and the user names of one
- * address.
+ * A fair queue of the passwords that are waiting to be hashed. A client that logs in is not authenticated yet and can
+ * open any number of connections, so fairness between clients is not enough. The queue serves the least recently served
+ * group first, on three levels: between logins and new passwords, then between addresses, then between the connections
+ * and the user names of one address.
  *
  * <p>The owner bounds the queue with {@link #pollLongest}. Not thread-safe. Polling takes linear time, which is
  * negligible compared with one hash.
@@ -64,7 +64,11 @@ final class HashQueue<T> {
     private long turn;
     private long arrivals;
 
-    /** @param user the name as the client gave it; whether there is such a user must not matter */
+    /**
+     * Adds an item to the queue.
+     *
+     * @param user the user name that the client sent. Scheduling must not depend on whether that user exists
+     */
     void add(Kind kind, ClientId client, String user, T item) {
         Object address = client instanceof ClientId.Connection connection
                 ? connection.address().getHostString()
@@ -86,7 +90,7 @@ final class HashQueue<T> {
         return group;
     }
 
-    /** Removes the item whose turn is next; null if the queue is empty. */
+    /** Removes and returns the next item to serve, or returns null if the queue is empty. */
     @Nullable
     T poll() {
         if (entries.isEmpty()) {

@@ -15,12 +15,12 @@ import org.jspecify.annotations.Nullable;
 public record JwtOptions(
         String method, @Nullable Path privateKey, @Nullable Path publicKey, Duration lifetime) {
 
-    /** Whether one secret both signs and verifies. */
+    /** Returns whether one secret both signs and verifies. */
     public boolean hasSharedSecret() {
         return method.startsWith("HS");
     }
 
-    /** The JDK name of the key pair's algorithm. */
+    /** Returns the JDK name of the key pair's algorithm. */
     public String keyAlgorithm() {
         return switch (method.substring(0, 2)) {
             case "ES" -> "EC";

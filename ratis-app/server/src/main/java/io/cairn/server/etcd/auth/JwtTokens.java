@@ -41,8 +41,7 @@ final class JwtTokens implements Tokens {
     static final int TOKEN_MAX_CHARS = 4096;
 
     /**
-     * Checking a signature takes far longer than a request, so the result is cached. This many entries take about 10
-     * MB.
+     * Checking a signature takes far longer than a request, so the result is cached. A full cache takes about 10 MB.
      */
     private static final int VERIFIED_MAX = 10_000;
 
@@ -77,7 +76,7 @@ final class JwtTokens implements Tokens {
         try {
             return token.getCompactSerialization();
         } catch (JoseException e) {
-            throw new IllegalStateException("the key was checked at the start", e);
+            throw new IllegalStateException("the key was checked at startup", e);
         }
     }
 
@@ -92,7 +91,7 @@ final class JwtTokens implements Tokens {
                 || claims.authRevision() < auth.revision()) {
             return null;
         }
-        // The principal includes the password's ID, so that a password change also ends open watches and rejects
+        // The principal includes the password's ID, so that a password change also cancels open watches and rejects
         // in-flight writes.
         PasswordHash password = auth.passwordOf(claims.user());
         return password == null ? null : new Principal(claims.user(), password.id());
@@ -124,7 +123,7 @@ final class JwtTokens implements Tokens {
     /**
      * The keys of {@link JwtTokens}.
      *
-     * @param signing null if another program signs the tokens
+     * @param signing the signing key, or null if another application signs the tokens
      */
     record JwtKeys(@Nullable Key signing, Key verifying) {
         /** @throws IOException with a one-line message for the operator */

@@ -22,8 +22,8 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
             Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
 
     /**
-     * A retriable error, unlike etcd's rejection: the password may be newer than this peer's state, so clients try
-     * another peer.
+     * The error for credentials that were checked against local state only. Unlike etcd's rejection, it is retriable,
+     * because the password may be newer than this peer's state. Clients then try another peer.
      */
     private static final Status UNCONFIRMED_REJECTION = Status.UNAVAILABLE.withDescription(
             "cairn: no leader, and the user ID or password is invalid in this peer's last state");
@@ -35,10 +35,10 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
     private record Credentials(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
 
     /**
-     * Checks the password and issues a token, or fails with the client-facing error. Sees every earlier password
-     * change, made through any peer, unless this peer has no leader or its state machine has stalled: then the peer's
-     * local state is used, so that operators can diagnose an outage. A token for a former password is accepted only
-     * against a state in which that password was current, and never to change keys, users or members.
+     * Checks the password and issues a token, or fails with the client-facing error. The check sees every earlier
+     * password change, made through any peer. As an exception, a peer that has no leader or whose state machine has
+     * stalled uses its local state, so that operators can diagnose an outage. A token for a former password is accepted
+     * only against a state in which that password was current, and never to change keys, users or members.
      */
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         Function<View, Credentials> query = view -> credentials(view, user);
@@ -83,7 +83,7 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
                 }));
     }
 
-    /** Whether a login failed because of the credentials rather than the state of the cluster. */
+    /** Returns whether a login failed because of the credentials rather than the state of the cluster. */
     static boolean isRejection(@Nullable Throwable failure) {
         return cause(failure) instanceof StatusRuntimeException status
                 && List.of(NO_PASSWORD_USER, UNCONFIRMED_REJECTION, EtcdError.AUTH_FAILED.status())

@@ -19,20 +19,22 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes and checks passwords with bcrypt, which is slow on purpose, on threads of its own. A password waits in a
- * {@link HashQueue} until its turn comes or its requester cancels. Thread-safe; never blocks.
+ * Hashes and checks passwords with bcrypt, which is slow on purpose, on dedicated threads. A password waits in a
+ * {@link HashQueue} until it is served or its requester cancels. Thread-safe; never blocks.
  */
 public final class Passwords implements AutoCloseable {
     /** bcrypt ignores bytes beyond this length. */
     private static final int MAX_BYTES = 72;
 
     /**
-     * Enough for a fleet of clients that start at once. At the default cost, a full queue is minutes of work for one
-     * thread.
+     * The queue capacity, which is enough for a fleet of clients that start at the same time. At the default cost, a
+     * full queue is minutes of work for one thread.
      */
     static final int WAITING_MAX = 4096;
 
-    /** At most half the cores: guessing passwords or adding users must not slow down other clients. */
+    /**
+     * Hashing uses at most half the cores, because guessing passwords or adding users must not slow down other clients.
+     */
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     private final int cost;
@@ -69,7 +71,10 @@ public final class Passwords implements AutoCloseable {
                 String.format(Locale.ROOT, "$2a$%02d$abcdefghijklmnopqrstuuAbcdefghijklmnopqrstuvwxyz01234", cost)));
     }
 
-    /** Fails with etcd's error for a password that is too long, and with "too many requests" if the queue is full. */
+    /**
+     * Hashes a new password. Fails with etcd's error for a password that is too long, and with "too many requests" if
+     * the queue is full.
+     */
     CompletableFuture<PasswordHash> hash(Requester requester, String password) {
         byte[] bytes = password.getBytes(StandardCharsets.UTF_8);
         if (bytes.length > MAX_BYTES) {
@@ -81,7 +86,8 @@ public final class Passwords implements AutoCloseable {
     }
 
     /**
-     * Whether the password matches. Takes equally long without a hash, so that timing does not reveal user names.
+     * Returns whether the password matches. The check takes equally long if the user does not exist, so that timing
+     * does not reveal user names.
      *
      * @param hash null if there is no such user
      */
@@ -120,7 +126,7 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
-    /** Drops all jobs whose requester has cancelled, so that they cost neither a hash nor a place in the queue. */
+    /** Drops all jobs whose requester has cancelled, so that they cost neither a hash nor a slot in the queue. */
     private @Nullable Job<?> next() {
         List<Job<?>> cancelled;
         Job<?> next;
@@ -133,7 +139,7 @@ public final class Passwords implements AutoCloseable {
     }
 
     private PasswordHash hash(byte[] password) {
-        // The length was checked above; the library's own strategies would cut or reject the 72nd byte.
+        // The length was checked above; the library's own strategies would truncate or reject the 72nd byte.
         BCrypt.Hasher hasher = BCrypt.with(LongPasswordStrategies.none());
         return new PasswordHash(Bytes.unsafeWrap(hasher.hash(cost, password)));
     }

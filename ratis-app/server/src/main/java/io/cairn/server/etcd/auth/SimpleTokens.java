@@ -29,7 +29,10 @@ public final class SimpleTokens implements Tokens {
     private static final String ALGORITHM = "HmacSHA256";
     private static final char SEPARATOR = '.';
 
-    /** Tokens beyond this limit, or beyond their user's share of it, are not renewed by use. Each entry costs a few hundred bytes. */
+    /**
+     * The maximum number of tokens that this peer tracks. Tokens beyond this limit, or beyond their user's share of it,
+     * are not renewed by use. Each entry costs a few hundred bytes.
+     */
     private static final int REMEMBERED_MAX = 100_000;
 
     /** A token that was used on this peer. */

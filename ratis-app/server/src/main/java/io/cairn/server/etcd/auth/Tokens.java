@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 /** Issues and verifies the tokens that clients get at login and send with each call. Thread-safe. */
 public sealed interface Tokens permits SimpleTokens, JwtTokens {
     /**
-     * The implementation that {@code --auth-token} selects.
+     * Returns the implementation that {@code --auth-token} selects.
      *
      * @throws IOException with a one-line message for the operator, when the keys cannot be used
      */
@@ -22,7 +22,7 @@ public sealed interface Tokens permits SimpleTokens, JwtTokens {
     }
 
     /**
-     * A new token for a user whose password was checked.
+     * Issues a token for a user whose password was checked.
      *
      * @param authRevision the auth revision of the state that the key and the password were read from
      */

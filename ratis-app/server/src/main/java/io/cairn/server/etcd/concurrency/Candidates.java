@@ -41,7 +41,11 @@ record Candidates(Bytes prefix, KeyRange range) {
         return byAge(Range.Order.ASCEND, 0);
     }
 
-    /** @param maxCreated maximum create revision, inclusive */
+    /**
+     * Returns the read that finds the newest candidate up to a create revision.
+     *
+     * @param maxCreated the maximum create revision, inclusive
+     */
     Range newest(long maxCreated) {
         return byAge(Range.Order.DESCEND, maxCreated);
     }

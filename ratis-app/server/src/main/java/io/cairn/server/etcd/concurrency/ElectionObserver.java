@@ -94,7 +94,7 @@ final class ElectionObserver {
         }
     }
 
-    /** A put of the leader's key is sent as an update; a delete means that the leader changes. */
+    /** Sends a put of the leader's key as an update. Returns true for a delete, which changes the leader. */
     private boolean isLast(Event event) {
         if (!event.deleted()) {
             send(event.revision(), event.kv());

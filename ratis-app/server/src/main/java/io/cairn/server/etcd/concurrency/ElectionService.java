@@ -107,7 +107,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         return !named || leader.getKey().isEmpty();
     }
 
-    /** The elections as the current call's caller sees them. */
+    /** Returns an {@link Elections} that acts on behalf of the current call's caller. */
     private Elections elections() {
         return new Elections(new LeasedKeyQueue(context, leases, pump));
     }

@@ -30,8 +30,8 @@ record Elections(LeasedKeyQueue candidacy) {
     record Elected(Candidate candidate, long revision) {}
 
     /**
-     * Completes when the client is elected; fails if its lease ends first. Deletes the key if the client cancels the
-     * call.
+     * Enters an election. The future completes when the client is elected, and fails if its lease expires or is revoked
+     * first. Deletes the key if the client cancels the call.
      */
     CompletableFuture<Elected> campaign(Bytes name, long lease, Bytes value, CompletableFuture<Void> cancelled) {
         Candidates candidates = Candidates.of(name);
@@ -85,7 +85,10 @@ record Elections(LeasedKeyQueue candidacy) {
         });
     }
 
-    /** Grants a lease if none is given, like etcd, which creates a session for each call. */
+    /**
+     * Sets the value of a candidate that a client has specified. If the lease is 0, grants a lease first, because etcd
+     * creates a session for each call.
+     */
     CompletableFuture<Long> proclaim(Bytes key, long lease, long created, Bytes value) {
         return candidacy.lease(lease).thenCompose(own -> proclaim(new Candidate(key, own, created), value));
     }
@@ -101,7 +104,7 @@ record Elections(LeasedKeyQueue candidacy) {
                 List.of(Candidates.createdAt(candidate.key(), candidate.created())), List.of(operation), List.of());
     }
 
-    /** The leader's key, if there is a leader. */
+    /** Looks up the leader's key. The result has no key if there is no leader. */
     CompletableFuture<Candidates.Found> leader(Bytes name) {
         return candidacy.find(Candidates.of(name).oldest());
     }

@@ -37,7 +37,9 @@ final class KeyWatch implements WatchListener {
     }
 
     /**
-     * @param from first revision
+     * Opens a watch on behalf of the caller.
+     *
+     * @param from the first revision to watch
      * @param last called with each event on the pump thread; returns true to end the watch
      * @param ready whether an event can be accepted now; after false, the owner must call {@link WatchStream#ready}
      *     later

@@ -24,7 +24,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** Logic shared by locks and elections: a key attached to a lease, and waiting until all older keys are deleted. */
+/**
+ * The queue that implements locks and elections. Each client creates a key that is attached to a lease, and waits until
+ * all older keys are deleted.
+ */
 final class LeasedKeyQueue {
     /** etcd's TTL for the lease granted to callers that supply none. That lease is not kept alive. */
     private static final long OWN_LEASE_SECONDS = 60;
@@ -78,8 +81,8 @@ final class LeasedKeyQueue {
     }
 
     /**
-     * Deletes the key of a client that has gone away, unless it was recreated. If this fails, the key expires with its
-     * lease.
+     * Deletes the key of a client that has disconnected, unless it was recreated. If this fails, the key expires with
+     * its lease.
      */
     void withdraw(Bytes key, long created) {
         Txn withdraw = new Txn(
@@ -90,7 +93,7 @@ final class LeasedKeyQueue {
     }
 
     /**
-     * A candidate's place in the queue at one revision.
+     * A candidate's position in the queue at one revision.
      *
      * @param exists whether the candidate's key still exists; the key is deleted with the lease
      * @param predecessor the newest older candidate, or null if it is this candidate's turn

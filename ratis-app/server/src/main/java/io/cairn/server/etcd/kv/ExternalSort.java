@@ -21,11 +21,14 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExternalSort implements AutoCloseable {
     /**
-     * The heap size of one run. It exceeds the limit for a read in the first lane, so that small sorts need no spool.
+     * The heap size of one run. It exceeds the size limit of the lane for small reads, so that small sorts need no
+     * spool.
      */
     static final long RUN_BYTES = 1 << 20;
 
-    /** A gigabyte takes five passes, with four values in memory. */
+    /**
+     * The number of runs that are merged at a time. Sorting a gigabyte takes five passes, with four values in memory.
+     */
     private static final int FAN_IN = 4;
 
     private static final int KEY_VALUE_BYTES = 128;
@@ -61,7 +64,7 @@ final class ExternalSort implements AutoCloseable {
         }
     }
 
-    /** Passes on the key-values in order. Call it once. */
+    /** Passes the key-values to the consumer in sorted order. Call it once. */
     void drainTo(Consumer<KeyValue> sorted) {
         if (runs.isEmpty()) {
             drainBuffer(sorted);

@@ -86,7 +86,7 @@ final class KvRequests {
         };
     }
 
-    /** A target union that does not match the target reads as 0 or empty, as in etcd. */
+    /** Converts a comparison. As in etcd, an operand of the wrong type for the target counts as 0 or empty. */
     private static Compare compare(io.cairn.api.etcd.Compare compare) {
         KeyRange range = KeyRange.of(fromWire(compare.getKey()), fromWire(compare.getRangeEnd()));
         Compare.Result result = result(compare.getResult());

@@ -115,7 +115,7 @@ public final class KvResponses {
                 .build();
     }
 
-    /** The header of an operation's response inside a transaction. */
+    /** Returns the header of an operation's response inside a transaction. */
     static ResponseHeader innerHeader(long revision) {
         return ResponseHeader.newBuilder().setRevision(revision).build();
     }

@@ -38,10 +38,16 @@ import java.util.function.Function;
 
 /** etcd's KV service. Handlers run on event loops and never block. */
 public final class KvService extends KVGrpc.KVImplBase {
-    /** Deleting the rows of a huge compaction takes minutes; a client that waits longer has its own deadline. */
+    /**
+     * How long a physical compaction call waits for the rows to be deleted, which takes minutes for a huge compaction.
+     * A client can set its own deadline.
+     */
     private static final long PHYSICAL_WAIT_MINUTES = 10;
 
-    /** A version that was current so few revisions ago is likely in memory. Older ones may take several reads of the disk. */
+    /**
+     * A read up to this many revisions back is likely served from memory. A read of an older revision may take several
+     * disk reads.
+     */
     private static final long RECENT_REVISIONS = 1000;
 
     private final ServiceContext context;
@@ -82,7 +88,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         }
     }
 
-    /** Whether the read is so cheap that it need not take its turn on a read thread. */
+    /** Returns whether the read is so cheap that it need not be queued for a read thread. */
     private boolean isLookup(Range range) {
         if (!range.range().isSingle() || range.revision() <= 0) {
             return range.range().isSingle();
@@ -185,7 +191,10 @@ public final class KvService extends KVGrpc.KVImplBase {
         replies.write(outcome, call, responses::compact);
     }
 
-    /** Waits even if the revision was already compacted: that compaction may still be deleting rows. */
+    /**
+     * Waits until the compacted rows are deleted. It also waits if the revision was already compacted, because that
+     * compaction may still be deleting rows.
+     */
     private CompletableFuture<Outcome> afterDeletion(Caller caller, long revision, Outcome applied) {
         EtcdError error = applied instanceof Outcome.Rejected rejected ? EtcdError.of(rejected.reason()) : null;
         if (error != null && error != EtcdError.COMPACTED) {
@@ -213,7 +222,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         replies.write(outcome, call, response);
     }
 
-    /** As in etcd, a permission error takes precedence over NO_SPACE. */
+    /** Returns the exception for a failed write. As in etcd, a permission error takes precedence over NO_SPACE. */
     private RuntimeException failed(Caller caller, Command command, Throwable failure) {
         if (failure instanceof UnavailableException unavailable
                 && unavailable.reason() == UnavailableException.Reason.NO_SPACE) {

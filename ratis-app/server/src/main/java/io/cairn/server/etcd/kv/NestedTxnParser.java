@@ -66,7 +66,10 @@ public final class NestedTxnParser implements MethodDescriptor.PrototypeMarshall
         return deep.stream(request);
     }
 
-    /** A request too deep to parse also has more operations on one path than etcd allows. */
+    /**
+     * Parses a transaction. A request that is nested too deeply gets etcd's "too many operations" error, because it
+     * also has more operations on one path than etcd allows.
+     */
     @Override
     public TxnRequest parse(InputStream message) {
         try {

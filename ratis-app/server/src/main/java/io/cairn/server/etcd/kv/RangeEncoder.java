@@ -26,7 +26,9 @@ record RangeEncoder(View view, ReadAttempt attempt, ServiceContext context) {
         return range(range, context.header(view.revision()), out);
     }
 
-    /** Writes the {@link TxnResponse} of a transaction that has only ranges, and returns its outcome without the keys. */
+    /**
+     * Writes the {@link TxnResponse} of a transaction that has only ranges, and returns its outcome without the keys.
+     */
     Outcome txn(Txn txn, ResponseWriter out) {
         Outcome.Txn branch = (Outcome.Txn) Replies.accepted(view.branch(txn, this::examined));
         out.merge(TxnResponse.newBuilder()
@@ -77,7 +79,7 @@ record RangeEncoder(View view, ReadAttempt attempt, ServiceContext context) {
         attempt.count(0);
     }
 
-    /** Writes the candidates that are within the limit. */
+    /** Writes key-values to the response until the range's limit is reached. */
     private static final class Results implements Consumer<KeyValue> {
         private final Range range;
         private final ResponseWriter out;

@@ -58,7 +58,7 @@ final class RangeStream {
         this.call = call;
     }
 
-    /** Why an otherwise valid range request cannot be streamed, or null if it can. */
+    /** Returns the reason why an otherwise valid range request cannot be streamed, or null if it can. */
     static @Nullable Status check(RangeRequest request) {
         boolean ascending = request.getSortOrder() == RangeRequest.SortOrder.ASCEND
                 && request.getSortTarget() == RangeRequest.SortTarget.KEY;
@@ -96,7 +96,7 @@ final class RangeStream {
         }
     }
 
-    /** Sends one chunk, then requeues so that other reads get their turn. */
+    /** Sends one chunk, then requeues so that other reads can run. */
     private void step() {
         if (call.isReady()) {
             send();

@@ -31,7 +31,10 @@ import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
 
-/** cairn.v1.Session: the writes of the KV service, applied once however often they are sent. Never blocks. */
+/**
+ * Implements cairn.v1.Session, which offers the writes of the KV service and applies each write only once, even if the
+ * client retries it. Never blocks.
+ */
 public final class SessionService implements SessionGrpc.AsyncService, BindableService {
     private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
 

@@ -37,7 +37,7 @@ final class TxnKeys {
         this.checks = checks;
     }
 
-    /** Returns the error, or null if valid. The transaction has passed the other checks. */
+    /** Returns the error, or null if valid. The transaction must already have passed the other checks. */
     static @Nullable EtcdError check(TxnRequest request) {
         if (isSimple(request.getSuccessList()) && isSimple(request.getFailureList())) {
             return null;
@@ -49,7 +49,10 @@ final class TxnKeys {
         return checks.get() > CHECKS_MAX ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.DUPLICATE_KEY;
     }
 
-    /** A single non-nested operation cannot conflict. Nearly all real transactions have this shape. */
+    /**
+     * Returns whether the branch has at most one operation, which is not nested. Such a branch cannot conflict. Nearly
+     * all real transactions have this shape.
+     */
     private static boolean isSimple(List<RequestOp> branch) {
         return branch.isEmpty() || branch.size() == 1 && !branch.get(0).hasRequestTxn();
     }
@@ -104,8 +107,8 @@ final class TxnKeys {
     }
 
     /**
-     * A set of keys as disjoint half open intervals, so that a transaction with many deletes and many puts is checked
-     * in n log n.
+     * A set of keys as disjoint half-open intervals, so that a transaction with many deletes and many puts is checked
+     * in O(n log n) time.
      */
     static final class DeletedKeys {
         private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
@@ -115,8 +118,8 @@ final class TxnKeys {
         private final TreeMap<ByteString, ByteString> intervals = new TreeMap<>(ORDER);
 
         /**
-         * The end is taken literally, so an open end (one zero byte) is an empty interval: etcd does not notice puts
-         * that such a delete covers, and its clients may rely on that.
+         * Adds the keys of a delete. The range end is taken literally, so an open end (one zero byte) gives an empty
+         * interval. etcd does not detect the puts that such a delete covers, and its clients may rely on that.
          */
         void add(DeleteRangeRequest delete) {
             ByteString key = delete.getKey();

@@ -11,25 +11,36 @@ import org.jspecify.annotations.Nullable;
 
 /** etcd's checks of a transaction before it reaches the Raft log. Null means the request is valid. */
 final class TxnValidation {
-    /** Nesting that etcd's default max-txn-ops allows; {@link NestedTxnParser} sizes the parser's limit by it. */
+    /**
+     * The nesting depth that etcd's default max-txn-ops allows. {@link NestedTxnParser} derives its limit from this
+     * value.
+     */
     static final int MAX_DEPTH = 128;
 
     private TxnValidation() {}
 
-    /** @param maxOps etcd's max-txn-ops: bounds each list, and with nesting the sum along each path */
+    /**
+     * Returns the error for an invalid transaction, or null if it is valid.
+     *
+     * @param maxOps etcd's max-txn-ops, which limits the length of each list and the sum of the lengths along each path
+     *     of nested transactions
+     */
     static @Nullable EtcdError check(TxnRequest request, int maxOps) {
         EtcdError error = checkOps(request, maxOps, 1);
         return error != null ? error : TxnKeys.check(request);
     }
 
-    /** True when both branches hold nothing but ranges; a nested transaction, whatever is in it, counts as a write. */
+    /**
+     * Returns whether both branches contain only ranges. A nested transaction counts as a write, whatever it contains.
+     */
     static boolean isReadOnly(TxnRequest request) {
         return onlyRanges(request.getSuccessList()) && onlyRanges(request.getFailureList());
     }
 
     /**
-     * Whether a read-only transaction has one range and nothing else, as those of etcd's STM do, and responds as that range would by itself.
-     * A negative revision means the latest only outside a transaction.
+     * Returns whether a read-only transaction consists of a single range, like the reads of etcd's STM, and can be
+     * served as a plain range. A range with a negative revision does not qualify, because that means the latest
+     * revision only outside a transaction.
      */
     static boolean isOneRange(TxnRequest request) {
         return request.getCompareCount() == 0
@@ -38,12 +49,12 @@ final class TxnValidation {
                 && request.getSuccess(0).getRequestRange().getRevision() >= 0;
     }
 
-    /** Whether a read-only transaction may be served from local state: true if every range is serializable. */
+    /** Returns whether a read-only transaction may be served from local state: true if every range is serializable. */
     static boolean isSerializable(TxnRequest request) {
         return onlySerializable(request.getSuccessList()) && onlySerializable(request.getFailureList());
     }
 
-    /** The highest revision that a range of a read-only transaction names, in either branch; 0 if none does. */
+    /** Returns the highest revision that a range of a read-only transaction names, in either branch; 0 if none does. */
     static long highestRevision(TxnRequest request) {
         return Math.max(highestRevision(request.getSuccessList()), highestRevision(request.getFailureList()));
     }

@@ -27,17 +27,17 @@ final class Deadlines {
             return lease;
         }
 
-        /** The expiry time or, once the expiry has been proposed, the retry time. */
+        /** Returns the expiry time or, once the expiry has been proposed, the retry time. */
         long at() {
             return at;
         }
 
-        /** Whether the lease's expiry has been proposed; if so, the lease cannot be renewed in this term. */
+        /** Returns whether the lease's expiry has been proposed; if so, the lease cannot be renewed in this term. */
         boolean expiring() {
             return attempts > 0;
         }
 
-        /** Whether the deadline is only this leader's assumption, with no renewal in this term. */
+        /** Returns whether the deadline is only this leader's assumption, with no renewal in this term. */
         boolean assumed() {
             return assumed;
         }
@@ -60,7 +60,7 @@ final class Deadlines {
         return entry;
     }
 
-    /** Like {@link #start}, for a lease inherited from an earlier leader. */
+    /** Starts an assumed deadline for a lease inherited from an earlier leader. */
     void assume(Lease lease, long at) {
         start(lease, at).assumed = true;
     }
@@ -107,12 +107,12 @@ final class Deadlines {
         return due;
     }
 
-    /** The leases that are due, earliest first. Changes nothing. */
+    /** Returns the leases that are due, earliest first. Changes nothing. */
     List<Entry> due(long now) {
         return byTime.stream().takeWhile(entry -> entry.at <= now).toList();
     }
 
-    /** The next deadline, or {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the next deadline, or {@link Long#MAX_VALUE} if there is none. */
     long next() {
         return byTime.isEmpty() ? Long.MAX_VALUE : byTime.first().at;
     }

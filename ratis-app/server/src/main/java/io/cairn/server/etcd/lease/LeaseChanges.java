@@ -33,7 +33,10 @@ final class LeaseChanges {
         }
     }
 
-    /** A full queue drops changes, so a lessor that is still loading the leases must start over. */
+    /**
+     * Returns whether the queue is full. A full queue drops changes, so a lessor that is still loading the leases must
+     * start over.
+     */
     boolean isFull() {
         return count.get() >= LeaseLimits.CHANGES_MAX;
     }
@@ -73,7 +76,7 @@ final class LeaseChanges {
 
     /** A change that the lessor needs to see, in Raft log order. */
     sealed interface LeaseChange {
-        /** The index of the entry that caused the change. */
+        /** Returns the index of the entry that caused the change. */
         long index();
 
         /** @param atMillis the time at which this peer applied the grant */

@@ -9,7 +9,10 @@ import java.security.SecureRandom;
 public final class LeaseIds {
     private final SecureRandom random = new SecureRandom();
 
-    /** A positive id. 63 random bits make a collision unlikely; the second grant would be rejected. */
+    /**
+     * Returns a positive id. With 63 random bits a collision is unlikely, and it would only cause the second grant to
+     * be rejected.
+     */
     public long next() {
         return random.nextLong(1, Long.MAX_VALUE);
     }

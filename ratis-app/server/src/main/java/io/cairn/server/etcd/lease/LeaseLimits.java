@@ -19,7 +19,10 @@ final class LeaseLimits {
 
     static final Duration BACKOFF_MAX = Duration.ofSeconds(4);
 
-    /** Maximum queued changes, beyond which the apply thread drains the queue itself. On the order of 10 MB. */
+    /**
+     * The maximum number of queued changes, which take about 10 MB. Beyond this limit, the apply thread drains the
+     * queue itself.
+     */
     static final int CHANGES_MAX = 200_000;
 
     /**
@@ -33,7 +36,7 @@ final class LeaseLimits {
     /** Timeout of a call to the leader, after which it is retried on the current leader. */
     static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Same as the write timeout. */
+    /** The timeout of a client's lease request, including retries. It equals the write timeout. */
     static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     /** Delay before retrying a request that got no result. */

@@ -18,8 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Rejects lease grants beyond the number of leases that this peer could hold as the leader, since the leader keeps
- * every deadline on its heap. Otherwise each new leader would run out of memory in turn. Each user has a share of that number. Grants that are already in
- * flight may exceed the limit. Thread-safe.
+ * every deadline on its heap. Otherwise each new leader would run out of memory in turn. Each user has a share of that
+ * number. Grants that are already in flight may exceed the limit. Thread-safe.
  */
 final class LeaseQuota implements Proposals {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseQuota.class);
@@ -46,7 +46,8 @@ final class LeaseQuota implements Proposals {
         if (isOverQuota(command)) {
             if (warned.compareAndSet(false, true)) {
                 LOG.warn(
-                        "rejecting new leases of {}: there are {}, and --memory-limit allows {} for all users",
+                        "rejecting new leases from {}: the cluster has {} leases, and --memory-limit allows {},"
+                                + " which all users share",
                         requester.client(),
                         leases.get(),
                         leasesMax);
@@ -67,7 +68,10 @@ final class LeaseQuota implements Proposals {
         return command instanceof LeaseGrant && leases.get() >= leasesMax;
     }
 
-    /** Call on the apply thread, once the entry is published. After a gap, such as an installed snapshot, scans all leases. */
+    /**
+     * Updates the lease count. Call on the apply thread, once the entry is published. After a gap, such as an installed
+     * snapshot, scans all leases.
+     */
     void applied(long index, List<BatchResult> applied) {
         if (index == counted + 1) {
             long change = 0;

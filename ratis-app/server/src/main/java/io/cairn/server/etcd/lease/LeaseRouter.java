@@ -219,7 +219,9 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
         reached.thenRun(() -> pending.result().complete(seconds));
     }
 
-    /** Retries later: the leader changed, did not respond, or is about to revoke the lease. */
+    /**
+     * Schedules a retry of the requests, because the leader changed, did not respond, or is about to revoke the lease.
+     */
     private void retryLater(Collection<PendingRequest> batch) {
         if (batch.isEmpty()) {
             return;

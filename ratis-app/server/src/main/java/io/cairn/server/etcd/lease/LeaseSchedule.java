@@ -14,7 +14,8 @@ import org.jspecify.annotations.Nullable;
 /** The lease deadlines for one term of this peer's leadership, brought up to date on access. Thread-safe. */
 final class LeaseSchedule {
     /**
-     * Returned by {@link #restart} once a lease's expiry is proposed: either the lease or this leadership ends soon.
+     * Returned by {@link #restart} once a lease's expiry has been proposed. Soon either the lease is revoked or this
+     * peer loses leadership.
      */
     static final long EXPIRING = -1;
 
@@ -66,7 +67,7 @@ final class LeaseSchedule {
         changes.applied(index, applied);
     }
 
-    /** The term being tracked, or 0 if none. */
+    /** Returns the term being tracked, or 0 if none. */
     synchronized long term() {
         return term;
     }
@@ -82,7 +83,10 @@ final class LeaseSchedule {
         changes.stop();
     }
 
-    /** Call before taking the view for {@link #begin}, so that no change is missed in between. */
+    /**
+     * Starts queueing lease changes. Call before taking the view for {@link #begin}, so that no change is missed in
+     * between.
+     */
     void collect() {
         changes.collect();
     }
@@ -147,7 +151,10 @@ final class LeaseSchedule {
         return new Due(due, next);
     }
 
-    /** See {@link Lease#MIGRATION}. The caller must hold the lock. */
+    /**
+     * Renews the due leases while a migration is in progress. See {@link Lease#MIGRATION}. The caller must hold the
+     * lock.
+     */
     private void renewDuringMigration(long now) {
         if (isMigrating()) {
             deadlines.due(now).stream()
@@ -188,13 +195,13 @@ final class LeaseSchedule {
         return entry.lease().ttlSeconds();
     }
 
-    /** The leases that have their full TTL only because this leader does not know their remaining time. */
+    /** Returns the leases that have their full TTL only because this leader does not know their remaining time. */
     synchronized List<Lease> assumed(long leading) {
         return term == leading ? deadlines.assumed() : List.of();
     }
 
     /**
-     * Adopts the previous leader's remaining TTLs, except for leases renewed since. A delayed response can only extend
+     * Applies the previous leader's remaining TTLs, except for leases renewed since. A delayed response can only extend
      * a lease, never shorten it.
      *
      * @param left remaining milliseconds, in the same order; negative if unknown
@@ -246,7 +253,7 @@ final class LeaseSchedule {
         return entry.expiring() ? 0 : Math.max(0, entry.at() - millis);
     }
 
-    /** The remaining TTLs, in order. Fails like {@link #restart}. */
+    /** Returns the remaining TTLs, in the order of the ids. Fails like {@link #restart}. */
     synchronized List<Left> left(List<Long> ids, long expected) {
         drain();
         check(expected);
@@ -263,8 +270,8 @@ final class LeaseSchedule {
     }
 
     /**
-     * The results of {@link #restart}, with {@link #UNKNOWN} for leases that have been revoked since: another peer may
-     * have acknowledged the revocation before the renewal began. Fails like {@link #restart}.
+     * Returns the results of {@link #restart}, with {@link #UNKNOWN} for leases that have been revoked since, because
+     * another peer may have acknowledged the revocation before the renewal began. Fails like {@link #restart}.
      */
     synchronized List<Long> confirmed(List<Long> ids, List<Long> results, long expected) {
         drain();

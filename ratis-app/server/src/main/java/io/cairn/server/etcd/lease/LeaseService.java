@@ -86,7 +86,10 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
                         : CompletableFuture.completedFuture(outcome));
     }
 
-    /** A lease with very many keys is revoked in steps, and another caller may have run the last step. */
+    /**
+     * Returns whether the lease no longer exists. A lease with very many keys is revoked in steps, and another caller
+     * may have run the last step.
+     */
     private static boolean isGone(Outcome outcome) {
         return outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.LEASE_NOT_FOUND;
     }

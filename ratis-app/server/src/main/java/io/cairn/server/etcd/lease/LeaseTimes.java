@@ -11,15 +11,15 @@ import java.util.concurrent.CompletableFuture;
  * between clients. Thread-safe; never blocks.
  */
 public interface LeaseTimes {
-    /** The minimum TTL granted, in seconds; it must outlast a leader change. */
+    /** Returns the minimum TTL granted, in seconds; it must outlast a leader change. */
     long minTtlSeconds();
 
     /** Renews a lease. Completes with the granted TTL in seconds, or 0 if the lease no longer exists. */
     CompletableFuture<Long> renew(long id, ClientId client);
 
     /**
-     * The remaining TTL in whole seconds, possibly negative; empty if the lease does not exist. Completes only once the
-     * local view includes everything that the leader knew about the lease.
+     * Returns the remaining TTL in whole seconds, possibly negative; empty if the lease does not exist. Completes only
+     * once the local view includes everything that the leader knew about the lease.
      */
     CompletableFuture<OptionalLong> secondsLeft(long id, ClientId client);
 }

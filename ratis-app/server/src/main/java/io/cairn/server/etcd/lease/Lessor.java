@@ -29,9 +29,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Tracks lease deadlines while this peer is leader, and revokes expired leases. Starts once this peer has applied an
  * entry of its own term, and gives every lease its full TTL, because renewals are not in the Raft log. If the previous
- * leader is reachable, its remaining TTLs are adopted. A renewal is acknowledged only after a majority has subsequently
- * confirmed this peer's leadership: any later leader that does not know of the renewal started later and also gave the
- * full TTL.
+ * leader is reachable, its remaining TTLs are used instead. A renewal is acknowledged only after a majority has
+ * subsequently confirmed this peer's leadership. Any later leader that does not know of the renewal therefore started
+ * after it, and has also given the lease its full TTL.
  */
 final class Lessor implements AutoCloseable {
     /** Confirms this peer's leadership: completes with an index that covers every write acknowledged before. */
@@ -53,7 +53,7 @@ final class Lessor implements AutoCloseable {
     }
 
     /**
-     * What the lessor needs to know about this peer's leadership.
+     * The lessor's sources of information about this peer's leadership.
      *
      * @param termBefore a function from a term in which this peer leads to the latest earlier term with a Raft log
      *     entry, or to 0 if that term is not known yet. Any leader in between never led a majority, and renewed nothing
@@ -124,7 +124,7 @@ final class Lessor implements AutoCloseable {
         }
     }
 
-    /** Call on the apply thread, once the entry is published. */
+    /** Queues the lease changes of an entry. Call on the apply thread, once the entry is published. */
     void applied(long index, List<BatchResult> applied) {
         schedule.applied(index, applied);
     }
@@ -160,7 +160,7 @@ final class Lessor implements AutoCloseable {
         return leading == 0 ? Long.MAX_VALUE : expireDue(leading);
     }
 
-    /** The current term if this peer is leader and knows all committed entries, otherwise 0. */
+    /** Returns the current term if this peer is leader and knows all committed entries, otherwise 0. */
     private long leadingTerm() {
         long now = raft.term();
         return raft.leadsReady() && raft.term() == now ? now : 0;
@@ -210,7 +210,7 @@ final class Lessor implements AutoCloseable {
         return due.pauseMillis();
     }
 
-    /** The term is checked when the entry is applied, so a late entry is harmless. */
+    /** Proposes the expiry of a lease. The term is checked when the entry is applied, so a late entry is harmless. */
     private void expire(Lease lease, long leading) {
         expiring.incrementAndGet();
         proposals
@@ -233,14 +233,15 @@ final class Lessor implements AutoCloseable {
 
     /**
      * Renews leases. Returns for each, in order: seconds granted, {@link LeaseSchedule#UNKNOWN} or
-     * {@link LeaseSchedule#EXPIRING}. Fails with {@link UnavailableException} if this peer is not, or no longer, the leader.
-     * Thread-safe.
+     * {@link LeaseSchedule#EXPIRING}. Fails with {@link UnavailableException} if this peer is not, or no longer, the
+     * leader. Thread-safe.
      */
     CompletableFuture<List<Long>> renew(List<Long> ids) {
         long before = trackedTerm();
         List<Long> first = schedule.restart(ids, before);
         return leadership.barrier().index().thenCompose(index -> {
-            // Only after the barrier is every lease granted before the request known here.
+            // Retry the unknown leases. Only after the barrier does this peer know every lease that was granted before
+            // the request.
             List<Long> second = new ArrayList<>(first);
             boolean found = false;
             List<Long> again = schedule.restart(unknown(ids, first), before);
@@ -266,7 +267,7 @@ final class Lessor implements AutoCloseable {
         return unknown;
     }
 
-    /** The remaining TTLs. Fails like {@link #renew}. Thread-safe. */
+    /** Returns the remaining TTLs. Fails like {@link #renew}. Thread-safe. */
     CompletableFuture<TimesToLive> left(List<Long> ids) {
         long before = trackedTerm();
         return leadership.barrier().index().thenApply(index -> new TimesToLive(index, schedule.left(ids, before)));

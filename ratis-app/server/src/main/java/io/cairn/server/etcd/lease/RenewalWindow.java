@@ -10,10 +10,10 @@ final class RenewalWindow {
     /** The initial window, whose memory is part of the fixed charge for every call. */
     static final int INITIAL = 4;
 
-    /** Enough to renew thousands of leases a second through a distant leader. */
+    /** The maximum window, which is enough to renew thousands of leases per second through a distant leader. */
     private static final int MAX = 512;
 
-    /** The size of a renewal's future, its response header and its place in the queue. */
+    /** The size of a renewal's future, its response header and its queue node. */
     private static final int RENEWAL_BYTES = 160;
 
     private final Budget budget;
@@ -38,7 +38,7 @@ final class RenewalWindow {
         inProgress--;
     }
 
-    /** Idempotent. */
+    /** Returns the window's memory to the budget. Idempotent. */
     synchronized void close() {
         if (!closed) {
             closed = true;

@@ -55,7 +55,7 @@ record Alarms(ServiceContext context) {
         return response.build();
     }
 
-    /** The alarm as listed among the errors in etcd's status response. */
+    /** Returns the alarm as listed among the errors in etcd's status response. */
     static String text(Alarm alarm) {
         return "memberID:" + Long.toUnsignedString(alarm.member()) + " alarm:" + alarm.type();
     }

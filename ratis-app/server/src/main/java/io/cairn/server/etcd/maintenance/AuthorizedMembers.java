@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Restricts membership changes to administrators while authentication is on. The permission is not checked at apply time, so
- * it is checked against a linearizable view: local state may lack recent user changes.
+ * Restricts membership changes to administrators while authentication is on. The permission is not checked at apply
+ * time, so it is checked against a linearizable view: local state may lack recent user changes.
  */
 public final class AuthorizedMembers implements MemberControl {
     private final MemberControl members;
@@ -24,7 +24,7 @@ public final class AuthorizedMembers implements MemberControl {
         this.context = context;
     }
 
-    /** Call from a gRPC handler: uses the current caller. */
+    /** Changes the membership if the current caller is an administrator. Call from a gRPC handler. */
     @Override
     public CompletableFuture<ClusterState> change(MemberChange change) {
         Caller caller = Caller.ofCall();
@@ -42,7 +42,9 @@ public final class AuthorizedMembers implements MemberControl {
                 });
     }
 
-    /** A dry run changes nothing, and shows no more than every user may read. */
+    /**
+     * Plans a change without a permission check. A dry run changes nothing, and shows only what every user may read.
+     */
     @Override
     public CompletableFuture<Plan> plan(MemberChange change) {
         return members.plan(change);

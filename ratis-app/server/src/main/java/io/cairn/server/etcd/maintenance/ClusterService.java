@@ -130,7 +130,10 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
         return members.stream().map(member -> member(member, invitations, spares));
     }
 
-    /** etcd's clients take an empty name to mean that the peer has never started. */
+    /**
+     * Converts a member to its wire form. The name given when the member was added goes into a separate field, because
+     * etcd's clients take an empty name to mean that the peer has never started.
+     */
     private static Member member(io.cairn.store.model.Member member, List<Invitation> invitations, SpareTable spares) {
         String addedName = invitations.stream()
                 .filter(invitation ->

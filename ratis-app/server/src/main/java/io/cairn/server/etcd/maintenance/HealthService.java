@@ -8,8 +8,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 
 /**
- * gRPC's health service. As in etcd it shows load balancers that the port is open, for the empty service name only;
- * /readyz reports whether this peer can read and write.
+ * gRPC's health service. As in etcd, it only shows load balancers that the port is open, and knows only the empty
+ * service name. The /readyz endpoint reports whether this peer can read and write.
  */
 public final class HealthService extends HealthGrpc.HealthImplBase {
     @Override
@@ -22,7 +22,7 @@ public final class HealthService extends HealthGrpc.HealthImplBase {
         call.onCompleted();
     }
 
-    /** The status never changes, so the stream sends one message and then idles until the client ends it. */
+    /** The status never changes, so the stream sends one message and then idles until the client cancels it. */
     @Override
     public void watch(HealthCheckRequest request, StreamObserver<HealthCheckResponse> call) {
         boolean known = request.getService().isEmpty();

@@ -119,7 +119,10 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
         });
     }
 
-    /** Cairn's formats have one version so far: there is nothing to downgrade to, and never a job to cancel. */
+    /**
+     * Rejects every downgrade target, because Cairn does not support etcd's downgrade procedure. A cancellation
+     * succeeds without effect.
+     */
     @Override
     public void downgrade(DowngradeRequest request, StreamObserver<DowngradeResponse> call) {
         if (request.getAction() == DowngradeRequest.DowngradeAction.CANCEL) {
@@ -140,9 +143,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     }
 
     /**
-     * Reads the whole state on a thread of its own, so that other reads do not wait behind it.
+     * Reads the whole state on a dedicated thread, so that other reads do not wait behind it.
      *
-     * @param revision the revision that the call names, or 0
+     * @param revision the revision that the call requests, or 0
      */
     private <R> void scan(long revision, StreamObserver<R> call, Function<View, R> response) {
         Executor lane = replies.lane(Lane.SCAN, Caller.ofCall().client());

@@ -29,7 +29,10 @@ public final class MemberArguments {
         return new MemberChange.Add(id, name, peerUrls.stream().sorted().toList(), learner, replaces);
     }
 
-    /** etcd's rules for the URLs of a member: a known scheme, a host with a port, and nothing after them. */
+    /**
+     * Returns whether a member's URLs follow etcd's rules, which require a known scheme, a host with a port, and
+     * nothing after them.
+     */
     public static boolean areValidUrls(List<String> urls) {
         return !urls.isEmpty() && urls.stream().allMatch(MemberArguments::isValid);
     }

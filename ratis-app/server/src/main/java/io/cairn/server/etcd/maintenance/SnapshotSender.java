@@ -23,10 +23,10 @@ import java.security.NoSuchAlgorithmException;
  */
 final class SnapshotSender implements Streaming {
 
-    /** Same as etcd. */
+    /** The same chunk size as in etcd. */
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** Each stream pins a snapshot; operators take one backup at a time. */
+    /** The limit is low because each stream pins a snapshot, and operators take one backup at a time. */
     private static final int STREAMS_MAX = 4;
 
     private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(

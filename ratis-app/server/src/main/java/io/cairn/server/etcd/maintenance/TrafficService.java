@@ -25,10 +25,10 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 
-/** Shows what the clients of this peer do, and when keys changed. Handlers run on event loops and never block. */
+/** Reports the requests of this peer's clients, and when keys changed. Handlers run on event loops and never block. */
 public final class TrafficService extends TrafficGrpc.TrafficImplBase {
-    private static final Status OUT_OF_BOUNDS =
-            Status.INVALID_ARGUMENT.withDescription("cairn: request 1 to " + TrafficLimits.HISTORY_MAX + " changes");
+    private static final Status OUT_OF_BOUNDS = Status.INVALID_ARGUMENT.withDescription(
+            "cairn: the number of requested changes must be between 1 and " + TrafficLimits.HISTORY_MAX);
 
     private final ServiceContext context;
     private final TrafficMonitor traffic;

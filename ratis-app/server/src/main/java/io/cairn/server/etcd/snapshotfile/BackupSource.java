@@ -12,11 +12,13 @@ import java.util.function.BooleanSupplier;
 
 /** Creates backups of this peer's state. Thread-safe; never blocks. */
 public interface BackupSource {
-    /** A copy of the state as of now, in one file; the caller closes it. Fails with {@link UnavailableException}. */
+    /**
+     * Opens a single-file copy of the current state. The caller must close it. Fails with {@link UnavailableException}.
+     */
     CompletableFuture<Backup> open();
 
     /**
-     * Pins the files of the state as of now or a moment later; the caller closes the result. Fails with
+     * Pins the files of the state as of now or slightly later. The caller must close the result. Fails with
      * {@link UnavailableException}.
      */
     CompletableFuture<PinnedFiles> pinFiles();
@@ -25,7 +27,7 @@ public interface BackupSource {
     interface PinnedFiles extends AutoCloseable {
         Manifest manifest();
 
-        /** The state in the files, which may be newer than the last included entry of the manifest. */
+        /** Returns the state in the files, which may be newer than the last included entry of the manifest. */
         StoredState state();
 
         /**
@@ -33,20 +35,20 @@ public interface BackupSource {
          */
         int hash();
 
-        /** The restores that led to this cluster, newest first. */
+        /** Returns the restores that led to this cluster, newest first. */
         List<Restore> lineage();
 
         /**
-         * An upper bound on the timestamps of the Raft log entries that the files include, in milliseconds since the
-         * epoch.
+         * Returns an upper bound on the timestamps of the Raft log entries that the files include, in milliseconds
+         * since the epoch.
          */
         long timeMillis();
 
-        /** An upper bound on the sequence numbers of the records in the files. */
+        /** Returns an upper bound on the sequence numbers of the records in the files. */
         long sequence();
 
         /**
-         * A part of a file.
+         * Reads a part of a file.
          *
          * @throws IOException when it cannot be read
          */
@@ -59,7 +61,7 @@ public interface BackupSource {
     /** An etcd snapshot file, generated as it is read; see docs/reference/backup-format.md. Not thread-safe. */
     interface Backup extends AutoCloseable {
         /**
-         * The total size, a multiple of 512. Reads the whole state, which takes seconds to minutes.
+         * Returns the total size, a multiple of 512. Reads the whole state, which takes seconds to minutes.
          *
          * @param wanted polled periodically; false cancels the call
          * @throws InterruptedIOException if cancelled
@@ -67,7 +69,7 @@ public interface BackupSource {
         long bytes(BooleanSupplier wanted) throws InterruptedIOException;
 
         /**
-         * The next bytes, in order; empty at the end.
+         * Returns the next bytes of the file, or an empty array at its end.
          *
          * @throws IOException on failure, which makes the data read so far unusable
          */

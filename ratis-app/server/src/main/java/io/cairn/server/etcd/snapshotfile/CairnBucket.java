@@ -6,7 +6,10 @@ import io.cairn.store.offline.UserDataExport;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** The items of an {@link UserDataExport}. They are numbered, since a state machine's key may be too long for bbolt. */
+/**
+ * The bucket that holds the items of a {@link UserDataExport}. Its keys are consecutive numbers, since a state
+ * machine's key may be too long for bbolt.
+ */
 record CairnBucket(View view) implements BoltStream.Bucket {
     @Override
     public String name() {

@@ -23,7 +23,7 @@ record CompressedSnapshot(Path file) {
     private static final byte[] GZIP = {0x1f, (byte) 0x8b};
     private static final int BUFFER_BYTES = 1 << 16;
 
-    /** Whether the file begins with the magic number of zip or gzip. */
+    /** Returns whether the file begins with the magic number of zip or gzip. */
     boolean exists() throws IOException {
         return beginsWith(ZIP) || beginsWith(GZIP);
     }
@@ -34,7 +34,11 @@ record CompressedSnapshot(Path file) {
         }
     }
 
-    /** @param bytesMax the maximum number of bytes to write, whatever size the file claims to have */
+    /**
+     * Writes the uncompressed snapshot to the target.
+     *
+     * @param bytesMax the maximum number of bytes to write, whatever size the file claims to have
+     */
     void unpack(Path target, long bytesMax) throws IOException {
         try {
             if (beginsWith(ZIP)) {
@@ -43,11 +47,14 @@ record CompressedSnapshot(Path file) {
                 gunzip(target, bytesMax);
             }
         } catch (ZipException | EOFException e) {
-            throw new IOException(file + " is damaged or cut short: " + e.getMessage(), e);
+            throw new IOException(file + " is corrupt or truncated: " + e.getMessage(), e);
         }
     }
 
-    /** Extracts the only etcd snapshot in the zip file, to which RKE also adds the state of its cluster. */
+    /**
+     * Extracts the only etcd snapshot in the zip file. Other entries, such as the cluster state that RKE adds, are
+     * ignored.
+     */
     private void unzip(Path target, long bytesMax) throws IOException {
         try (ZipFile zip = new ZipFile(file.toFile())) {
             List<ZipEntry> snapshots = new ArrayList<>();
@@ -59,8 +66,8 @@ record CompressedSnapshot(Path file) {
                 }
             }
             if (snapshots.size() != 1) {
-                throw new IOException(file + " holds " + snapshots.size()
-                        + " etcd snapshots, not one; unpack it, and name the snapshot");
+                throw new IOException(file + " contains " + snapshots.size()
+                        + " etcd snapshots instead of one; unpack it and specify the snapshot file");
             }
             try (InputStream in = zip.getInputStream(snapshots.get(0))) {
                 copy(in, target, bytesMax);
@@ -73,7 +80,7 @@ record CompressedSnapshot(Path file) {
                 InputStream in = new BufferedInputStream(new GZIPInputStream(packed, BUFFER_BYTES))) {
             if (!BoltFile.hasMagic(in)) {
                 throw new IOException(file + " does not contain an etcd snapshot; if it is a tar"
-                        + " archive, unpack it, and name the snapshot or the data directory in it");
+                        + " archive, unpack it and specify the snapshot file or the data directory in it");
             }
             copy(in, target, bytesMax);
         }
@@ -87,7 +94,7 @@ record CompressedSnapshot(Path file) {
                 written += read;
                 if (written > bytesMax) {
                     throw new IOException("not enough free space to unpack " + file + ", which takes more than "
-                            + (bytesMax >> 20) + " MiB; unpack it on another disk, and name the snapshot");
+                            + (bytesMax >> 20) + " MiB; unpack it on another disk and specify the snapshot file");
                 }
                 out.write(buffer, 0, read);
             }

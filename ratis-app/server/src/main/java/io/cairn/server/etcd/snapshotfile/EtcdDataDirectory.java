@@ -19,7 +19,7 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * The data directory of a member of etcd. Its database can stand in for a snapshot only if the member has stopped
+ * The data directory of an etcd member. Its database can stand in for a snapshot only if the member has stopped
  * cleanly: etcd acknowledges a write once it is in the write-ahead log, and saves the database later. The format of the
  * write-ahead log is that of {@code server/storage/wal} in etcd 3.7. Nothing is changed in the directory.
  */
@@ -32,19 +32,19 @@ public record EtcdDataDirectory(Path root) {
     /** Extracts the length from a record's header word. The top byte encodes the padding, which the length implies. */
     private static final long LENGTH_MASK = -1L >>> Byte.SIZE;
 
-    /** Whether the path is an etcd data directory. */
+    /** Returns whether the path is an etcd data directory. */
     public boolean exists() {
         return Files.isRegularFile(database());
     }
 
     /**
-     * The database, which has no SHA-256 at its end.
+     * Verifies that the database contains all writes, and returns its path. The file has no trailing SHA-256.
      *
      * @param warnings the receiver of warnings about data that the database never holds, such as v2 keys
      * @throws IOException with a one-line message for the operator, if the database may lack writes
      */
     public Path completeDatabase(Consumer<String> warnings) throws IOException {
-        // The segments are listed first, which detects a running etcd, whose files may look damaged.
+        // The segments are listed first, which detects a running etcd, whose files may look corrupt.
         List<Path> segments = segments();
         try (BoltFile database = BoltFile.open(database())) {
             Log log = new Log(consistentIndex(database));
@@ -52,8 +52,8 @@ public record EtcdDataDirectory(Path root) {
                 read(segment, log);
             }
             if (log.unsaved().mayBeMissingFrom(database)) {
-                throw incomplete(
-                        "its log has entries up to " + log.after.lastKey() + ", its database only up to " + log.saved);
+                throw incomplete("its write-ahead log has entries up to index " + log.after.lastKey()
+                        + ", but its database only up to index " + log.saved);
             }
             Optional<String> v2 = log.v2Key.isPresent() ? log.v2Key : V2Keys.in(root.resolve("member/snap"));
             v2.ifPresent(key -> warnings.accept("keys of etcd's v2 API, such as " + key
@@ -114,7 +114,7 @@ public record EtcdDataDirectory(Path root) {
                     .sorted()
                     .toList();
             if (segments.isEmpty()) {
-                throw incomplete("it has no log in member/wal");
+                throw incomplete("it has no write-ahead log in member/wal");
             }
             requireUnlocked(segments.get(segments.size() - 1));
             return segments;
@@ -133,7 +133,7 @@ public record EtcdDataDirectory(Path root) {
         try (FileChannel file = FileChannel.open(segment)) {
             read(file.map(FileChannel.MapMode.READ_ONLY, 0, file.size()).order(ByteOrder.LITTLE_ENDIAN), log);
         } catch (InvalidProtocolBufferException | IndexOutOfBoundsException | ArithmeticException unreadable) {
-            throw incomplete(segment.getFileName() + " is torn or damaged");
+            throw incomplete(segment.getFileName() + " is truncated or corrupt");
         }
     }
 
@@ -152,7 +152,7 @@ public record EtcdDataDirectory(Path root) {
 
     private IOException incomplete(String why) {
         return new IOException("importing " + root + " could lose writes: " + why
-                + ". Start etcd and import a file of 'etcdctl snapshot save'. Or accept the loss: run 'cairn import"
-                + " etcd' with --skip-hash-check on " + database());
+                + ". Start etcd, run 'etcdctl snapshot save' and import the snapshot. To accept the loss instead, run"
+                + " 'cairn import etcd' with --skip-hash-check on " + database());
     }
 }

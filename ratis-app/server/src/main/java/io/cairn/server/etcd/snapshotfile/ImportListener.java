@@ -1,6 +1,6 @@
 package io.cairn.server.etcd.snapshotfile;
 
-/** Notified while a snapshot of etcd is read. */
+/** Receives warnings and progress while an etcd snapshot is being read. */
 public interface ImportListener {
     ImportListener NONE = new ImportListener() {};
 

@@ -5,8 +5,8 @@ import io.cairn.store.View;
 import io.cairn.store.kv.HistoryCursor;
 
 /**
- * The "key" bucket: all changes, byte for byte as stored. etcd derives the store's revision from the last change. If a
- * restore has bumped the revision beyond that, a row without a key records it, as with
+ * The "key" bucket, which holds all changes, byte for byte as stored. etcd derives the store's revision from the last
+ * change. If a restore has bumped the revision beyond that, a row without a key records it, as with
  * {@code etcdutl snapshot restore --bump-revision}.
  */
 record KeyBucket(View view) implements BoltStream.Bucket {

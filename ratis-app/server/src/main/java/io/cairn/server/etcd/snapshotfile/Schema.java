@@ -41,7 +41,7 @@ final class Schema {
         return ByteBuffer.wrap(value).getLong();
     }
 
-    /** Whether a row of the bucket "key" stands for a deletion, which has a mark after its revision. */
+    /** Returns whether a row of the bucket "key" stands for a deletion, which has a mark after its revision. */
     static boolean isTombstone(byte[] row) {
         return row.length > REVISION_BYTES;
     }

@@ -35,7 +35,10 @@ public final class SnapshotReader {
 
     private static final int BUFFER_BYTES = 1 << 20;
 
-    /** The store is built beside the unpacked file, and other programs may use the same disk. */
+    /**
+     * The store is built on the same disk as the unpacked file, and other processes may use that disk too. The unpacked
+     * file may therefore take only half of the free space.
+     */
     private static final int SPACE_PER_UNPACKED_BYTE = 2;
 
     /** The number of progress reports. */
@@ -51,7 +54,7 @@ public final class SnapshotReader {
      * How to read a file.
      *
      * @param checkHash false if the file has no trailing SHA-256, like a plain copy of etcd's database
-     * @param migration whether the new cluster is going to follow the old one
+     * @param migration whether {@code cairn migrate} is going to copy later changes from the etcd cluster
      */
     public record Options(boolean checkHash, boolean migration) {}
 
@@ -96,7 +99,7 @@ public final class SnapshotReader {
                 StoreImport store = StoreImport.into(directory)) {
             return read(database, store);
         } catch (IllegalArgumentException | BufferUnderflowException | InvalidProtocolBufferException e) {
-            throw new IOException(file + " is damaged: " + e, e);
+            throw new IOException(file + " is corrupt: " + e, e);
         }
     }
 
@@ -105,9 +108,10 @@ public final class SnapshotReader {
         if (left < 0 || left % UNIT_BYTES != 0) {
             // Opening the file throws a more precise error for a file that is truncated or not a database.
             BoltFile.open(file).close();
-            throw new IOException(file + " has no SHA-256 at its end, so it is cut short or a copy of etcd's"
+            throw new IOException(file + " has no SHA-256 at its end, so it is truncated or a copy of etcd's"
                     + " member/snap/db, which may lack the last writes. Import the whole data directory, or a new"
-                    + " snapshot. Or take the risk: run 'cairn import etcd' on it with --skip-hash-check");
+                    + " snapshot. To import this file anyway, run 'cairn import etcd' on it with"
+                    + " --skip-hash-check");
         }
         MessageDigest sha = sha256();
         try (InputStream in = Files.newInputStream(file)) {
@@ -120,7 +124,7 @@ public final class SnapshotReader {
                 left -= next.length;
             }
             if (!MessageDigest.isEqual(sha.digest(), in.readAllBytes())) {
-                throw new IOException(file + " is damaged: its SHA-256 does not match");
+                throw new IOException(file + " is corrupt: its SHA-256 does not match");
             }
         }
     }
@@ -168,9 +172,10 @@ public final class SnapshotReader {
 
     private void beginMigration(StoreImport store) {
         store.beginMigration();
-        listener.warn("no lease expires in the new cluster until 'cairn migrate' ends, if it starts within "
+        listener.warn("no lease expires in the new cluster until 'cairn migrate' finishes, provided that"
+                + " you start it within "
                 + TimeUnit.SECONDS.toMinutes(MIGRATION.ttlSeconds())
-                + " minutes of the peers; to do without it: cairn lease revoke "
+                + " minutes of starting the peers; to skip the migration, run: cairn lease revoke "
                 + Long.toHexString(MIGRATION.id()));
     }
 
@@ -182,7 +187,10 @@ public final class SnapshotReader {
         read += more;
     }
 
-    /** Includes a compaction that was only scheduled; the store completes it, as etcd would. */
+    /**
+     * Returns the compacted revision, or -1 if there is none. A compaction that was only scheduled counts too, and the
+     * store completes it, as etcd would.
+     */
     private static long compactedRevision(Map<String, byte[]> meta) {
         long compacted = -1;
         for (String name : List.of(Schema.SCHEDULED_COMPACTION, Schema.FINISHED_COMPACTION)) {
@@ -194,8 +202,8 @@ public final class SnapshotReader {
     }
 
     /**
-     * etcd stores no token key, so one is derived from the users and their salted password hashes. Members restored
-     * independently thus get the same key, and it cannot be computed without the file.
+     * Imports the users and roles. etcd stores no token key, so one is derived from the users and their salted password
+     * hashes. Members restored independently thus get the same key, and it cannot be computed without the file.
      */
     private static void readAuthentication(BoltFile database, StoreImport store) throws IOException {
         MessageDigest secret = sha256();

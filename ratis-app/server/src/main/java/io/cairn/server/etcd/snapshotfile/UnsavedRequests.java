@@ -79,13 +79,16 @@ final class UnsavedRequests {
         }
     }
 
-    /** If a lease ended and its ID was used again, the database does not show which of the two leases it has. */
+    /**
+     * Records a grant. If a lease was revoked and its ID was used again, the database does not show which of the two
+     * leases it has.
+     */
     private void grant(long id) {
         undecidable |= Boolean.FALSE.equals(leases.put(id, true));
         granted.add(id);
     }
 
-    /** Whether the database may lack the effect of one of the requests. */
+    /** Returns whether the database may lack the effect of one of the requests. */
     boolean mayBeMissingFrom(BoltFile database) throws IOException {
         Set<Long> saved = new HashSet<>();
         database.forEach(Schema.LEASE, (id, lease) -> saved.add(Schema.number(id)));

@@ -34,7 +34,7 @@ final class V2Keys {
 
     private V2Keys() {}
 
-    /** The v2 key that an entry of etcd's write-ahead log writes, if any. */
+    /** Returns the v2 key that an entry of etcd's write-ahead log writes, if any. */
     static Optional<String> in(ByteString entry) throws InvalidProtocolBufferException {
         UnknownFieldSet request = UnknownFieldSet.parseFrom(entry);
         if (!WRITES.contains(text(request, UnsavedRequests.V2))) {
@@ -50,7 +50,7 @@ final class V2Keys {
         return values.isEmpty() ? "" : values.get(0).toStringUtf8();
     }
 
-    /** A key in the newest Raft snapshot of {@code member/snap}. */
+    /** Returns a v2 key from the newest Raft snapshot in {@code member/snap}, if there is one. */
     static Optional<String> in(Path directory) throws IOException {
         Optional<Path> newest = DurableFiles.list(directory).stream()
                 .filter(file -> file.toString().endsWith(".snap"))

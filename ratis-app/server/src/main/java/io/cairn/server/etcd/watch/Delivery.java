@@ -29,7 +29,7 @@ final class Delivery {
         this.cursors = cursors;
     }
 
-    /** Events delivered so far, to all watches. Thread-safe. */
+    /** Returns the number of events delivered so far to all watches. Thread-safe. */
     long events() {
         return events.sum();
     }
@@ -166,7 +166,7 @@ final class Delivery {
             }
         }
 
-        /** The approximate number of bytes of this response that the listener cannot move to disk. */
+        /** Returns the approximate number of bytes of this response that the listener cannot move to disk. */
         long heapBytes() {
             return Math.min(
                     WatchLimits.RESPONSE_BUFFER_BYTES, count * WatchLimits.EVENT_BYTES + eventBytes + previousBytes);
@@ -216,7 +216,7 @@ final class Delivery {
         }
     }
 
-    /** Ends a watch that has lost events. */
+    /** Cancels a watch because events that it needs were compacted. */
     void compacted(WatchCursor cursor, long compactedRevision) {
         if (cursor.state() != State.ENDED) {
             cursors.end(cursor);

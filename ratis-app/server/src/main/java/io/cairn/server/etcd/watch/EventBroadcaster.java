@@ -28,7 +28,7 @@ final class EventBroadcaster {
         this.window = new EventWindow(windowBytes);
     }
 
-    /** All events up to this revision have been dispatched. Thread-safe. */
+    /** Returns the revision up to which all events have been dispatched. Thread-safe. */
     long head() {
         return head;
     }
@@ -37,7 +37,7 @@ final class EventBroadcaster {
         return window;
     }
 
-    /** Starts after this revision; no cursor is synced yet. */
+    /** Moves the head to this revision, and restarts the event window after it. */
     void start(long revision) {
         head = revision;
         window.reset(revision + 1);
@@ -97,7 +97,10 @@ final class EventBroadcaster {
         start(revision);
     }
 
-    /** An installed snapshot starts past the broadcaster's head: watches that needed the gap are ended as compacted. */
+    /**
+     * Skips to the compacted revision when the history, for example of an installed snapshot, starts after the
+     * broadcaster's head. Watches that need the skipped revisions are cancelled as compacted.
+     */
     private void skipTo(long compacted) {
         for (WatchCursor cursor : cursors.synced()) {
             if (cursor.next() < compacted) {

@@ -41,12 +41,12 @@ final class EventWindow {
         }
     }
 
-    /** Whether the window has all events from this revision on, up to its end. */
+    /** Returns whether the window has all events from this revision on, up to its end. */
     boolean covers(long revision) {
         return revision >= from && revision < next;
     }
 
-    /** The events starting at a covered revision, up to the given limits. */
+    /** Returns the events starting at a covered revision, up to the given limits. */
     EventPage page(long start, int revisionsMax, long pageBytesMax) {
         List<RevisionEvents> page = new ArrayList<>();
         long size = 0;

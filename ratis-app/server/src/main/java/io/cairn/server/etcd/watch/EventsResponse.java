@@ -76,7 +76,7 @@ final class EventsResponse implements WatchListener.Response {
         fragments.forEach(Spool::close);
     }
 
-    /** The event as a field of a response. */
+    /** Encodes the event as a field of a response. */
     private static byte[] encode(io.cairn.store.model.Event event, @Nullable KeyValue previous) {
         Event.Builder message = Event.newBuilder()
                 .setType(event.deleted() ? Event.EventType.DELETE : Event.EventType.PUT)

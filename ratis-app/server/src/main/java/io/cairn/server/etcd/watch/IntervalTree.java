@@ -94,7 +94,7 @@ final class IntervalTree<V> {
         return updated(high);
     }
 
-    /** Every value whose range contains the key, in order of the ranges. */
+    /** Visits every value whose range contains the key, in order of the ranges. */
     void forEachContaining(Bytes key, Consumer<V> found) {
         forEachContaining(root, key, found);
     }
@@ -134,7 +134,7 @@ final class IntervalTree<V> {
         return order != 0 ? order : compareEnds(one.end(), other.end());
     }
 
-    /** A null (open) end sorts last. */
+    /** Compares two range ends. A null (open) end sorts last. */
     private static int compareEnds(@Nullable Bytes one, @Nullable Bytes other) {
         if (one == null || other == null) {
             return Boolean.compare(one == null, other == null);

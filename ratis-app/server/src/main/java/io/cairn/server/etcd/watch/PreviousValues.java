@@ -15,7 +15,11 @@ final class PreviousValues {
     private final List<SharedEvent> loaded = new ArrayList<>();
     private long bytes;
 
-    /** @param after the revision up to which events have no previous value */
+    /**
+     * Loads the event's previous value, unless it is already loaded.
+     *
+     * @param after the revision up to which events have no previous value
+     */
     void load(SharedEvent shared, View view, long after) {
         if (!shared.lacksPrevious()) {
             return;

@@ -21,7 +21,7 @@ final class ProgressTimer {
         this.origin = clock.nanoTime();
     }
 
-    /** Nanoseconds since this timer was created. Counting from zero ensures that times can be sorted. */
+    /** Returns the nanoseconds since this timer was created. Counting from zero ensures that times can be sorted. */
     private long now() {
         return clock.nanoTime() - origin;
     }

@@ -55,12 +55,12 @@ public final class SharedEvent {
         return known;
     }
 
-    /** The combined size of key and value. */
+    /** Returns the combined size of key and value. */
     int bytes() {
         return event.key().length() + event.kv().value().length();
     }
 
-    /** The size of the previous value, if it has been loaded. */
+    /** Returns the size of the previous value, if it has been loaded. */
     int previousBytes() {
         return previous == null ? 0 : previous.value().length();
     }

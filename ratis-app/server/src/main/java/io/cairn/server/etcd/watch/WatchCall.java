@@ -190,7 +190,7 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
             case EMPTY_RANGE -> "mvcc: watcher range is empty";
             case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
             case COMPACTED -> EtcdError.COMPACTED.text();
-            case TOO_MANY -> "cairn: this peer has as many watches as it can hold";
+            case TOO_MANY -> "cairn: this peer has reached its limit of watches";
         };
     }
 }

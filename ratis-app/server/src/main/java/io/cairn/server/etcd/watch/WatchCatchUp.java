@@ -12,10 +12,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catches lagging cursors up to the broadcaster's head. Each turn serves one page to a cursor and to the
- * other cursors that the page covers. The turns alternate between the cursor that is furthest behind and the one that has waited longest, so that
- * a client that keeps watching from the oldest revision cannot starve the others. Many watches resuming from the same revision thus share one pass over the
- * history, and a long backlog delays other watches by at most a page.
+ * Catches lagging cursors up to the broadcaster's head. Each turn delivers one page of events to a cursor and to the
+ * other cursors that the page covers. The turns alternate between the cursor that is furthest behind and the one that
+ * has waited longest, so that a client that keeps watching from the oldest revision cannot starve the others. Many
+ * watches resuming from the same revision thus share one pass over the history, and a long backlog delays other watches
+ * by at most a page.
  */
 final class WatchCatchUp {
     private final WatchCursors cursors;

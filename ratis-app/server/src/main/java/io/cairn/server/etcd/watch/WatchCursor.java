@@ -16,9 +16,7 @@ final class WatchCursor {
     enum State {
         /** The cursor has caught up with the broadcaster's head, and gets its events from the broadcaster. */
         SYNCED,
-        /**
-         * The cursor is behind, and takes turns with other cursors to get events from the event window or the history.
-         */
+        /** The cursor is behind, and waits in the catch-up queue to get events from the event window or the history. */
         UNSYNCED,
         /** Paused until its stream accepts events again. */
         STALLED,
@@ -66,8 +64,8 @@ final class WatchCursor {
     }
 
     /**
-     * The lowest revision that the cursor still needs. While the cursor is synced, its position is the broadcaster's
-     * head.
+     * Returns the lowest revision that the cursor still needs. While the cursor is synced, its position is the
+     * broadcaster's head.
      */
     long next() {
         return next;
@@ -77,7 +75,7 @@ final class WatchCursor {
         next = revision;
     }
 
-    /** The events about to be sent. */
+    /** Returns the events about to be sent. */
     List<SharedEvent> batch() {
         return batch;
     }
@@ -91,7 +89,7 @@ final class WatchCursor {
         }
     }
 
-    /** Whether the cursor is in the current catch-up turn. */
+    /** Returns whether the cursor is in the current catch-up turn. */
     boolean inTurn() {
         return inTurn;
     }
@@ -100,7 +98,7 @@ final class WatchCursor {
         inTurn = now;
     }
 
-    /** Whether the watch was sent any events since the last call. */
+    /** Returns whether the watch was sent any events since the last call. */
     boolean pollNotified() {
         boolean was = notified;
         notified = false;

@@ -38,17 +38,17 @@ final class WatchCursors {
         this.keyBytes = new TenantShares(memory.watchKeyBytes());
     }
 
-    /** The number of active watches. Thread-safe. */
+    /** Returns the number of active watches. Thread-safe. */
     int active() {
         return active;
     }
 
-    /** The number of lagging watches. Thread-safe. */
+    /** Returns the number of lagging watches. Thread-safe. */
     int slow() {
         return Math.max(0, active - synced);
     }
 
-    /** Open streams. Thread-safe. */
+    /** Returns the number of open streams. Thread-safe. */
     int streams() {
         return open;
     }
@@ -150,7 +150,7 @@ final class WatchCursors {
         return waiting.isEmpty() ? null : waiting.iterator().next();
     }
 
-    /** The cursor that is furthest behind among the given one and those ahead of it. */
+    /** Returns the cursor that is furthest behind among the given one and those ahead of it. */
     @Nullable
     WatchCursor from(WatchCursor first) {
         return unsynced.ceiling(first);

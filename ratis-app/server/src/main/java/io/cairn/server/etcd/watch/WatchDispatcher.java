@@ -46,7 +46,7 @@ final class WatchDispatcher {
         return broadcaster;
     }
 
-    /** Does a bounded amount of work; returns whether more can be done at once. */
+    /** Does a bounded amount of work; returns whether more can be done immediately. */
     boolean turn() {
         progress.tick(this::sendProgress);
         if (cursors.active() == 0) {
@@ -62,7 +62,7 @@ final class WatchDispatcher {
         }
     }
 
-    /** Nanoseconds until the next timed turn, or {@link Long#MAX_VALUE} if there is none. */
+    /** Returns the nanoseconds until the next timed turn, or {@link Long#MAX_VALUE} if there is none. */
     long idleNanos() {
         return progress.nanosToNext();
     }
@@ -71,7 +71,7 @@ final class WatchDispatcher {
         cursors.open(stream);
     }
 
-    /** Ends watches whose user lost permission, before any later event is delivered. */
+    /** Cancels watches whose user lost permission, before any later event is delivered. */
     private void checkPermissions(View view) {
         if (view.usersAndRoles() == usersAndRoles) {
             return;
@@ -188,7 +188,7 @@ final class WatchDispatcher {
         }
     }
 
-    /** Whether the stream has watches and all of them are caught up. */
+    /** Returns whether the stream has watches and all of them are caught up. */
     private boolean isCurrent(WatchStream stream) {
         boolean any = false;
         for (WatchCursor cursor : stream.cursors().values()) {
@@ -202,7 +202,7 @@ final class WatchDispatcher {
         return any;
     }
 
-    /** A watch on a future revision is not current: it has not started yet. */
+    /** Returns whether the watch is caught up. A watch on a future revision is not, because it has not started yet. */
     private boolean isCurrent(WatchCursor cursor) {
         return cursor.state() == State.SYNCED && cursor.next() <= broadcaster.head() + 1;
     }

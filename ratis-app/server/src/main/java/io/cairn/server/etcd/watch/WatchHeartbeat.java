@@ -7,8 +7,8 @@ import io.cairn.consensus.Consensus;
 import java.time.Duration;
 
 /**
- * Asks the leader for a read index at intervals while this peer has watches. The leader sends entries and commits
- * without delay only to peers that have asked lately.
+ * Periodically requests a read index from the leader while this peer has watches. The leader sends entries and commits
+ * without delay only to peers that have recently requested one.
  */
 public final class WatchHeartbeat implements AutoCloseable {
     /** Less than half of the time for which the leader remembers a request. */

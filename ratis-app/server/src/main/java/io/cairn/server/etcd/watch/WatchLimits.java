@@ -12,7 +12,10 @@ final class WatchLimits {
 
     static final Events.Limits PAGE = new Events.Limits(PAGE_REVISIONS, PAGE_BYTES);
 
-    /** New events are sent once this much is collected for all watches together; far below what clients accept. */
+    /**
+     * New events are sent once this much is collected for all watches together. The size is far below the message limit
+     * of clients.
+     */
     static final long COLLECTED_BYTES_GOAL = 256 << 10;
 
     /** The maximum heap size of the responses that one pass over a large revision may have open. */
@@ -24,7 +27,9 @@ final class WatchLimits {
     /** The approximate heap size of the objects around an event's key and value. */
     static final int EVENT_BYTES = 256;
 
-    /** Maximum cursors per catch-up turn, as in etcd; serving all lagging cursors at once would delay new events. */
+    /**
+     * Maximum cursors per catch-up turn, as in etcd; serving all lagging cursors in one turn would delay new events.
+     */
     static final int CURSORS_PER_TURN = 512;
 
     /** Requests handled between two checks for new events. */

@@ -6,8 +6,8 @@ package io.cairn.server.etcd.watch;
  */
 public interface WatchListener {
     /**
-     * Whether the listener accepts events now. After returning false, it must call {@link WatchStream#ready} once it
-     * accepts events again.
+     * Returns whether the listener accepts events now. After returning false, it must call {@link WatchStream#ready}
+     * once it accepts events again.
      */
     boolean ready();
 
@@ -19,7 +19,7 @@ public interface WatchListener {
 
     /**
      * Begins a response with a watch's matching events from one or more whole revisions. Several responses may be open
-     * at once.
+     * concurrently.
      *
      * @param revision the revision for the response's header
      */

@@ -38,7 +38,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
     private final AtomicLong streams = new AtomicLong();
     private final Wakeup wakeup = new Wakeup();
 
-    /** Started for the first stream, so that a peer without watches does not have it. */
+    /** The pump thread. It is started when the first stream opens, so a peer without watches does not run it. */
     private final Thread thread;
 
     private volatile boolean closed;
@@ -54,7 +54,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
     }
 
     /**
-     * A new stream, without watches. Thread-safe.
+     * Opens a stream that has no watches yet. Thread-safe.
      *
      * @param user the stream's owner; null if anonymous
      */
@@ -72,8 +72,8 @@ public final class WatchPump implements PublishListener, AutoCloseable {
     }
 
     /**
-     * The revision delivered to all caught-up watches, ignoring lagging ones; {@link Long#MAX_VALUE} if there are no
-     * watches. Thread-safe.
+     * Returns the revision delivered to all caught-up watches, ignoring lagging ones; {@link Long#MAX_VALUE} if there
+     * are no watches. Thread-safe.
      */
     public long deliveredRevision() {
         return dispatcher.cursors().active() == 0
@@ -81,12 +81,12 @@ public final class WatchPump implements PublishListener, AutoCloseable {
                 : dispatcher.broadcaster().head();
     }
 
-    /** The current number of watches. Thread-safe, like the other counts. */
+    /** Returns the current number of watches. Thread-safe, like the other counts. */
     public int watches() {
         return dispatcher.cursors().active();
     }
 
-    /** The number of lagging watches. */
+    /** Returns the number of lagging watches. */
     public int slowWatches() {
         return dispatcher.cursors().slow();
     }
@@ -95,7 +95,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
         return dispatcher.cursors().streams();
     }
 
-    /** Events handed to watches since the start. */
+    /** Returns the number of events delivered to watches since startup. */
     public long events() {
         return dispatcher.delivery().events();
     }
@@ -163,7 +163,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
         }
     }
 
-    /** Ends all streams. */
+    /** Closes all streams. */
     @Override
     public void close() {
         closed = true;

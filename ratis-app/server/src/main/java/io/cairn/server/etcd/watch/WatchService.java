@@ -7,7 +7,7 @@ import io.cairn.server.rpc.ServiceContext;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 
-/** etcd's Watch service. Handlers run on event loops and hand over to the pump; responses are encoded by hand. */
+/** etcd's Watch service. Handlers run on event loops and hand over to the pump; responses are encoded manually. */
 public final class WatchService extends WatchGrpc.WatchImplBase {
     private final WatchPump pump;
     private final ServiceContext context;

@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The watches of one client's stream. Public methods may be called by any thread, do not block, and respond through the {@link WatchListener}, in order. The caller bounds how many requests wait.
+ * The watches of one client's stream. Public methods may be called by any thread, do not block, and respond through the
+ * {@link WatchListener}, in order. The caller bounds how many requests wait.
  */
 public final class WatchStream {
     private final WatchPump pump;
@@ -70,7 +71,7 @@ public final class WatchStream {
         }
     }
 
-    /** Ends all watches of the stream. Nothing is sent to the listener once {@code done} runs. */
+    /** Cancels all watches of the stream. Nothing is sent to the listener once {@code done} runs. */
     public void close(Runnable done) {
         pump.submit(this, dispatcher -> dispatcher.close(this), done);
     }
@@ -84,7 +85,7 @@ public final class WatchStream {
         return user;
     }
 
-    /** Whose share the watches count against. It changes only while the stream has none. */
+    /** Returns the tenant whose share the watches count against. It changes only while the stream has no watches. */
     Tenant tenant() {
         return tenant;
     }
@@ -123,7 +124,7 @@ public final class WatchStream {
         return taken;
     }
 
-    /** When the next progress notification is due, in nanoseconds of the {@link ProgressTimer}. */
+    /** Returns the time at which the next progress notification is due, in nanoseconds of the {@link ProgressTimer}. */
     long progressDue() {
         return progressDue;
     }

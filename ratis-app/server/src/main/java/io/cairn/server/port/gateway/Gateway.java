@@ -106,12 +106,12 @@ public final class Gateway implements HttpHandler, AutoCloseable {
         exchange.send(httpStatus, GatewayCall.JSON, ProtoJson.error(status).getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The number of admitted calls, including streams. */
+    /** Returns the number of admitted calls, including streams. */
     int callsInProgress() {
         return calls.size();
     }
 
-    /** Ends streams, which would never end by themselves. Call it before the services stop. */
+    /** Cancels the streams, which would otherwise stay open indefinitely. Call it before the services stop. */
     public void endStreams() {
         calls.cancelStreams(STOPPING);
     }
@@ -143,7 +143,9 @@ public final class Gateway implements HttpHandler, AutoCloseable {
         private final TenantShares workingShares = new TenantShares(WORKING_MAX);
         private final TenantShares waitingShares = new TenantShares(WAITING_MAX);
 
-        /** Returns false if the limit is reached, or the caller has its share of it. */
+        /**
+         * Admits a call. Returns false if the limit is reached, or if the caller has used up its share of the limit.
+         */
         boolean add(GatewayCall call) {
             return shares(call).tryAcquire(call.tenant(), 1) && calls(call).add(call);
         }

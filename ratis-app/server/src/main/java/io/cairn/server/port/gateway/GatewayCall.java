@@ -84,7 +84,10 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         return route.streamsResponses();
     }
 
-    /** Logins have a fair queue of their own. If they had the share of unauthenticated callers, a flood of these would keep everyone out. */
+    /**
+     * Returns the tenant whose share the call counts against. Logins count as administrator calls and have their own
+     * fair queue. Otherwise a flood of unauthenticated calls would use up their share and prevent all logins.
+     */
     Tenant tenant() {
         return route.method().equals(AuthGrpc.getAuthenticateMethod())
                 ? Tenant.ADMIN
@@ -136,7 +139,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         return headers;
     }
 
-    /** Ends the call from outside. */
+    /** Cancels the call. Any thread may call this method. */
     void cancel(String why) {
         context.cancel(Status.CANCELLED.withDescription(why).asRuntimeException());
     }
@@ -258,7 +261,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
                 : Status.fromThrowable(cause);
     }
 
-    /** Nothing is sent unless the whole text could be printed. */
+    /** Prints a part of the response and sends it. Nothing is sent unless the whole text could be printed. */
     private void write(Status status, Printer printer) throws IOException {
         try (Spool spool = exchange.spool()) {
             Writer out = new BufferedWriter(

@@ -19,7 +19,7 @@ final class JsonValues {
     }
 
     /**
-     * The next object; null at the end of the text.
+     * Returns the next object; null at the end of the text.
      *
      * @throws io.grpc.StatusRuntimeException INVALID_ARGUMENT if the next value is not an object or is unterminated
      */

@@ -12,15 +12,18 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 
 /**
- * What Cairn's own paths do differently: commands and results without base64, and the header for the idempotency key of a command or an append.
+ * Implements two extensions of Cairn's own HTTP paths: commands and results without base64 encoding, and the header
+ * that carries the idempotency key of a command or an append.
  */
 final class MachineBodies {
-    /** As in the IETF's draft "The Idempotency-Key HTTP Header Field", whose quotes are optional here. */
+    /**
+     * The header of the IETF draft "The Idempotency-Key HTTP Header Field". Cairn also accepts a value without quotes.
+     */
     private static final String IDEMPOTENCY_KEY = "Idempotency-Key";
 
     private MachineBodies() {}
 
-    /** The request of a {@link Route#verbatim} route. */
+    /** Builds the request of a {@link Route.Format#VERBATIM} route from its body. */
     static Message request(Route route, String body) {
         ByteString bytes = ByteString.copyFromUtf8(body);
         return route.request() instanceof SubmitRequest
@@ -48,7 +51,7 @@ final class MachineBodies {
         return request.toBuilder().setField(field, key).build();
     }
 
-    /** Prints the response of a {@link Route#verbatim} route, which is never spooled. */
+    /** Prints the response of a {@link Route.Format#VERBATIM} route, which is never spooled. */
     static void print(Response response, Appendable out) throws IOException {
         Message message = ((Response.Parsed) response).message();
         ByteString result = message instanceof SubmitResponse submitted

@@ -10,8 +10,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Messages as etcd's gateway writes them: names as in the .proto files, 64 bit numbers as text, bytes in base64,
- * nothing for a field that is zero. Stateless, safe for any thread.
+ * Converts messages to and from the JSON of etcd's gateway. Field names are those of the .proto files, 64-bit numbers
+ * are strings, bytes are in base64, and fields with a zero value are omitted. Stateless and thread-safe.
  */
 final class ProtoJson {
     private static final JsonFormat.Printer PRINTER =
@@ -24,7 +24,10 @@ final class ProtoJson {
 
     private static final int ERROR_LENGTH_MAX = 200;
 
-    /** Each message costs a few hundred bytes, however short; a script's watch sends only a few. */
+    /**
+     * The maximum number of messages in a body. Even a short message takes a few hundred bytes of heap, and a typical
+     * watch sends only a few.
+     */
     private static final int MESSAGES_MAX = 1024;
 
     private ProtoJson() {}
@@ -66,9 +69,9 @@ final class ProtoJson {
     }
 
     /**
-     * Like etcd, skips unknown fields; the lenient parser alone would also skip unknown names of enum constants.
-     * Cairn's own requests are parsed strictly: they need no such compatibility, and a misspelled condition must not be
-     * dropped.
+     * Parses one message. Like etcd, it skips unknown fields. The strict parser runs first, because the lenient parser
+     * would also skip unknown names of enum constants. Cairn's own requests are parsed strictly: they need no such
+     * compatibility, and a misspelled condition must not be dropped.
      */
     private static Message parse(String json, Message prototype) throws InvalidProtocolBufferException {
         Message.Builder strict = prototype.newBuilderForType();
@@ -86,7 +89,7 @@ final class ProtoJson {
         }
     }
 
-    /** etcd's error body. */
+    /** Returns the error body in etcd's format. */
     static String error(Status status) {
         JsonObject error = new JsonObject();
         error.addProperty("code", status.getCode().value());

@@ -13,8 +13,9 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Follows logs with server-sent events, as in section 9.2 of the HTML standard. The query has the fields of a
- * {@link ReadRequest}. Each record is an event whose ID is its sequence number, a dash, and {@code checked}.
+ * Streams log records to a subscriber as server-sent events, as in section 9.2 of the HTML standard. The query has the
+ * fields of a {@link ReadRequest}. Each record is an event whose ID is its sequence number, a dash, and
+ * {@code checked}.
  */
 final class RecordEvents {
     static final String CONTENT_TYPE = "text/event-stream";
@@ -23,7 +24,10 @@ final class RecordEvents {
 
     private RecordEvents() {}
 
-    /** A client that reconnects sends the same query, so the ID of its last event replaces the start. */
+    /**
+     * Builds the request from the query parameters. A client that reconnects sends the same query, so the ID of its
+     * last event overrides the query's starting point.
+     */
     static FollowRequest request(Exchange.Request http) {
         ReadRequest.Builder read = ReadRequest.newBuilder();
         http.parameters().forEach((name, values) -> values.forEach(value -> set(read, name, value)));
@@ -43,7 +47,8 @@ final class RecordEvents {
     private static void set(ReadRequest.Builder read, String name, String value) {
         FieldDescriptor field = ReadRequest.getDescriptor().findFieldByName(name);
         if (field == null || field.getNumber() == ReadRequest.LIMIT_FIELD_NUMBER) {
-            throw invalid("the parameters are log or prefix, and from, after, since_ms or last");
+            throw invalid(
+                    "unsupported query parameter; use log or prefix, and optionally from, after, since_ms or last");
         }
         if (field.getContainingOneof() != null && read.hasOneof(field.getContainingOneof())) {
             throw invalid(name + " conflicts with "
@@ -61,7 +66,10 @@ final class RecordEvents {
         return Status.INVALID_ARGUMENT.withDescription("cairn: " + reason).asRuntimeException();
     }
 
-    /** An ID without data dispatches no event, but moves the place at which the client resumes. */
+    /**
+     * Prints a response as events. An ID without data dispatches no event, but advances the point at which the client
+     * resumes.
+     */
     static void print(Response response, Appendable out) throws IOException {
         FollowResponse page = response instanceof Response.Spooled spooled
                 ? FollowResponse.parseFrom(spooled.encoded())
@@ -84,7 +92,11 @@ final class RecordEvents {
         return "id: " + after + "-" + checked + "\n";
     }
 
-    /** @param json the error in one line */
+    /**
+     * Returns an error event.
+     *
+     * @param json the error as a single line
+     */
     static String error(String json) {
         return "event: error\ndata: " + json + "\n\n";
     }

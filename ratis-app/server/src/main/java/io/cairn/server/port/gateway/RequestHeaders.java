@@ -28,7 +28,10 @@ final class RequestHeaders {
 
     private RequestHeaders() {}
 
-    /** {@code Authorization}, and everything that begins with {@code Grpc-Metadata-}. */
+    /**
+     * Returns the call metadata, which consists of {@code Authorization} and the headers that begin with
+     * {@code Grpc-Metadata-}.
+     */
     static Metadata metadata(HttpHeaders headers) {
         Metadata metadata = new Metadata();
         for (Map.Entry<String, String> header : headers) {
@@ -55,7 +58,10 @@ final class RequestHeaders {
         return usable ? name : null;
     }
 
-    /** {@code Grpc-Timeout}, at most {@link #LONGEST_CALL}. */
+    /**
+     * Returns the timeout in the {@code Grpc-Timeout} header, capped at {@link #LONGEST_CALL}, which is also the
+     * default.
+     */
     static Duration timeout(HttpHeaders headers) {
         String text = headers.get("Grpc-Timeout");
         Matcher given = TIMEOUT.matcher(text == null ? "" : text);

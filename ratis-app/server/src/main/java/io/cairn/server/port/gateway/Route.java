@@ -13,15 +13,18 @@ import io.grpc.MethodDescriptor.PrototypeMarshaller;
  */
 record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, boolean waits, Format format) {
     enum Format {
-        /** A POST of messages as JSON, and the same in response. */
+        /** A POST request whose body and response are messages in JSON. */
         MESSAGES,
-        /** A POST of the state machine's command or query itself, and its result in response. */
+        /** A POST request whose body is the raw command or query, and whose response is the raw result. */
         VERBATIM,
-        /** A GET, and {@link RecordEvents} in response. */
+        /** A GET request whose response is a stream of {@link RecordEvents}. */
         EVENTS
     }
 
-    /** Every method of a service has protobuf messages on both sides, which its descriptor does not show. */
+    /**
+     * Returns the default route for a method. The cast is safe, because all requests and responses are protobuf
+     * messages.
+     */
     @SuppressWarnings("unchecked")
     static Route to(MethodDescriptor<?, ?> method) {
         return new Route(
@@ -47,24 +50,24 @@ record Route(MethodDescriptor<Message, Message> method, boolean endsWithBody, bo
         return format == Format.EVENTS ? "GET" : "POST";
     }
 
-    /** Whether the client may send many messages. */
+    /** Returns whether the client may send many messages. */
     boolean streamsRequests() {
         return !method.getType().clientSendsOneMessage();
     }
 
-    /** Whether the response is a stream of lines, each with one message. */
+    /** Returns whether the response is a stream of lines, each with one message. */
     boolean streamsResponses() {
         return !method.getType().serverSendsOneMessage();
     }
 
-    /** The method with responses that stay in their spools. */
+    /** Returns a variant of the method that leaves spooled responses in their spools instead of parsing them. */
     MethodDescriptor<Message, Response> spoolingMethod() {
         Response.Marshaller responses =
                 new Response.Marshaller((PrototypeMarshaller<Message>) method.getResponseMarshaller());
         return method.toBuilder(method.getRequestMarshaller(), responses).build();
     }
 
-    /** An empty request. */
+    /** Returns an empty request. */
     Message request() {
         return ((PrototypeMarshaller<Message>) method.getRequestMarshaller()).getMessagePrototype();
     }

@@ -38,7 +38,7 @@ final class Routes {
         return routes.get(path.startsWith(OLD_PREFIX) ? PREFIX + path.substring(OLD_PREFIX.length()) : path);
     }
 
-    /** All paths, for tests. */
+    /** Returns all paths, for tests. */
     Map<String, Route> all() {
         return Map.copyOf(routes);
     }
@@ -116,7 +116,7 @@ final class Routes {
         add("auth/enable", AuthGrpc.getAuthEnableMethod());
         add("auth/disable", AuthGrpc.getAuthDisableMethod());
         add("auth/status", AuthGrpc.getAuthStatusMethod());
-        // Logins that wait their turn must not use up the call limit of reads and writes.
+        // Queued logins must not use up the call limit of reads and writes.
         routes.put(
                 PREFIX + "auth/authenticate",
                 Route.to(AuthGrpc.getAuthenticateMethod()).waiting());

@@ -46,7 +46,7 @@ final class BrowserFile implements HttpHandler {
         this.tag = "\"" + Long.toHexString(sum.getValue()) + "\"";
     }
 
-    /** All files by their paths. */
+    /** Returns all files by their paths. */
     static Map<String, HttpHandler> all() {
         Map<String, HttpHandler> files = new HashMap<>();
         TYPES.forEach((name, type) -> files.put("/" + name, read(name.isEmpty() ? "index.html" : name, type)));

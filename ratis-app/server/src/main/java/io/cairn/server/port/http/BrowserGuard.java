@@ -11,9 +11,9 @@ import java.util.stream.Collectors;
 
 /**
  * Keeps foreign web pages away from the client port, which a browser can reach even on loopback. A page may send a POST
- * to any origin without a preflight request, so withholding the CORS headers is not enough: the request is rejected. A page may
- * also make its own host name resolve to this peer (DNS rebinding), so a page counts as this peer's own only under a
- * name that the peer knows. Thread-safe.
+ * to any origin without a preflight request, so withholding the CORS headers is not enough: the request is rejected. A
+ * page may also make its own host name resolve to this peer (DNS rebinding), so a page counts as this peer's own only
+ * under a name that the peer knows. Thread-safe.
  */
 public final class BrowserGuard {
     private static final String ANY = "*";
@@ -57,7 +57,7 @@ public final class BrowserGuard {
                 && !acceptsHost(host(authority), unlistedPage || maybeUnlistedPage, exchange.request())) {
             reject(exchange, MISDIRECTED, "unknown Host header: add this host name to --host-whitelist, or use TLS");
         } else if (unlistedPage && !origin.equals("http://" + authority) && !origin.equals("https://" + authority)) {
-            reject(exchange, FORBIDDEN, "cross-origin request refused: add the origin of this page to --cors");
+            reject(exchange, FORBIDDEN, "cross-origin request rejected: add the origin of this page to --cors");
         } else {
             setCorsHeaders(exchange, listed ? origin : "");
             if (exchange.request().method().equals("OPTIONS")) {
@@ -68,7 +68,10 @@ public final class BrowserGuard {
         }
     }
 
-    /** Without a whitelist, probes, and programs that post through a proxy, may use any name, as with etcd. */
+    /**
+     * Returns whether the request may use this host name. As in etcd, if there is no whitelist, probes and applications
+     * that send POST requests through a proxy may use any name.
+     */
     private boolean acceptsHost(String host, boolean unlistedPage, Exchange.Request request) {
         if (!whitelist.isEmpty()) {
             return whitelist.contains(ANY) || whitelist.contains(host);
@@ -91,7 +94,11 @@ public final class BrowserGuard {
         return host.startsWith("[") && host.endsWith("]") ? host.substring(1, host.length() - 1) : host;
     }
 
-    /** @param origin the origin to allow; empty if the response is not meant for another origin */
+    /**
+     * Sets the CORS headers of the response.
+     *
+     * @param origin the origin to allow; empty if the response is not meant for another origin
+     */
     private void setCorsHeaders(Exchange exchange, String origin) {
         String allowed = origins.contains(ANY) ? ANY : origin;
         if (!allowed.isEmpty()) {

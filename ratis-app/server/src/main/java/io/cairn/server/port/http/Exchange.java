@@ -52,23 +52,23 @@ public final class Exchange {
         return request;
     }
 
-    /** Where the request comes from. */
+    /** Returns the client's address. */
     public InetSocketAddress client() {
         return ClientAddress.of(connection.channel());
     }
 
-    /** Whether the connection uses TLS. */
+    /** Returns whether the connection uses TLS. */
     boolean secure() {
         return connection.pipeline().get(SslHandler.class) != null;
     }
 
-    /** The common name of the client's certificate; empty if there is none. */
+    /** Returns the common name of the client's certificate; empty if there is none. */
     public String commonName() {
         SslHandler encryption = connection.pipeline().get(SslHandler.class);
         return encryption == null ? "" : CommonName.of(encryption.engine().getSession());
     }
 
-    /** The response headers; set them before the response starts. */
+    /** Returns the response headers; set them before the response starts. */
     public HttpHeaders headers() {
         return headers;
     }
@@ -87,12 +87,12 @@ public final class Exchange {
         }
     }
 
-    /** An empty spool for a part of the response. The caller must close it. */
+    /** Creates an empty spool for a part of the response. The caller must close it. */
     public Spool spool() {
         return spools.create();
     }
 
-    /** Starts a response of unknown length, which {@link #end} ends. */
+    /** Starts a response of unknown length, which {@link #end} completes. */
     public void stream(int status, String contentType) {
         // Older clients do not support chunked encoding: closing the connection ends their response.
         if (request.version().equals(HttpVersion.HTTP_1_1)) {
@@ -143,8 +143,9 @@ public final class Exchange {
      *
      * @param parameters the query parameters; a missing value is the empty string
      * @param body the request body; empty if it was too large
-     * @param tooLarge whether the body exceeded the limit of its port, or the far lower one for an unauthenticated caller
-     * @param tenant whose shares the request counts against
+     * @param tooLarge whether the body exceeded the limit of its port, or the far lower one for an unauthenticated
+     *     caller
+     * @param tenant the tenant whose shares the request counts against
      */
     public record Request(
             HttpVersion version,
@@ -157,17 +158,20 @@ public final class Exchange {
             Tenant tenant) {
         private static final Pattern PROBE = Pattern.compile("/(health|version|metrics|(livez|readyz)(/\\w+)?)");
 
-        /** All values of a repeatable parameter. */
+        /** Returns all values of a repeatable parameter. */
         List<String> values(String parameter) {
             return parameters.getOrDefault(parameter, List.of());
         }
 
-        /** Whether the path is one that probes and scrapers request, under any host name. These show no keys and no records. */
+        /**
+         * Returns whether the path is one that probes and scrapers request, under any host name. These paths expose no
+         * keys and no records.
+         */
         boolean isProbe() {
             return PROBE.matcher(path).matches();
         }
 
-        /** Whether the path belongs to the JSON API. */
+        /** Returns whether the path belongs to the JSON API. */
         boolean isApiCall() {
             return path.startsWith("/v3/") || path.startsWith("/v3beta/");
         }

@@ -17,14 +17,15 @@ import java.util.function.Predicate;
 
 /** Checks whether this peer can serve linearizable or local reads. */
 record Health(PeerInfo peer, Reads reads) implements Page.Source {
-    /** Probes give up after some seconds; by then the thread must be free again. */
+    /** Probes time out after a few seconds, and the thread must be free again by then. */
     private static final long READ_DEADLINE_MILLIS = 3000;
 
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
     /**
-     * etcd's /health. With {@code serializable=true} it needs no leader; {@code exclude=NOSPACE} ignores those alarms.
+     * Serves etcd's /health. With {@code serializable=true}, the check needs no leader. With {@code exclude=NOSPACE},
+     * it ignores NOSPACE alarms.
      */
     @Override
     public Page.Response respond(Request request) {
@@ -38,7 +39,7 @@ record Health(PeerInfo peer, Reads reads) implements Page.Source {
         return new Page.Response(reason.isEmpty() ? OK : UNAVAILABLE, Page.JSON, body + "\n");
     }
 
-    /** The failure reason if a CORRUPT alarm is active, otherwise empty. */
+    /** Returns the failure reason if a CORRUPT alarm is active, otherwise empty. */
     String corruption() {
         return alarm(type -> type == Alarm.Type.CORRUPT);
     }
@@ -65,7 +66,7 @@ record Health(PeerInfo peer, Reads reads) implements Page.Source {
         return failed.isEmpty() ? "" : "RANGE ERROR:" + failed;
     }
 
-    /** Why a local read fails, or empty if it succeeds. */
+    /** Returns the reason why a local read fails, or empty if it succeeds. */
     String serializableRead() {
         try (View view = reads.local()) {
             return view.revision() > 0 ? "" : "no state";
@@ -76,7 +77,7 @@ record Health(PeerInfo peer, Reads reads) implements Page.Source {
         }
     }
 
-    /** Why a linearizable read fails, or empty if it succeeds. */
+    /** Returns the reason why a linearizable read fails, or empty if it succeeds. */
     String linearizableRead() {
         CompletableFuture<View> read = reads.linearizable();
         try {

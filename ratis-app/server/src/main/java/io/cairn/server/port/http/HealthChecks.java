@@ -14,7 +14,10 @@ record HealthChecks(Map<String, Supplier<String>> checks) implements Page.Source
     private static final int OK = 200;
     private static final int UNAVAILABLE = 503;
 
-    /** {@code ?verbose} shows every check, {@code exclude=name}, repeatable, leaves one out. */
+    /**
+     * Runs the checks. The parameter {@code verbose} lists every check in the response. The parameter
+     * {@code exclude=name}, which may be repeated, skips a check.
+     */
     @Override
     public Page.Response respond(Request request) {
         List<String> excluded = request.values("exclude");

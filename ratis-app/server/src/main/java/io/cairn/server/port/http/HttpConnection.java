@@ -92,7 +92,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         this.bodyBytesMax = bodyBytesMax;
     }
 
-    /** The handler that goes before the decoder, to charge requests that are incomplete. */
+    /** Returns the handler that goes before the decoder, to charge requests that are incomplete. */
     ChannelHandler meter() {
         return new ChannelInboundHandlerAdapter() {
             @Override

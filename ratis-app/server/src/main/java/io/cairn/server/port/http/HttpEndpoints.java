@@ -29,14 +29,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A peer's HTTP endpoints: /livez, /readyz, /health, /status, /version, /metrics, and the web UI at / with its data at
- * /cluster. Listens on the metrics port from the start, and serves connections that the client port hands over. Only
+ * /cluster. Listens on the metrics port from startup, and serves connections that the client port hands over. Only
  * client port connections get the API below /v3/: the metrics port is often open to more callers.
  */
 public final class HttpEndpoints {
-    /** Enough for a few blocked probes and a scraper; these endpoints are not meant for heavy load. */
+    /**
+     * The threads per port, which are enough for a few blocked probes and a scraper; these endpoints are not meant for
+     * heavy load.
+     */
     private static final int THREADS = 4;
 
-    /** Queue capacity. Hosts take turns, and further requests of the busiest are rejected immediately. */
+    /**
+     * The queue capacity. Client hosts are served round-robin. When the queue is full, requests of the busiest host are
+     * rejected immediately.
+     */
     private static final int WAITING = 64;
 
     private static final int OK = 200;
@@ -55,11 +61,12 @@ public final class HttpEndpoints {
     private final HttpServer server;
 
     /**
-     * Serves nothing until it {@linkplain #listen listens}.
+     * Creates the endpoints. The metrics port serves nothing until it {@linkplain #listen listens}.
      *
      * @param budgets the budgets of the metrics port
      * @param status this peer's status, as JSON
-     * @param cluster the status of all peers, as JSON; called once a second while it is being requested, and never blocks
+     * @param cluster the status of all peers, as JSON; called once per second while it is being requested, and never
+     *     blocks
      */
     public HttpEndpoints(
             PortBudgets budgets,
@@ -86,7 +93,7 @@ public final class HttpEndpoints {
     }
 
     /**
-     * May be called for several addresses.
+     * Starts listening on an address of the metrics port. May be called for several addresses.
      *
      * @throws IOException if the address cannot be bound
      */
@@ -116,7 +123,7 @@ public final class HttpEndpoints {
         return connection -> server.serve(connection, handler, bodyBytesMax);
     }
 
-    /** The bound address, with the actual port if 0 was requested. */
+    /** Returns the bound address, with the actual port if 0 was requested. */
     public InetSocketAddress address() {
         return server.address();
     }
@@ -149,7 +156,7 @@ public final class HttpEndpoints {
         }
     }
 
-    /** The readiness checks, most informative first, starting with Cairn's own readiness reason. */
+    /** Returns the readiness checks, most informative first, starting with Cairn's own readiness reason. */
     private static Map<String, Supplier<String>> ready(PeerInfo peer, Health health) {
         Map<String, Supplier<String>> checks = new LinkedHashMap<>();
         checks.put("peer", () -> peer.status().getReason());

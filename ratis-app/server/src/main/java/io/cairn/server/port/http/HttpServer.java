@@ -38,7 +38,8 @@ final class HttpServer {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     /**
-     * Never blocks, so one thread is enough. Separate from gRPC's loops, so that health checks do not depend on them.
+     * The event loop never blocks, so one thread is enough. It is separate from gRPC's loops, so that health checks do
+     * not depend on them.
      */
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("cairn-http-io", true), NioIoHandler.newFactory());
@@ -64,7 +65,7 @@ final class HttpServer {
                 });
     }
 
-    /** May be called for several addresses. */
+    /** Starts listening on an address. May be called for several addresses. */
     void listen(InetSocketAddress address) throws IOException {
         ChannelFuture bound = bootstrap.bind(address).awaitUninterruptibly();
         if (!bound.isSuccess()) {
@@ -94,7 +95,7 @@ final class HttpServer {
                 .addLast(requests);
     }
 
-    /** The bound address, with the actual port if 0 was requested. */
+    /** Returns the bound address, with the actual port if 0 was requested. */
     InetSocketAddress address() {
         return (InetSocketAddress) ports.get(0).localAddress();
     }

@@ -38,7 +38,10 @@ final class RequestBody {
         this.claimBytes = COPIES * (announcedBytes < 0 ? bytesMax : announcedBytes);
     }
 
-    /** A body that is too large is read and discarded, so that its client gets to read the error. */
+    /**
+     * Appends received content. A body that is too large is read and discarded, so that its client gets to read the
+     * error.
+     */
     void append(ByteBuf content) {
         tooLarge |= bytes.readableBytes() + content.readableBytes() > bytesMax;
         if (tooLarge) {
@@ -78,12 +81,12 @@ final class RequestBody {
         return tooLarge;
     }
 
-    /** The bytes that the request budget does not cover, so that the connection has to be charged for them. */
+    /** Returns the bytes that the request budget does not cover, so that the connection has to be charged for them. */
     int uncoveredBytes() {
         return granted != null ? 0 : bytes.readableBytes();
     }
 
-    /** Call it once, when the body is complete. */
+    /** Returns the body's bytes. Call it once, when the body is complete. */
     byte[] take() {
         complete = true;
         if (granted != null) {

@@ -10,7 +10,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expensive JSON shared between concurrent requests: built on demand and at most once a second, however many browsers
+ * Expensive JSON shared between concurrent requests: built on demand and at most once per second, however many browsers
  * are open. Thread-safe; never blocks.
  */
 final class SharedPage implements HttpHandler {

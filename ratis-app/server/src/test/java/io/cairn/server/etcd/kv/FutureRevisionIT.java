@@ -122,7 +122,7 @@ class FutureRevisionIT {
 
         read(read, NEXT - 1);
         assertEquals(
-                "UNAVAILABLE cairn: this peer has not applied revision 2 and cannot tell whether it exists; ask"
+                "UNAVAILABLE cairn: this peer has not applied revision 2 and cannot confirm that it exists; try"
                         + " another peer",
                 TestServer.error(() -> read(read, NEXT)));
     }

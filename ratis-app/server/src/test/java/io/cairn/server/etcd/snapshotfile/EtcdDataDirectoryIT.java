@@ -57,7 +57,7 @@ class EtcdDataDirectoryIT {
             client.put("only-logged", "yes");
             assertRefused("an etcd is running", "");
         }
-        assertRefused("could lose writes: its log has entries", "");
+        assertRefused("could lose writes: its write-ahead log has entries", "");
     }
 
     /** etcd 3.4 does not record these in its database. */

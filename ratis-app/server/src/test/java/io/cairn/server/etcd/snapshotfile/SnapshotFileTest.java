@@ -231,7 +231,7 @@ class SnapshotFileTest {
             bad[at] ^= 0x01;
             Files.write(file, bad);
             IOException rejection = assertThrows(IOException.class, () -> read(file, "restored"), "byte " + at);
-            assertTrue(String.valueOf(rejection.getMessage()).endsWith("is damaged: its SHA-256 does not match"));
+            assertTrue(String.valueOf(rejection.getMessage()).endsWith("is corrupt: its SHA-256 does not match"));
         }
     }
 
@@ -283,13 +283,13 @@ class SnapshotFileTest {
     @Test
     void shouldReportWhatIsWrongWithACompressedFile() throws Exception {
         byte[] snapshot = Files.readAllBytes(save());
-        assertRejected(" holds 2 etcd snapshots", zip(snapshot, snapshot));
+        assertRejected(" contains 2 etcd snapshots", zip(snapshot, snapshot));
         assertRejected(" does not contain an etcd snapshot", gzip(new byte[100]));
         assertRejected(" has no SHA-256", gzip(Arrays.copyOf(snapshot, snapshot.length - 32)));
         assertRejected(" is not an etcd database", Files.writeString(directory.resolve("text"), "some other format"));
         for (Path file : List.of(gzip(snapshot), zip(snapshot))) {
             byte[] complete = Files.readAllBytes(file);
-            assertRejected(" is damaged or cut short", Files.write(file, Arrays.copyOf(complete, complete.length / 2)));
+            assertRejected(" is corrupt or truncated", Files.write(file, Arrays.copyOf(complete, complete.length / 2)));
         }
     }
 

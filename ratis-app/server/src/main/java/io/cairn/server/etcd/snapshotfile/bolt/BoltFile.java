@@ -61,8 +61,8 @@ public final class BoltFile implements AutoCloseable {
     }
 
     /**
-     * Whether a stream begins with the magic number of a database. The stream must support {@code mark}, and its
-     * position does not change.
+     * Returns whether a stream begins with the magic number of a database. The stream must support {@code mark}, and
+     * its position does not change.
      */
     public static boolean hasMagic(InputStream in) throws IOException {
         int bytes = PageFormat.HEADER_BYTES + Integer.BYTES;
@@ -72,7 +72,7 @@ public final class BoltFile implements AutoCloseable {
         return start.limit() == bytes && start.getInt(PageFormat.HEADER_BYTES) == PageFormat.MAGIC;
     }
 
-    /** Visits all rows of a bucket; none when there is no such bucket. */
+    /** Visits all rows of a bucket. Does nothing if there is no such bucket. */
     public void forEach(String bucket, Visitor visitor) throws IOException {
         ByteBuffer header = buckets.get(bucket);
         if (header == null) {
@@ -103,7 +103,7 @@ public final class BoltFile implements AutoCloseable {
         ByteBuffer meta = newestMeta();
         pages = meta.getLong(PageFormat.META_PAGES);
         if (pages > (channel.size() + pageBytes - 1) / pageBytes) {
-            throw damaged("it is cut short");
+            throw damaged("it is truncated");
         }
         visit(meta.getLong(PageFormat.META_ROOT), 0, (flags, key, value) -> {
             if ((flags & PageFormat.IS_BUCKET) != 0 && value.remaining() >= PageFormat.BUCKET_BYTES) {
@@ -123,7 +123,7 @@ public final class BoltFile implements AutoCloseable {
         }
         pageBytes = first.getInt(PageFormat.META_PAGE_BYTES);
         if (pageBytes < SMALLEST_PAGE || pageBytes > LARGEST_PAGE) {
-            throw damaged("it has pages of " + pageBytes + " bytes");
+            throw damaged("its page size of " + pageBytes + " bytes is invalid");
         }
         ByteBuffer second = meta(pageBytes);
         return second != null
@@ -152,7 +152,7 @@ public final class BoltFile implements AutoCloseable {
             throw damaged("a page points to page " + id + " of " + pages);
         }
         if (++visited > pages) {
-            throw damaged("pages are in it more than once");
+            throw damaged("its tree references a page more than once");
         }
         ByteBuffer header = read(id, PageFormat.HEADER_BYTES);
         long length = (1L + Integer.toUnsignedLong(header.getInt(PageFormat.OVERFLOW))) * pageBytes;
@@ -165,7 +165,7 @@ public final class BoltFile implements AutoCloseable {
     private ByteBuffer read(long id, int length) throws IOException {
         ByteBuffer page = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         if (!fill(page, id * pageBytes)) {
-            throw damaged("it is cut short");
+            throw damaged("it is truncated");
         }
         return page;
     }
@@ -218,7 +218,7 @@ public final class BoltFile implements AutoCloseable {
     }
 
     private IOException damaged(String how) {
-        return new IOException(file + " is damaged: " + how);
+        return new IOException(file + " is corrupt: " + how);
     }
 
     @Override

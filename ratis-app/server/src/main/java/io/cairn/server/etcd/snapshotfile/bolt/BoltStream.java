@@ -44,7 +44,7 @@ public final class BoltStream extends InputStream {
         Rows rows();
     }
 
-    /** Rows by ascending key, bytewise. */
+    /** A cursor over rows in ascending bytewise key order. */
     public interface Rows extends AutoCloseable {
         /** Advances to the next row (initially the first); returns false at the end. */
         boolean next();
@@ -71,7 +71,7 @@ public final class BoltStream extends InputStream {
     /**
      * Scans all rows to compute the layout, then opens the stream.
      *
-     * @param buckets by ascending name; few enough for one page
+     * @param buckets the buckets in ascending name order, which must fit on one page
      * @param wanted polled during the scan; false cancels it
      * @throws InterruptedIOException if cancelled
      */
@@ -97,7 +97,7 @@ public final class BoltStream extends InputStream {
         return new BoltStream(buckets, roots, next[0]);
     }
 
-    /** Size of the whole file. */
+    /** Returns the size of the whole file in bytes. */
     public long bytes() {
         return pages * PageFormat.PAGE_BYTES;
     }
@@ -110,7 +110,7 @@ public final class BoltStream extends InputStream {
                 .array();
     }
 
-    /** Both meta pages are valid; readers use the one with the higher transaction id. */
+    /** Encodes a meta page. Both meta pages are valid, and readers use the one with the higher transaction id. */
     private static byte[] meta(long id, long pages) {
         byte[] page = page(id, PageFormat.META);
         ByteBuffer meta = ByteBuffer.wrap(page).order(ByteOrder.LITTLE_ENDIAN).position(PageFormat.HEADER_BYTES);

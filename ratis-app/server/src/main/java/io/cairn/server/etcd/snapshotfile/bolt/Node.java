@@ -59,7 +59,7 @@ final class Node {
         return elements.get(0).key();
     }
 
-    /** The number of pages this node occupies. */
+    /** Returns the number of pages this node occupies. */
     int pages() {
         return (bytes + PageFormat.PAGE_BYTES - 1) / PageFormat.PAGE_BYTES;
     }

@@ -9,7 +9,7 @@ package io.cairn.server.etcd.snapshotfile.bolt;
  * branch   position:4 key size:4 child page:8           position: of the key, from the start of the element
  * leaf     flags:4 position:4 key size:4 value size:4   the value follows the key
  * bucket   root page:8 sequence:8                       the value of a leaf element with the bucket flag; root page 0:
- *                                                       the only page follows at once
+ *                                                       the only page follows inline
  * meta     magic:4 version:4 page size:4 flags:4 bucket:16 freelist page:8 page count:8 transaction:8 checksum:8
  * </pre>
  */
@@ -51,7 +51,7 @@ final class PageFormat {
 
     private PageFormat() {}
 
-    /** FNV-1a, 64 bits: the checksum of a meta page. */
+    /** Returns the 64-bit FNV-1a hash, which is the checksum of a meta page. */
     static long checksum(byte[] bytes, int from, int to) {
         long hash = FNV_OFFSET;
         for (int i = from; i < to; i++) {

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The tree of one bucket, built from its rows in order: a page is finished when the next row does not fit, a parent after
- * its children. Holds one page of each level.
+ * The tree of one bucket, built from its rows in order: a page is finished when the next row does not fit, a parent
+ * after its children. Holds one page of each level.
  */
 final class Tree {
     private final Pages pages;

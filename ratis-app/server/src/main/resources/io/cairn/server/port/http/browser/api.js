@@ -1,9 +1,9 @@
-// The peer's JSON API below /v3/, for keys and users. Keys and values are bytes there, in base64.
+// A client for the peer's JSON API below /v3/. The API encodes keys and values in base64.
 
-/** Reads fail on their own after some seconds when there is no leader. */
+/** Longer than the peer's own timeout, which fails a read after a few seconds if there is no leader. */
 const REQUEST_TIMEOUT_MS = 15000;
 
-/** In memory only: whoever closes or reloads the page is logged out. */
+/** The token is kept in memory only, so closing or reloading the page logs the user out. */
 let token = "";
 
 export class Refused extends Error {
@@ -13,7 +13,7 @@ export class Refused extends Error {
   }
 }
 
-/** Throws Refused when the peer says no, and other errors when it says nothing. */
+/** Calls the API. Throws ApiError if the peer returns an error, and other errors if it does not respond. */
 export async function call(path, request) {
   const headers = { "Content-Type": "application/json", ...(token && { Authorization: token }) };
   const response = await fetch(`v3/${path}`, { method: "POST", headers, body: JSON.stringify(request), signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
@@ -47,10 +47,10 @@ export const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromC
 
 export const fromBase64 = (text = "") => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 
-/** As the first key: there is none before it. As the end of a range: there is none. */
+/** A zero byte in base64. It is the smallest key, and as a range end it means that the range is unbounded. */
 export const NUL = "AA==";
 
-/** All keys that begin so. No byte of UTF-8 is 255, so the last one can be raised. */
+/** Returns the range of all keys with the prefix. UTF-8 never contains 255, so the last byte can be incremented. */
 export function rangeOf(prefix) {
   const key = new TextEncoder().encode(prefix);
   if (key.length === 0) {
@@ -61,7 +61,7 @@ export function rangeOf(prefix) {
   return { key: toBase64(key), range_end: toBase64(end) };
 }
 
-/** Text if it is, else its bytes in hexadecimal. What was cut off may end within a letter. */
+/** Returns the bytes as text if they are printable UTF-8, or else in hex. Truncated bytes may end mid-character. */
 export function readable(bytes, cutOff = false) {
   try {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: cutOff });
@@ -69,7 +69,7 @@ export function readable(bytes, cutOff = false) {
       return text;
     }
   } catch {
-    // Then it is no text.
+    // The bytes are not valid UTF-8.
   }
   return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join(" ");
 }

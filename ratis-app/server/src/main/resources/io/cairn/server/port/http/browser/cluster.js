@@ -1,4 +1,4 @@
-// The view of all peers. Asks once a second while somebody looks at it.
+// The cluster view. It polls the status of all peers once per second while it is visible.
 
 import { byId, bytes, duration, element, fill, number, plural, say, span } from "./elements.js";
 import { findings, leaderOf, nameOf, verdict, without } from "./judgement.js";
@@ -7,7 +7,7 @@ import { Trend } from "./trends.js";
 
 const ASK_EVERY_MS = 1000;
 
-/** The peer waits one second for the others, and answers within three in any case. */
+/** The peer waits one second for the others, and responds within three in any case. */
 const REQUEST_TIMEOUT_MS = 5000;
 
 const trends = [new Trend("writes"), new Trend("reads")];
@@ -15,7 +15,7 @@ let looking = false;
 let timer;
 let heard;
 
-/** Begins or ceases to ask. */
+/** Starts or stops polling. */
 export function look(begin) {
   if (begin !== looking) {
     looking = begin;
@@ -38,7 +38,7 @@ async function ask() {
   } catch {
     showSilence();
   }
-  // Whoever looked away and back meanwhile has asked anew.
+  // If the view was hidden and shown again during the request, a second poll may have set the timer.
   clearTimeout(timer);
   if (looking) {
     timer = setTimeout(ask, ASK_EVERY_MS);
@@ -66,7 +66,7 @@ function show(cluster) {
   document.title = `${headline} – Cairn`;
 }
 
-/** A peer that joins reports no status until it has a snapshot, so only the sender can tell of that transfer. */
+/** A peer that joins reports no status until it has a snapshot, so only the sender reports that transfer. */
 function noteFetches(members) {
   const sent = members.flatMap((member) => member.overview?.status.transfers ?? []).filter((transfer) => transfer.sending);
   for (const member of members.filter(({ overview }) => !overview)) {
@@ -83,7 +83,7 @@ function showFigures(members, asked) {
     if (now) {
       say(byId(trend.kind), number(now.rate));
       const most = now.most ? `, 99 % within ${duration(now.most)}` : "";
-      say(byId(`${trend.kind}-took`), now.mean === undefined ? "none now" : `${duration(now.mean)} each${most}`);
+      say(byId(`${trend.kind}-took`), now.mean === undefined ? "no requests" : `${duration(now.mean)} each${most}`);
       byId(`${trend.kind}-trend`).firstElementChild.setAttribute("points", trend.line());
     }
   }
@@ -119,7 +119,7 @@ function showPeer(row, member, members) {
   const overview = member.overview;
   row.className = overview ? (member === leaderOf(members) ? "leader" : "") : "silent";
   const cells = overview ? cellsOf(overview, member) : [["Role", member.silence]];
-  cells.push(["Without it", without(member, members)]);
+  cells.push(["If it fails", without(member, members)]);
   if (row.firstElementChild?.tagName !== "TH") {
     row.append(element("th", { scope: "row" }, element("span"), element("small")));
   }
@@ -147,7 +147,7 @@ function showCell(cell, [label, text, part], columns) {
   }
 }
 
-/** Label, text, and for what has a bound how much of it is used, 0 to 1. */
+/** Returns a peer's cells. Each has a label, a text and, if the value has a limit, the used fraction from 0 to 1. */
 function cellsOf(overview, member) {
   const status = overview.status;
   const role = status.role === "LISTENER" ? (member.voter ? "joining" : "learner") : status.role.toLowerCase();
@@ -166,7 +166,7 @@ function cellsOf(overview, member) {
   ];
 }
 
-/** Both ends tell of a transfer; the receiver knows better. */
+/** Shows the snapshot transfers. If both ends report a transfer, the receiver's figures take precedence. */
 function showTransfers(members) {
   const all = new Map();
   for (const member of members) {

@@ -1,8 +1,8 @@
-// What both views need: the elements of the page, and numbers for people. Data becomes text, never markup.
+// DOM and number formatting functions for all views. Data is always inserted as text, never as markup.
 
 export const byId = (id) => document.getElementById(id);
 
-/** Leaves alone what is the same, so that a selection lasts and nothing is read out twice. */
+/** Sets a node's text only if it has changed, so that selections survive and screen readers do not repeat it. */
 export function say(node, text) {
   if (node.textContent !== text) {
     node.textContent = text;
@@ -15,7 +15,7 @@ export function element(name, properties = {}, ...children) {
   return made;
 }
 
-/** Makes a list or a table body have one child for each item, and has each drawn. */
+/** Resizes a list or a table body to one child per item, and calls `draw` for each child. */
 export function fill(parent, items, name, draw) {
   while (parent.children.length > items.length) {
     parent.lastElementChild.remove();
@@ -36,7 +36,7 @@ export function plural(count, noun) {
   return `${number(count)} ${noun}${Number(count) === 1 ? "" : "s"}`;
 }
 
-/** Two digits tell enough: 1.8, 18, 180. */
+/** Formats a number with one decimal below 10, and with none otherwise, such as 1.8, 18 or 180. */
 const short = (value) => (value < 9.95 ? value.toFixed(1) : number(value));
 
 export function bytes(count) {

@@ -1,5 +1,5 @@
-// What follows from the status of all peers, in words: who leads, what needs attention, and what would happen without a peer.
-// Each peer judges its own health, by the rules that `cairn doctor` and the alerts use too.
+// Summarizes the status of all peers in words: the leader, the problems, and the effect of each peer's failure.
+// Each peer evaluates its own health, with the rules that `cairn doctor` and the alerts use too.
 
 import { plural } from "./elements.js";
 
@@ -7,19 +7,19 @@ export const nameOf = (member) => member.name || BigInt(member.id).toString(16);
 
 const statusOf = (member) => member.overview?.status;
 
-/** The peer that leads, if it responded; a deposed one may not know it yet, and has a lower term. */
+/** Returns the leader, if it responded. A deposed leader may still claim the role, but has a lower term. */
 export function leaderOf(members) {
   const leading = members.filter((member) => statusOf(member)?.role === "LEADER");
   return leading.sort((a, b) => statusOf(b).term - statusOf(a).term)[0];
 }
 
-/** Whether anybody knows a leader, and who that is: "0" for nobody. */
+/** Returns the ID of the leader in the highest term that any peer reports, or "0" if no peer knows a leader. */
 function leaderId(members) {
   const statuses = members.map(statusOf).filter((status) => status && status.leader_id !== "0");
   return statuses.sort((a, b) => b.term - a.term)[0]?.leader_id ?? "0";
 }
 
-/** In one sentence each: who leads, and what to expect. */
+/** Returns a headline that names the leader, and a summary of the cluster's fault tolerance. */
 export function verdict(members) {
   const voters = members.filter((member) => member.voter).length;
   const responding = members.filter(statusOf).length;
@@ -41,34 +41,34 @@ function outlook(tolerated, voters) {
   if (voters === 1) {
     return "There is no other peer to take over.";
   }
-  return tolerated === 0 ? "Writes stop when one more peer fails." : `Writes go on if ${tolerated === 1 ? "any one peer fails" : `any ${tolerated} peers fail`}.`;
+  return tolerated === 0 ? "Writes stop when one more peer fails." : `Writes continue if ${tolerated === 1 ? "any one peer fails" : `any ${tolerated} peers fail`}.`;
 }
 
-/** What would happen if this peer went away now. */
+/** Describes what would happen if this peer failed now. */
 export function without(member, members) {
   const leader = leaderOf(members);
   if (!leader) {
     return "";
   }
   if (!member.voter) {
-    return "writes go on";
+    return "writes continue";
   }
   if (!statusOf(member)) {
-    return "as now";
+    return "no change";
   }
   if (statusOf(leader).tolerated_failures === 0) {
     return "writes stop";
   }
-  return member === leader ? "another peer leads" : "writes go on";
+  return member === leader ? "another peer leads" : "writes continue";
 }
 
-/** Sentences about what somebody should look at. */
+/** Returns one sentence for each problem that needs an operator's attention. */
 export function findings(cluster) {
   const members = cluster.members;
   const led = leaderId(members) !== "0";
   const found = members.flatMap((member) => (member.overview ? findingsOf(member.overview.status, led) : [member.silence]).map((text) => `${nameOf(member)} ${text}`));
   const alarms = cluster.alarms.map((alarm) =>
-    alarm === "CORRUPT" ? "Writes are refused because peers had different data and no majority agreed (alarm CORRUPT): start every peer, then see cairn doctor" : `Writes are refused for lack of space (alarm ${alarm}): see cairn doctor`,
+    alarm === "CORRUPT" ? "Writes are rejected because peers had different data and no majority agreed (alarm CORRUPT): start every peer, then see cairn doctor" : `Writes are rejected for lack of space (alarm ${alarm}): see cairn doctor`,
   );
   const versions = new Set(members.map(statusOf).filter(Boolean).map((status) => status.cairn_version));
   return [...alarms, ...found, ...overdue(members.map(statusOf).filter(Boolean)), ...(versions.size > 1 ? [`Not all peers run the same version: ${[...versions].join(", ")}`] : [])];
@@ -76,7 +76,7 @@ export function findings(cluster) {
 
 const concernsCluster = (finding) => finding.overdue_age_ms !== undefined;
 
-/** What all responding peers that do not abstain find overdue, in the words of the one that knows of the most recent. */
+/** Returns the overdue tasks that all responding peers report, except peers that abstain. Uses the lowest age. */
 function overdue(statuses) {
   const all = statuses.flatMap((status) => status.findings.filter(concernsCluster)).sort((a, b) => a.overdue_age_ms - b.overdue_age_ms);
   return [...new Set(all.map((finding) => finding.rule))]
@@ -85,7 +85,7 @@ function overdue(statuses) {
     .map(([{ problem }]) => `${problem[0].toUpperCase()}${problem.slice(1)}: see cairn doctor`);
 }
 
-/** Without a leader nobody can be ready, and that is said already. */
+/** Returns a peer's own problems. Omits "not ready" if there is no leader, which the headline already reports. */
 function findingsOf(status, led) {
   const own = status.findings.filter((finding) => !concernsCluster(finding)).map((finding) => finding.problem);
   return !status.ready && led ? [`is not ready: ${status.reason}`, ...own] : own;

@@ -1,4 +1,4 @@
-// The view of keys, and the login that it shares with that of logs. Reads only, and only what the peer lets its user read.
+// The keys view, and the login form that it shares with the logs view. It is read-only, with the user's permissions.
 
 import { NUL, Refused, call, fromBase64, logIn, logOut, loggedIn, rangeOf, readable, toBase64 } from "./api.js";
 import { byId, bytes, element, number, plural, say } from "./elements.js";
@@ -6,7 +6,7 @@ import { showLogs } from "./logs.js";
 
 const PAGE_KEYS = 100;
 
-/** Longer values are cut off here; a browser would take seconds to show them. */
+/** Longer values are truncated, because a browser would take seconds to show them. */
 const SHOWN_BYTES = 64 * 1024;
 
 const WRITE_ONLY = "WRITE";
@@ -16,7 +16,7 @@ let range = rangeOf("");
 let starts = [range.key];
 let next;
 
-/** Shows a login if one is needed, and else the keys or the logs. */
+/** Shows the login form if a login is needed, and otherwise the keys or the logs. */
 export async function openData() {
   const logs = location.hash === "#logs";
   say(byId("data-heading"), logs ? "Logs" : "Keys");
@@ -34,7 +34,7 @@ export async function openData() {
   });
 }
 
-/** Tells why something failed. */
+/** Runs an action, and shows the error if it fails. */
 async function tried(action) {
   notice("");
   try {
@@ -55,9 +55,9 @@ function reason(failure) {
     return "This port does not serve keys. The client port does, unless its JSON API is turned off: open this page there.";
   }
   if (failure.message.startsWith("CommonName of client")) {
-    return "Your certificate names a user, which does not count here. Use a certificate without a common name, and log in.";
+    return "Your certificate has a common name, which the JSON API does not accept as a login. Use a certificate without a common name, and log in.";
   }
-  return failure.message.includes("permission denied") ? "You may not read all of these keys. Name a prefix that you may read." : `The peer says: ${failure.message}`;
+  return failure.message.includes("permission denied") ? "You may not read all of these keys. Enter a prefix that you may read." : `The peer returned an error: ${failure.message}`;
 }
 
 function notice(text) {
@@ -97,7 +97,7 @@ async function showValue(key, place) {
   const found = await call("kv/range", { key, serializable: true });
   const kv = found.kvs?.[0];
   if (!kv) {
-    place.replaceChildren(element("p", { textContent: "Deleted meanwhile." }));
+    place.replaceChildren(element("p", { textContent: "This key has been deleted." }));
     return;
   }
   const value = fromBase64(kv.value);
@@ -110,7 +110,7 @@ async function showValue(key, place) {
   );
 }
 
-/** One button for each range that the user may read; root may read all. */
+/** Shows a button for each range that the user may read. The root role needs none, since it may read all keys. */
 async function showAllowed(user) {
   const { roles = [] } = await call("auth/user/get", { name: user });
   const granted = roles.includes("root") ? [] : await Promise.all(roles.map((role) => call("auth/role/get", { role })));

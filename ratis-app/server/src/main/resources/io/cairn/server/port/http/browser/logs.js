@@ -1,4 +1,4 @@
-// The view of logs: reads only, and only what the peer lets its user read.
+// The logs view. It is read-only, with the user's permissions.
 
 import { call, fromBase64, readable } from "./api.js";
 import { byId, bytes, element, number, plural, say, span } from "./elements.js";
@@ -7,14 +7,14 @@ const SHOWN_LOGS = 100;
 const SHOWN_RECORDS = 10;
 const SHOWN_BYTES = 1024;
 
-/** `tried` runs an action, and tells why it failed. */
+/** Lists the logs and cursors. `tried` runs an action, and shows the error if it fails. */
 export async function showLogs(tried) {
   byId("log-list").replaceChildren();
   byId("cursors-part").hidden = true;
   say(byId("logs-found"), "");
   const prefix = byId("log-search").elements.start.value;
   const [{ logs = [], more }, { cursors = [] }] = await Promise.all([call("log/list", { prefix, limit: SHOWN_LOGS }), call("log/cursor/list", { prefix })]);
-  say(byId("logs-found"), more ? `The first ${SHOWN_LOGS} logs. Name a prefix to see others.` : plural(logs.length, "log"));
+  say(byId("logs-found"), more ? `The first ${SHOWN_LOGS} logs. Enter a prefix to see others.` : plural(logs.length, "log"));
   byId("log-list").replaceChildren(...logs.map((log) => entry(log, tried)));
   byId("cursors").replaceChildren(...cursors.map((cursor) => element("li", { textContent: progress(cursor) })));
   byId("cursors-part").hidden = cursors.length === 0;
@@ -47,7 +47,7 @@ async function showRecords(name, place) {
 
 function kept({ records, bytes: size, age_ms: age, waits_for_cursors: waits }) {
   const bounds = [records && plural(records, "record"), size && bytes(size), age && span(age)].filter(Boolean);
-  return bounds.length === 0 ? "everything" : `at most ${bounds.join(", ")}${waits ? ", and what cursors have not passed" : ""}`;
+  return bounds.length === 0 ? "everything" : `at most ${bounds.join(", ")}${waits ? ", plus any records that a cursor has not passed" : ""}`;
 }
 
 function line(record) {

@@ -1,4 +1,4 @@
-// Shows one of the views, as the address says. Nothing is asked while the page is hidden.
+// Shows one of the views, as selected by the URL's fragment. Polling stops while the page is hidden.
 
 import { byId } from "./elements.js";
 import { look } from "./cluster.js";

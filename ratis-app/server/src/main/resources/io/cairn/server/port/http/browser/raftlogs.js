@@ -1,4 +1,4 @@
-// Each peer's Raft log as a bar. All bars have the same scale, so a peer that lags has a shorter one.
+// Draws each peer's Raft log as a bar. All bars have the same scale, so a peer that lags has a shorter one.
 
 import { byId, element, fill, number, say } from "./elements.js";
 import { nameOf } from "./judgement.js";
@@ -18,7 +18,7 @@ export function showRaftLogs(members) {
   fill(byId("raft-logs"), logs, "li", (item, log) => showRaftLog(item, log, (index) => Math.max(0, index - start) / (end - start)));
 }
 
-/** The parts in order, each with the entry before it and its last entry. */
+/** Returns the segments of a bar in order, each with the index that precedes it and its last index. */
 function partsOf(member) {
   const status = member.overview?.status ?? EMPTY_LOG;
   const index = Number(status.index);
@@ -39,7 +39,7 @@ function partsOf(member) {
   });
 }
 
-/** place maps an index to its place on the bar, 0 to 1. */
+/** Draws one bar. `place` maps an index to its position on the bar, from 0 to 1. */
 function showRaftLog(item, { name, parts }, place) {
   if (!item.firstElementChild) {
     item.append(element("b"), element("div", { className: "bar" }, ...parts.map(({ kind }) => element("span", { className: kind }))), element("small"));

@@ -1,9 +1,9 @@
-// Calls a second and how long they took, from counts that only ever grow.
+// Computes call rates and latencies from the peers' cumulative counters.
 
-/** Two minutes of looks, one a second. */
+/** Two minutes of samples, at one sample per second. */
 const POINTS = 120;
 
-/** Follows one kind of calls ("reads" or "writes") over all peers. */
+/** Tracks one kind of call ("reads" or "writes") over all peers. */
 export class Trend {
   #before = new Map();
   #rates = [];
@@ -12,7 +12,7 @@ export class Trend {
     this.kind = kind;
   }
 
-  /** Takes the next look; says what happened since the last one, or nothing if nothing can be told yet. */
+  /** Adds a sample. Returns the rate and latencies since the previous sample, or undefined if there is none. */
   add(members) {
     const now = new Map(members.filter((member) => member.overview).map((member) => [member.id, member.overview]));
     const steps = [...now].map(([id, overview]) => this.#step(this.#before.get(id), overview)).filter(Boolean);
@@ -26,7 +26,7 @@ export class Trend {
     return { rate, mean: count > 0 ? sum(steps.map((step) => step.micros)) / count : undefined, most: within(steps, count) };
   }
 
-  /** A peer that was started anew counts from zero, and tells nothing until the next look. */
+  /** Returns one peer's change between two samples, or undefined if it has restarted and reset its counters. */
   #step(before, overview) {
     const seconds = (overview.uptime_ms - (before?.uptime_ms ?? 0)) / 1000;
     const calls = overview[this.kind];
@@ -37,7 +37,7 @@ export class Trend {
     return { seconds, counts, count: sum(counts), micros: calls.total_micros - before[this.kind].total_micros, bounds: calls.up_to_micros };
   }
 
-  /** For a polyline that is 120 wide and 32 high. */
+  /** Returns the points of a polyline that is 120 wide and 32 high. */
   line() {
     const top = Math.max(1, ...this.#rates);
     const from = POINTS - this.#rates.length;
@@ -47,7 +47,7 @@ export class Trend {
 
 const sum = (numbers) => numbers.reduce((total, one) => total + one, 0);
 
-/** The bound within which 99 of 100 calls were answered; nothing if there were none, or they took longer than all bounds. */
+/** Returns the bucket bound of the 99th percentile, or undefined if there were no calls or it exceeds all bounds. */
 function within(steps, count) {
   const bounds = steps[0].bounds;
   let upTo = 0;
