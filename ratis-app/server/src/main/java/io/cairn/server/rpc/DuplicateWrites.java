@@ -36,15 +36,15 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
         if (!hasKey(unwrapped(command))) {
             return proposed;
         }
-        return proposed.handle((outcome, failure) -> failure == null ? isRefusal(outcome) : isNoSpace(failure))
-                .thenCompose(refused -> refused ? lookUp(command, requester, proposed) : proposed);
+        return proposed.handle((outcome, failure) -> failure == null ? isRejection(outcome) : isNoSpace(failure))
+                .thenCompose(rejected -> rejected ? lookUp(command, requester, proposed) : proposed);
     }
 
     /**
      * Looks up the original outcome of a rejected write. If the lookup fails, the write fails with an unknown outcome.
      */
     private CompletableFuture<Outcome> lookUp(
-            Command command, Requester requester, CompletableFuture<Outcome> refused) {
+            Command command, Requester requester, CompletableFuture<Outcome> rejection) {
         return reads.linearizable()
                 .exceptionally(failure -> {
                     throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
@@ -52,44 +52,44 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
                 .thenCompose(barrier -> {
                     barrier.close();
                     return CompletableFuture.supplyAsync(
-                            () -> withFirstOutcomes(command, refused), reader.apply(requester.client()));
+                            () -> withFirstOutcomes(command, rejection), reader.apply(requester.client()));
                 })
                 .thenCompose(outcome -> outcome);
     }
 
-    private CompletableFuture<Outcome> withFirstOutcomes(Command command, CompletableFuture<Outcome> refused) {
+    private CompletableFuture<Outcome> withFirstOutcomes(Command command, CompletableFuture<Outcome> rejection) {
         Principal by = command instanceof Command.UserCommand user ? user.by() : null;
         Command write = unwrapped(command);
         try (View view = reads.local()) {
             if (view.denial(by, RequiredPermission.of(write)) != null) {
-                return refused;
+                return rejection;
             }
             String user = by == null ? "" : by.user();
             if (write instanceof Operation.SubmitAll all) {
-                Outcome outcome = refused.exceptionally(
-                                noSpace -> new Outcome.Rejected(view.revision(), Reason.NO_SPACE))
+                Outcome outcome = rejection
+                        .exceptionally(noSpace -> new Outcome.Rejected(view.revision(), Reason.NO_SPACE))
                         .join();
                 return CompletableFuture.completedFuture(eachFirstOutcome(view, user, all, outcome));
             }
             Outcome first = firstOutcome(view, user, write);
-            return first == null ? refused : CompletableFuture.completedFuture(first);
+            return first == null ? rejection : CompletableFuture.completedFuture(first);
         }
     }
 
-    private static Outcome eachFirstOutcome(View view, String user, Operation.SubmitAll all, Outcome refused) {
+    private static Outcome eachFirstOutcome(View view, String user, Operation.SubmitAll all, Outcome rejection) {
         List<Outcome> outcomes = new ArrayList<>(
-                refused instanceof Outcome.Submitted some
+                rejection instanceof Outcome.Submitted some
                         ? some.outcomes()
-                        : Collections.nCopies(all.commands().size(), refused));
+                        : Collections.nCopies(all.commands().size(), rejection));
         for (int i = 0; i < outcomes.size(); i++) {
-            Outcome first = isRefusal(outcomes.get(i))
+            Outcome first = isRejection(outcomes.get(i))
                     ? firstOutcome(view, user, all.commands().get(i))
                     : null;
             if (first != null) {
                 outcomes.set(i, first);
             }
         }
-        return new Outcome.Submitted(refused.revision(), outcomes);
+        return new Outcome.Submitted(rejection.revision(), outcomes);
     }
 
     /**
@@ -126,9 +126,9 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
                         && all.commands().stream().anyMatch(DuplicateWrites::hasKey);
     }
 
-    private static boolean isRefusal(Outcome outcome) {
+    private static boolean isRejection(Outcome outcome) {
         if (outcome instanceof Outcome.Submitted some) {
-            return some.outcomes().stream().anyMatch(DuplicateWrites::isRefusal);
+            return some.outcomes().stream().anyMatch(DuplicateWrites::isRejection);
         }
         return outcome instanceof Outcome.Rejected rejected
                 && (rejected.reason() == Reason.NO_SPACE || rejected.reason() == Reason.MACHINE_SUSPENDED);

@@ -158,7 +158,7 @@ class SharedPortIT {
     }
 
     @Test
-    void shouldServeRootBesideIdleCallsWithoutALogin() {
+    void shouldServeRootDespiteIdleCallsWithoutALogin() {
         fillWithIdleCalls(this::connect);
 
         IntStream.range(0, 40).forEach(i -> {
@@ -169,7 +169,7 @@ class SharedPortIT {
     }
 
     @Test
-    void shouldServeOtherUsersBesideOneWhoOpensAllTheCallsItCan() {
+    void shouldServeOtherUsersWhileOneOpensAllTheCallsItCan() {
         fillWithIdleCalls(() -> as("eve"));
 
         assertThat(ended).extracting(Status::getDescription).contains(EtcdError.TOO_MANY_REQUESTS.text());

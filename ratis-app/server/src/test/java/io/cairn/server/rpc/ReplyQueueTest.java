@@ -33,7 +33,7 @@ class ReplyQueueTest {
     }
 
     @Test
-    void shouldLoseNothingWhenManyThreadsAddAtOnce() throws InterruptedException {
+    void shouldLoseNothingWhenManyThreadsAddConcurrently() throws InterruptedException {
         int threads = 4;
         int each = 50_000;
         ExecutorService lanes = Executors.newSingleThreadExecutor();

@@ -51,7 +51,7 @@ class AllowedHostsTest {
         "a.db1.example.com, *.example.com",
         "10.0.0.7, 10.0.0.70",
     })
-    void shouldRefuseAllOthers(String allowed, String host) {
+    void shouldRejectAllOthers(String allowed, String host) {
         String why = assertThrows(CertificateException.class, () -> check(allowed, host))
                 .getMessage();
         assertTrue(why.contains("CN=n1"), why);
@@ -77,7 +77,7 @@ class AllowedHostsTest {
     }
 
     @Test
-    void shouldRefuseACertificateForNoHost() {
+    void shouldRejectACertificateForNoHost() {
         assertThrows(CertificateException.class, () -> check("n1"));
     }
 }

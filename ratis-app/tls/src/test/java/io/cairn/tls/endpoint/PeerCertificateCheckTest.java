@@ -38,7 +38,7 @@ class PeerCertificateCheckTest {
         TlsFiles any = certificates.withRevocations();
         AllowedCertificates allowed = new AllowedCertificates(Set.of("port"), Set.of());
         files = new TlsFiles(any.certificate(), any.key(), any.authorities(), any.revocations(), true, allowed, false);
-        pollByHand(LiveCredentials.forPeers(files, HOST));
+        pollManually(LiveCredentials.forPeers(files, HOST));
     }
 
     /** The trusted CA is named test, and a CA that is created again often keeps its name. */
@@ -47,7 +47,7 @@ class PeerCertificateCheckTest {
     void shouldUseACertificateOfANewAuthorityOnlyOnceThatIsTrusted(String name) throws IOException {
         Authority next = Authority.create(name, DAY);
         Issued renewed = next.issue(GOOD);
-        assertHeldBack(renewed, "no trusted CA has signed it");
+        assertRenewalRejected(renewed, "no trusted CA has signed it");
 
         certificates.trust(certificates.authority(), next);
 
@@ -64,20 +64,20 @@ class PeerCertificateCheckTest {
     @ParameterizedTest
     @CsvSource({"port, localhost, it is not valid for 127.0.0.1", "app, 127.0.0.1, common name 'app' is not allowed"})
     void shouldHoldBackACertificateWithOtherNames(String name, String host, String reason) throws IOException {
-        assertHeldBack(issue(Profile.ofPeer(name, List.of(host), DAY)), reason);
+        assertRenewalRejected(issue(Profile.ofPeer(name, List.of(host), DAY)), reason);
     }
 
     @ParameterizedTest
     @EnumSource
     void shouldHoldBackACertificateForOneSideOfAConnection(Use use) throws IOException {
-        assertHeldBack(
+        assertRenewalRejected(
                 issue(new Profile(GOOD.subject(), GOOD.hosts(), Set.of(use), GOOD.from(), GOOD.until())), "key usage");
     }
 
     @ParameterizedTest
     @CsvSource({"-P2D, it has expired", "P2D, it is not valid yet"})
     void shouldHoldBackACertificateForAnotherTime(Duration shift, String reason) throws IOException {
-        assertHeldBack(
+        assertRenewalRejected(
                 issue(new Profile(
                         GOOD.subject(),
                         GOOD.hosts(),
@@ -107,7 +107,7 @@ class PeerCertificateCheckTest {
 
     @Test
     void shouldNotRequireAHostThatTheOldCertificateLacks() throws IOException {
-        pollByHand(LiveCredentials.forPeers(files, "elsewhere"));
+        pollManually(LiveCredentials.forPeers(files, "elsewhere"));
         assertLoaded(issue(GOOD));
     }
 
@@ -115,17 +115,17 @@ class PeerCertificateCheckTest {
     @Test
     void shouldNotCheckAClientPortWithACertificateOfItsOwn(@TempDir Path other) throws IOException {
         certificates = new TestCertificates(other);
-        pollByHand(live.openClientPort(certificates.withClientCertificates(true)));
+        pollManually(live.openClientPort(certificates.withClientCertificates(true)));
         assertLoaded(Authority.create("public", DAY).issue(GOOD));
     }
 
     @Test
     void shouldHoldBackOnAClientPortThatSharesTheCertificate() throws IOException {
         LiveCredentials peer = live;
-        pollByHand(peer.openClientPort(certificates.withoutClientCertificates()));
+        pollManually(peer.openClientPort(certificates.withoutClientCertificates()));
         Authority next = Authority.create("next", DAY);
         Issued renewed = next.issue(GOOD);
-        assertHeldBack(renewed, "no trusted CA has signed it");
+        assertRenewalRejected(renewed, "no trusted CA has signed it");
 
         certificates.trust(certificates.authority(), next);
         peer.poll();
@@ -139,7 +139,7 @@ class PeerCertificateCheckTest {
         assertTrue(check.rejection(live.current()).orElseThrow().endsWith("it is not valid for elsewhere"));
     }
 
-    private void pollByHand(LiveCredentials opened) {
+    private void pollManually(LiveCredentials opened) {
         opened.close();
         live = opened;
     }
@@ -148,7 +148,7 @@ class PeerCertificateCheckTest {
         return certificates.authority().issue(profile);
     }
 
-    private void assertHeldBack(Issued renewed, String reason) throws IOException {
+    private void assertRenewalRejected(Issued renewed, String reason) throws IOException {
         certificates.install(renewed);
         live.poll();
         assertTrue(live.reloadError().contains(reason), live.reloadError());

@@ -78,7 +78,7 @@ final class ElectionObserver {
     }
 
     private void watch(Predicate<Event> last, KeyRange range, long from) {
-        KeyWatch.Open open = KeyWatch.open(pump, elections.candidacy().caller(), range, from, last, call::isReady);
+        KeyWatch.Open open = KeyWatch.open(pump, elections.queue().caller(), range, from, last, call::isReady);
         watch.set(open);
         // The call may have become ready after the watch stalled but before the ready handler could reach the watch.
         open.stream().ready(() -> {});

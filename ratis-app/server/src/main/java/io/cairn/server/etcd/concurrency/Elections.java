@@ -15,7 +15,7 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 
 /** Leader election among clients, independent of the wire format. Thread-safe; never blocks. */
-record Elections(LeasedKeyQueue candidacy) {
+record Elections(LeasedKeyQueue queue) {
     /** etcd's error for a client that proclaims without being elected. */
     private static final String NOT_LEADER = "election: not leader";
 
@@ -35,11 +35,9 @@ record Elections(LeasedKeyQueue candidacy) {
      */
     CompletableFuture<Elected> campaign(Bytes name, long lease, Bytes value, CompletableFuture<Void> cancelled) {
         Candidates candidates = Candidates.of(name);
-        return candidacy
-                .lease(lease)
+        return queue.lease(lease)
                 .thenCompose(own -> enter(candidates, own, value))
-                .thenCompose(entered -> candidacy
-                        .awaitTurn(
+                .thenCompose(entered -> queue.awaitTurn(
                                 candidates,
                                 entered.candidate().key(),
                                 entered.candidate().created(),
@@ -59,7 +57,7 @@ record Elections(LeasedKeyQueue candidacy) {
                 List.of(Candidates.createdAt(key, 0)),
                 List.of(new Put(key, value, lease, false, false, false)),
                 List.of(Range.of(KeyRange.single(key))));
-        return candidacy.execute(enter).thenCompose(outcome -> {
+        return queue.execute(enter).thenCompose(outcome -> {
             Outcome.Txn entered = (Outcome.Txn) outcome;
             long revision = entered.revision();
             if (entered.succeeded()) {
@@ -77,7 +75,7 @@ record Elections(LeasedKeyQueue candidacy) {
     /** Sets the candidate's value and returns the revision. Fails if its key was deleted or recreated. */
     CompletableFuture<Long> proclaim(Candidate candidate, Bytes value) {
         Put put = new Put(candidate.key(), value, candidate.lease(), false, false, false);
-        return candidacy.execute(ifStill(candidate, put)).thenApply(outcome -> {
+        return queue.execute(ifStill(candidate, put)).thenApply(outcome -> {
             if (!((Outcome.Txn) outcome).succeeded()) {
                 throw Status.UNKNOWN.withDescription(NOT_LEADER).asRuntimeException();
             }
@@ -90,13 +88,13 @@ record Elections(LeasedKeyQueue candidacy) {
      * creates a session for each call.
      */
     CompletableFuture<Long> proclaim(Bytes key, long lease, long created, Bytes value) {
-        return candidacy.lease(lease).thenCompose(own -> proclaim(new Candidate(key, own, created), value));
+        return queue.lease(lease).thenCompose(own -> proclaim(new Candidate(key, own, created), value));
     }
 
     /** Deletes the candidate's key unless it was recreated; returns the resulting revision. */
     CompletableFuture<Long> resign(Candidate candidate) {
         DeleteRange delete = new DeleteRange(KeyRange.single(candidate.key()), false);
-        return candidacy.release(ifStill(candidate, delete)).thenApply(Outcome::revision);
+        return queue.release(ifStill(candidate, delete)).thenApply(Outcome::revision);
     }
 
     private static Txn ifStill(Candidate candidate, Operation operation) {
@@ -106,6 +104,6 @@ record Elections(LeasedKeyQueue candidacy) {
 
     /** Looks up the leader's key. The result has no key if there is no leader. */
     CompletableFuture<Candidates.Found> leader(Bytes name) {
-        return candidacy.find(Candidates.of(name).oldest());
+        return queue.find(Candidates.of(name).oldest());
     }
 }

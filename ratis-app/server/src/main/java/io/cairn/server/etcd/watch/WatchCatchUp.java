@@ -102,7 +102,7 @@ final class WatchCatchUp {
             }
             cursor.inTurn(true);
             turn.add(cursor);
-            cursors.hold(cursor);
+            cursors.dequeue(cursor);
         }
     }
 

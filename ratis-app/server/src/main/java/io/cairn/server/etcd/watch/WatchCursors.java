@@ -103,7 +103,7 @@ final class WatchCursors {
         if (cursor.state() == State.SYNCED) {
             synced--;
         } else if (cursor.state() == State.UNSYNCED) {
-            hold(cursor);
+            dequeue(cursor);
         }
     }
 
@@ -157,7 +157,7 @@ final class WatchCursors {
     }
 
     /** Removes a cursor from the catch-up queue until it is given a new state. */
-    void hold(WatchCursor cursor) {
+    void dequeue(WatchCursor cursor) {
         waiting.remove(cursor);
         unsynced.remove(cursor);
     }

@@ -107,14 +107,14 @@ class JwtTokensIT {
     @Test
     void shouldRejectUnusableKeysAtStartup() throws Exception {
         Path key = keys("EC", 256).signing();
-        assertRefused("keys don't match", "ES256", key, keys("EC", 256).verifying());
-        assertRefused("not valid for RSA", "RS256", key, null);
-        assertRefused("P-384", "ES384", key, null);
-        assertRefused("is missing", "ES256", directory.resolve("absent"), null);
-        assertRefused("256 bits", "HS256", Files.writeString(secret, "short"), null);
+        assertRejected("keys don't match", "ES256", key, keys("EC", 256).verifying());
+        assertRejected("not valid for RSA", "RS256", key, null);
+        assertRejected("P-384", "ES384", key, null);
+        assertRejected("is missing", "ES256", directory.resolve("absent"), null);
+        assertRejected("256 bits", "HS256", Files.writeString(secret, "short"), null);
     }
 
-    private void assertRefused(String why, String method, Path signing, @Nullable Path verifying) {
+    private void assertRejected(String why, String method, Path signing, @Nullable Path verifying) {
         String message = assertThrows(IOException.class, () -> peer(method, signing, verifying))
                 .getMessage();
         assertTrue(message.contains(why), message);

@@ -171,7 +171,7 @@ class LessorTest {
     }
 
     @Test
-    void shouldAdoptRemainingTtlsFromThePreviousLeader() {
+    void shouldUseRemainingTtlsFromThePreviousLeader() {
         run.grant(7, 10);
         run.grant(8, 10);
         run.grant(9, 10);

@@ -55,9 +55,9 @@ class EtcdDataDirectoryIT {
         try (RealEtcd etcd = new RealEtcd(release, directory, QUICK, HEARTBEAT, "--backend-batch-interval=1h");
                 EtcdClient client = new EtcdClient(etcd.address())) {
             client.put("only-logged", "yes");
-            assertRefused("an etcd is running", "");
+            assertRejected("an etcd is running", "");
         }
-        assertRefused("could lose writes: its write-ahead log has entries", "");
+        assertRejected("could lose writes: its write-ahead log has entries", "");
     }
 
     /** etcd 3.4 does not record these in its database. */
@@ -95,7 +95,7 @@ class EtcdDataDirectoryIT {
             Path earlier = Files.copy(database, directory.resolve("earlier"));
             run(release, change);
             Files.move(earlier, database, StandardCopyOption.REPLACE_EXISTING);
-            assertRefused("could lose writes", "change " + changes.indexOf(change));
+            assertRejected("could lose writes", "change " + changes.indexOf(change));
             Files.move(directory.resolve("etcd"), directory.resolve("done-" + changes.indexOf(change)));
         }
     }
@@ -194,7 +194,7 @@ class EtcdDataDirectoryIT {
         return new EtcdDataDirectory(directory.resolve("etcd"));
     }
 
-    private void assertRefused(String reason, String what) {
+    private void assertRejected(String reason, String what) {
         String message = assertThrows(IOException.class, () -> directory().completeDatabase(warnings::add), what)
                 .getMessage();
         assertTrue(message.contains(reason), message);

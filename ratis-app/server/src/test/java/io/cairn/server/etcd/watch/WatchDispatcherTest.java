@@ -128,7 +128,7 @@ class WatchDispatcherTest {
     }
 
     @Test
-    void shouldCatchUpAWatchBesideAClientThatKeepsStartingAtTheOldestRevision() {
+    void shouldCatchUpAWatchWhileAnotherClientKeepsStartingAtTheOldestRevision() {
         puts(3 * WatchLimits.PAGE_REVISIONS);
         WatchStream greedy = new WatchStream(NO_PUMP, 2, null, new RecordingWatchListener());
         dispatcher.open(greedy);
@@ -144,7 +144,7 @@ class WatchDispatcherTest {
     }
 
     @Test
-    void shouldLeaveWatchesForAdministratorsBesideAUserWhoTakesAllItCan() {
+    void shouldLeaveWatchesForAdministratorsWhileAUserTakesAllItCan() {
         PasswordHash hash = new PasswordHash(Bytes.utf8("hash"));
         Bytes zero = Bytes.EMPTY.next();
         live.apply(

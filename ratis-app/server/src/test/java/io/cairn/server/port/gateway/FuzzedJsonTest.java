@@ -75,7 +75,7 @@ class FuzzedJsonTest {
     /** Ten to the power of a billion takes forever to write out. */
     @ParameterizedTest
     @ValueSource(strings = {"1e999999999", "\"1e999999999\"", "1e-999999999", "-1e999999999", "1E+2147483647"})
-    void shouldRejectNumbersOfABillionDigitsAtOnce(String number) {
+    void shouldRejectNumbersOfABillionDigitsImmediately(String number) {
         for (String path : List.of("/v3/cluster/member/remove", "/v3/lease/revoke", "/v3/kv/lease/timetolive")) {
             Route route = routes.find(path);
             assertTimeoutPreemptively(

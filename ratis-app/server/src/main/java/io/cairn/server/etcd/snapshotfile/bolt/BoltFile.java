@@ -103,7 +103,7 @@ public final class BoltFile implements AutoCloseable {
         ByteBuffer meta = newestMeta();
         pages = meta.getLong(PageFormat.META_PAGES);
         if (pages > (channel.size() + pageBytes - 1) / pageBytes) {
-            throw damaged("it is truncated");
+            throw corrupt("it is truncated");
         }
         visit(meta.getLong(PageFormat.META_ROOT), 0, (flags, key, value) -> {
             if ((flags & PageFormat.IS_BUCKET) != 0 && value.remaining() >= PageFormat.BUCKET_BYTES) {
@@ -123,7 +123,7 @@ public final class BoltFile implements AutoCloseable {
         }
         pageBytes = first.getInt(PageFormat.META_PAGE_BYTES);
         if (pageBytes < SMALLEST_PAGE || pageBytes > LARGEST_PAGE) {
-            throw damaged("its page size of " + pageBytes + " bytes is invalid");
+            throw corrupt("its page size of " + pageBytes + " bytes is invalid");
         }
         ByteBuffer second = meta(pageBytes);
         return second != null
@@ -149,15 +149,15 @@ public final class BoltFile implements AutoCloseable {
 
     private void visit(long id, int depth, Elements visitor) throws IOException {
         if (id < 2 || id >= pages) {
-            throw damaged("a page points to page " + id + " of " + pages);
+            throw corrupt("a page points to page " + id + " of " + pages);
         }
         if (++visited > pages) {
-            throw damaged("its tree references a page more than once");
+            throw corrupt("its tree references a page more than once");
         }
         ByteBuffer header = read(id, PageFormat.HEADER_BYTES);
         long length = (1L + Integer.toUnsignedLong(header.getInt(PageFormat.OVERFLOW))) * pageBytes;
         if (header.getLong(0) != id || length > (pages - id) * pageBytes || length > Integer.MAX_VALUE) {
-            throw damaged("page " + id + " has an invalid header");
+            throw corrupt("page " + id + " has an invalid header");
         }
         visit(read(id, (int) length), depth, visitor);
     }
@@ -165,7 +165,7 @@ public final class BoltFile implements AutoCloseable {
     private ByteBuffer read(long id, int length) throws IOException {
         ByteBuffer page = ByteBuffer.allocate(length).order(ByteOrder.LITTLE_ENDIAN);
         if (!fill(page, id * pageBytes)) {
-            throw damaged("it is truncated");
+            throw corrupt("it is truncated");
         }
         return page;
     }
@@ -182,7 +182,7 @@ public final class BoltFile implements AutoCloseable {
 
     private void visit(ByteBuffer page, int depth, Elements visitor) throws IOException {
         if (depth > DEPTH_MAX) {
-            throw damaged("its tree is too deep");
+            throw corrupt("its tree is too deep");
         }
         try {
             short flags = page.getShort(PageFormat.FLAGS);
@@ -194,11 +194,11 @@ public final class BoltFile implements AutoCloseable {
                 } else if (flags == PageFormat.BRANCH) {
                     visit(page.getLong(at + 8), depth + 1, visitor);
                 } else {
-                    throw damaged("a page has the unknown kind " + flags);
+                    throw corrupt("a page has the unknown kind " + flags);
                 }
             }
         } catch (IndexOutOfBoundsException e) {
-            throw new IOException(damaged("an element lies outside its page").getMessage(), e);
+            throw new IOException(corrupt("an element lies outside its page").getMessage(), e);
         }
     }
 
@@ -210,14 +210,14 @@ public final class BoltFile implements AutoCloseable {
         page.get(keyAt, key);
         byte[] last = lastKey;
         if (last != null && Arrays.compareUnsigned(last, key) >= 0) {
-            throw damaged("its keys are not in order");
+            throw corrupt("its keys are not in order");
         }
         lastKey = key;
         visitor.element(
                 page.getInt(at), key, page.slice(keyAt + keyLength, valueLength).order(ByteOrder.LITTLE_ENDIAN));
     }
 
-    private IOException damaged(String how) {
+    private IOException corrupt(String how) {
         return new IOException(file + " is corrupt: " + how);
     }
 

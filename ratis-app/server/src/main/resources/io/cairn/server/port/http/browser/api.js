@@ -6,7 +6,7 @@ const REQUEST_TIMEOUT_MS = 15000;
 /** The token is kept in memory only, so closing or reloading the page logs the user out. */
 let token = "";
 
-export class Refused extends Error {
+export class ApiError extends Error {
   constructor(status, message) {
     super(message);
     this.status = status;
@@ -19,7 +19,7 @@ export async function call(path, request) {
   const response = await fetch(`v3/${path}`, { method: "POST", headers, body: JSON.stringify(request), signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
   const text = await response.text();
   if (!response.ok) {
-    throw new Refused(response.status, messageOf(text));
+    throw new ApiError(response.status, messageOf(text));
   }
   return JSON.parse(text);
 }

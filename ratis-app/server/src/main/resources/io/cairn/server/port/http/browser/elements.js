@@ -3,7 +3,7 @@
 export const byId = (id) => document.getElementById(id);
 
 /** Sets a node's text only if it has changed, so that selections survive and screen readers do not repeat it. */
-export function say(node, text) {
+export function setText(node, text) {
   if (node.textContent !== text) {
     node.textContent = text;
   }
