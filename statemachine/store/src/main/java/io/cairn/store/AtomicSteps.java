@@ -46,7 +46,7 @@ final class AtomicSteps {
             throw fault;
         } catch (RuntimeException e) {
             LOG.error(
-                    "a {} failed, as it does on every peer; it was rolled back",
+                    "a {} failed because of a bug that affects every peer, and was rolled back",
                     subject.getClass().getSimpleName(),
                     e);
             undo();

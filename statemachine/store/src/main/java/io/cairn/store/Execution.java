@@ -67,7 +67,7 @@ final class Execution {
      *
      * @param metadata the metadata before the entry, but with the entry's ID and time
      * @param access the authorizer for the users and roles before the entry
-     * @param isLast tests whether a replay has reached its target. No timer or command begins after that.
+     * @param isLast tests whether a replay has reached its target, after which no timer or command begins
      */
     record Context(
             StoreMetadata metadata,
@@ -122,7 +122,7 @@ final class Execution {
         return rules.machineRules().versions();
     }
 
-    /** The logs that the entry may have appended to or deleted. */
+    /** Returns the logs that the entry may have appended to or deleted. */
     Set<String> changedLogs() {
         return rules.logs().changed();
     }
@@ -278,10 +278,10 @@ final class Execution {
         if (command instanceof MachineControl.Resume
                 && rules.machineRules().state().agreedIndex()
                         == entry.metadata().lastEntry().index()) {
-            // A full check may have noticed the same difference, which no longer exists.
+            // A full check may have raised an alarm for the same divergence, which is now resolved.
             change(new ClusterCommand.SetAlarm(CheckStatus.DISPUTE, false));
             if (before != null && before.fence().equals(WriteSet.ALL)) {
-                // The copies that were discarded may have given out sequence numbers that this one has not.
+                // The discarded copies may have allocated sequence numbers that the chosen copy has not.
                 Sequences.restore(state.userData(), entry.metadata().timeMillis());
             }
         }

@@ -16,7 +16,10 @@ import org.rocksdb.RocksDBException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Owns the database that a store writes to, and replaces it atomically when a snapshot is installed. Apply thread, except for {@link #isReleased}. */
+/**
+ * Owns the database that a store writes to, and replaces it atomically when a snapshot is installed. Only the apply
+ * thread may call its methods, except for {@link #isReleased}.
+ */
 final class LiveDatabase {
     private static final Logger LOG = LoggerFactory.getLogger(LiveDatabase.class);
 

@@ -18,7 +18,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Predicate;
 
-/** Runs one command that is an {@link Operation}: a write of keys, logs or cursors, a command for the state machine, or a transaction of these. */
+/**
+ * Runs one command that is an {@link Operation}: a write of keys, logs or cursors, a command for the state machine, or
+ * a transaction that combines them.
+ */
 record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> isLast, Sender sender) {
     /** The heap overhead of an operation in a transaction: the decoded operation, its change and its outcome. */
     private static final long OPERATION_BYTES = 512;
@@ -36,7 +39,10 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
         return operation instanceof Txn txn ? txn(txn) : operate(operation);
     }
 
-    /** Stops at the first command that the entry has no budget left for, so that no later one overtakes it. */
+    /**
+     * Runs the commands in order. Stops at the first command that exceeds the entry's remaining budget, so that no
+     * later command overtakes it.
+     */
     private Outcome submitAll(List<Operation.Submit> commands) {
         List<Outcome> outcomes = new ArrayList<>(commands.size());
         for (Operation.Submit command : commands) {
@@ -101,7 +107,10 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
         throw new FaultException("unsupported command or operation: " + operation.getClass());
     }
 
-    /** A retention may be set during a NOSPACE alarm, since it frees space, but must not create a log then. */
+    /**
+     * Applies a write to a log. During a NOSPACE alarm, a retention may still be set because it frees space, but it
+     * must not create a log.
+     */
     private Outcome write(Operation.LogWrite write) {
         if (write instanceof Operation.Retain
                 && !sender.hasSpace()

@@ -280,7 +280,7 @@ public final class PinnedView implements View {
         rows().leases().all(visitor);
     }
 
-    /** Raw row access for store internals. */
+    /** Returns the raw rows, for use inside the store. */
     public Rows rows() {
         if (closed.get()) {
             throw new IllegalStateException("the view is closed");

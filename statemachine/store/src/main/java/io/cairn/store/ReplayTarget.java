@@ -5,12 +5,12 @@ import io.cairn.store.logs.LogView;
 
 /** A point in a store's history at which a replay stops. */
 public sealed interface ReplayTarget {
-    /** Is never reached. */
+    /** A target that is never reached. */
     ReplayTarget NONE = new Revision(Long.MAX_VALUE);
 
     boolean isReachedBy(State state);
 
-    /** Right after the command or timer that creates this revision. */
+    /** Stops the replay immediately after the command or timer that creates this revision. */
     record Revision(long revision) implements ReplayTarget {
         @Override
         public boolean isReachedBy(State state) {
@@ -18,7 +18,7 @@ public sealed interface ReplayTarget {
         }
     }
 
-    /** Right after the command or timer that appends the record at this position. */
+    /** Stops the replay immediately after the command or timer that appends the record at this position. */
     record Position(String log, long position) implements ReplayTarget {
         @Override
         public boolean isReachedBy(State state) {

@@ -14,8 +14,8 @@ import java.util.Map;
  * The consensus layer's interface to the {@link Store}. It applies entries, takes and installs snapshots, and reads the
  * cluster metadata, but gives no access to the users' data.
  *
- * <p>Methods marked "apply thread" must not run concurrently with each other; all others are thread-safe. If a method throws a
- * {@link io.cairn.store.model.FaultException}, the peer must stop.
+ * <p>Methods that run on the apply thread must not run concurrently with each other. All other methods are thread-safe.
+ * If a method throws a {@link io.cairn.store.model.FaultException}, the peer must stop.
  */
 public interface ReplicatedState extends AutoCloseable {
     /** Opens the state of a peer. */
@@ -29,43 +29,46 @@ public interface ReplicatedState extends AutoCloseable {
         ReplicatedState open(Path directory) throws IOException;
     }
 
-    /** The last entry that was written. Apply thread. */
+    /** Returns the ID of the last entry that was written. Runs on the apply thread. */
     EntryId lastEntry();
 
-    /** The newest state that readers can see. Cheap. */
+    /** Returns the newest cluster metadata that is visible to readers. This call is cheap. */
     ClusterState cluster();
 
     /**
      * Fires the timers that are due, executes an entry's batches in order, skipping duplicate and stale batches, and
-     * then publishes the resulting state. Apply thread.
+     * then publishes the resulting state. Runs on the apply thread.
      *
      * @param timeMillis the entry's time since the epoch; if an earlier entry had a later time, the later time is used
      * @return the result of each batch, in order
      */
     List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches);
 
-    /** Applies an entry that changes the members. Apply thread. */
+    /** Applies an entry that changes the members. Runs on the apply thread. */
     void applyConfiguration(EntryId entryId, Configuration configuration);
 
     /**
-     * Advances the entry ID that readers see, for an entry that changes nothing. Never moves backwards. Apply thread.
+     * Advances the entry ID that readers see, for an entry that changes nothing. Never moves backwards. Runs on the
+     * apply thread.
      */
     void advance(EntryId entryId);
 
     /**
-     * The time from which an entry may fire a timer or expire a record, in milliseconds since the epoch;
-     * {@link Long#MAX_VALUE} if nothing is scheduled, or while an alarm suspends what is scheduled. Cheap.
+     * Returns the earliest time at which an entry may fire a timer or expire a record, in milliseconds since the epoch.
+     * Returns {@link Long#MAX_VALUE} if nothing is scheduled, or while an alarm suspends the scheduled work. This call
+     * is cheap.
      */
     long nextDueMillis();
 
-    /** The memory that each member has for applying an entry, in bytes by member id. Costs one lookup. */
+    /** Returns the memory that each member has for applying an entry, in bytes by member ID. Costs one lookup. */
     Map<Long, Long> entryLimits();
 
     /**
-     * Begins to write the applied entries to the database files, so that a restart does not have to replay them. Does not wait for
-     * the disk.
+     * Starts to flush the applied entries to the database files, so that a restart does not have to replay them. Does
+     * not wait for the disk.
      *
-     * @return false if nothing was begun, because earlier flushes are still being written or compacted and another could stall writes
+     * @return false if no flush was started, because earlier flushes are still being written or compacted and another
+     *     flush could stall writes
      */
     boolean requestFlush();
 
@@ -74,18 +77,22 @@ public interface ReplicatedState extends AutoCloseable {
      * or a later state.
      *
      * @throws IOException on failure; an unusable directory may be left behind
-     * @throws io.cairn.store.model.FaultException if the store's list of files is damaged, or one of them is missing
+     * @throws io.cairn.store.model.FaultException if the store's list of files is corrupt, or one of the files is
+     *     missing
      */
     void writeCheckpoint(Path directory) throws IOException;
 
-    /** The CRC-32C of those files of the last checkpoint that were checksummed as they were written, and are synced, by name. Thread-safe. */
+    /**
+     * Returns the CRC-32C, by file name, of each file in the last checkpoint that was checksummed while it was written
+     * and is already synced. Thread-safe.
+     */
     default Map<String, Integer> knownChecksums() {
         return Map.of();
     }
 
     /**
-     * Switches to the files of a snapshot on the same file system, but only if they are ahead of this state, so that readers never
-     * go back in time. The files stay in place, and the caller may delete them. Apply thread.
+     * Switches to the files of a snapshot on the same file system, but only if they are ahead of this state, so that
+     * readers never go back in time. The files stay in place, and the caller may delete them. Runs on the apply thread.
      *
      * @return whether the state was replaced
      * @throws IOException if the files are unusable; the state is unchanged then
@@ -99,7 +106,7 @@ public interface ReplicatedState extends AutoCloseable {
      */
     void verify();
 
-    /** Flushes and closes the state. Apply thread. */
+    /** Flushes and closes the state. Runs on the apply thread. */
     @Override
     void close();
 }

@@ -48,8 +48,8 @@ import org.slf4j.LoggerFactory;
  * The replicated state, in one RocksDB database. Each applied entry is written as one batch that includes the entry's
  * ID, so recovery after a crash always yields a consistent state at a known entry.
  *
- * <p>Methods marked "apply thread" must not run concurrently with each other; all others are thread-safe. If any method
- * throws a {@link io.cairn.store.model.FaultException}, the process must stop.
+ * <p>Methods that run on the apply thread must not run concurrently with each other. All other methods are thread-safe.
+ * If any method throws a {@link io.cairn.store.model.FaultException}, the process must stop.
  */
 public final class Store implements ReplicatedState {
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
@@ -62,7 +62,7 @@ public final class Store implements ReplicatedState {
     private final RecentChecksums machineChecksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
 
-    /** The metadata in the database; differs from the published metadata only in the ID of the last entry. */
+    /** The metadata in the database. It differs from the published metadata only in the ID of the last entry. */
     private StoreMetadata metadata;
 
     private Access access;
@@ -104,7 +104,7 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** Reads the values that are kept in memory from the live database, which has this metadata. */
+    /** Reloads the in-memory values from the live database, given its metadata. */
     private void reload(StoreMetadata loaded) {
         metadata = loaded;
         access = Access.of(stored().meta(), metadata.versions());
@@ -146,7 +146,7 @@ public final class Store implements ReplicatedState {
         drive(MachineDriver.of(instance));
     }
 
-    /** Registers what runs the application's state machine. Call before the first entry is applied. */
+    /** Registers the driver that runs the application's state machine. Call before the first entry is applied. */
     public void drive(MachineDriver machineDriver) {
         driver = machineDriver;
     }
@@ -167,14 +167,14 @@ public final class Store implements ReplicatedState {
     }
 
     /**
-     * Applies an entry only until a timer or command has reached the target. The rest of the entry is lost, so the store
-     * can then seed a new cluster, but cannot apply further entries of this Raft log. Apply thread.
+     * Applies an entry only until a timer or command has reached the target. The rest of the entry is lost, so the
+     * store can then seed a new cluster, but cannot apply further entries of this Raft log. Runs on the apply thread.
      */
     public void applyUpTo(ReplayTarget target, EntryId entryId, long timeMillis, List<Batch> batches) {
         apply(entryId, timeMillis, batches, target::isReachedBy);
     }
 
-    /** Whether the applied entries have reached the target. Apply thread. */
+    /** Returns whether the applied entries have reached the target. Runs on the apply thread. */
     public boolean hasReached(ReplayTarget target) {
         return target.isReachedBy(stored());
     }
@@ -198,7 +198,7 @@ public final class Store implements ReplicatedState {
         if (clockStalled || ClockStalls.isBehind(timeMillis, metadata)) {
             clockStalled = ClockStalls.record(overlay.meta(), timeMillis, metadata, after);
         }
-        // The overlay reads from a state that the write releases.
+        // This is read before the write, which releases the state that the overlay reads from.
         long lastSequence = execution.changedLogs().isEmpty() ? 0 : Sequences.last(overlay.userData());
         write(overlay, after, execution.machineState());
         if (accessChanged) {
@@ -232,7 +232,10 @@ public final class Store implements ReplicatedState {
         return false;
     }
 
-    /** An attempt has its own reference to the state, since its thread may outlive the entry. */
+    /**
+     * Creates an attempt to execute the entry. The attempt has its own reference to the state, because its thread may
+     * outlive the entry.
+     */
     private EntryAttempt<Execution> attempt(Execution.Context entry, List<Batch> batches, boolean timersDue) {
         ReadSnapshot pin = publisher.current().pin();
         pin.retain();
@@ -260,8 +263,8 @@ public final class Store implements ReplicatedState {
         StoreMetadata written = writer.write(database.get(), state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
         if (machineAfter.isDiverged() && !machine.isDiverged()) {
-            // After a crash, a replay of the nondeterministic commands would not yield the copy that an operator
-            // chooses.
+            // Flush now, because a replay after a crash would rerun nondeterministic commands. It might then not
+            // reproduce the copy of the data that an operator chooses.
             database.flush();
         }
         boolean membershipChanged = after.clusterMetadata() != metadata.clusterMetadata();
@@ -298,7 +301,7 @@ public final class Store implements ReplicatedState {
         this.logListener = listener;
     }
 
-    /** The newest published state, to be closed by the caller. */
+    /** Returns a view of the newest published state. The caller must close the view. */
     public View view() {
         return pinned();
     }
@@ -329,22 +332,25 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** The running checksums, which are equal on peers that applied an entry and all earlier entries identically. */
+    /**
+     * Returns the running checksums. The checksum of an entry is equal on all peers that applied this entry and all
+     * earlier entries identically.
+     */
     public RecentChecksums checksums() {
         return checksums;
     }
 
-    /** The {@link MachineRows#checksum} after each entry that has a running checksum. */
+    /** Returns the {@link MachineRows#checksum} after each entry that has a running checksum. */
     public RecentChecksums machineChecksums() {
         return machineChecksums;
     }
 
-    /** See {@link MachineDriver#isStalled}. Cheap. */
+    /** See {@link MachineDriver#isStalled}. This call is cheap. */
     public boolean isStalled() {
         return driver.isStalled();
     }
 
-    /** The limit that applies to the next entry. Cheap. */
+    /** Returns the limit that applies to the next entry. This call is cheap. */
     public EntryLimit entryLimit() {
         return entryLimit;
     }
@@ -378,7 +384,10 @@ public final class Store implements ReplicatedState {
     public boolean install(Path files) throws IOException {
         EntryId offered = Inspection.of(files).state().lastEntry();
         if (offered.index() <= metadata.lastEntry().index()) {
-            LOG.info("not installing files at {}: the store is at {}", offered, metadata.lastEntry());
+            LOG.info(
+                    "not installing the snapshot at entry {}, because the store is already at entry {}",
+                    offered,
+                    metadata.lastEntry());
             return false;
         }
         database.replace(files, this::load, this::installed);
@@ -388,7 +397,8 @@ public final class Store implements ReplicatedState {
     private void installed(StoreMetadata loaded) {
         EntryId visible = status().lastEntry();
         reload(loaded);
-        // Readers must not see the last entry go back, and entries that changed nothing may have advanced it further.
+        // Entries that changed nothing may have advanced the visible entry ID beyond the snapshot, and readers must not
+        // see that ID decrease.
         publish(
                 new ReadSnapshot(database.get()),
                 visible.compareTo(loaded.lastEntry()) > 0 ? loaded.at(visible) : loaded);
@@ -400,7 +410,9 @@ public final class Store implements ReplicatedState {
         return new Tables(this);
     }
 
-    /** The amount of data in the logs and the state machine, in the newest published state. Costs one lookup. */
+    /**
+     * Returns the amount of data in the logs and the state machine, in the newest published state. Costs one lookup.
+     */
     public UserDataUsage usage() {
         try (PinnedView view = pinned()) {
             return view.usage();
@@ -412,7 +424,7 @@ public final class Store implements ReplicatedState {
         tables().verify(bytes -> {});
     }
 
-    /** Makes {@link #close} lose what has not been flushed, as a crash does. */
+    /** Makes {@link #close} discard unflushed writes, as a crash would. */
     public void skipLastFlush() {
         try (PinnedView view = pinned()) {
             view.database().skipLastFlush();
@@ -421,7 +433,7 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** Flushes and closes the store. Open views keep the database open. Apply thread. */
+    /** Flushes and closes the store. Open views keep the database open. Runs on the apply thread. */
     @Override
     public void close() {
         if (publisher.close()) {
@@ -431,7 +443,7 @@ public final class Store implements ReplicatedState {
         }
     }
 
-    /** Whether the last view is closed too, so that nothing uses the directory any more. Call after {@link #close}. */
+    /** Returns whether all views are closed, so that nothing uses the directory any more. Call after {@link #close}. */
     public boolean isReleased() {
         return database.isReleased();
     }
@@ -443,7 +455,7 @@ public final class Store implements ReplicatedState {
          * Called on the apply thread once the state is visible to readers. Must be fast and must not throw.
          *
          * @param revision the revision of the state
-         * @param compactedRevision the compacted revision of the state; -1: never compacted
+         * @param compactedRevision the compacted revision of the state, or -1 if it was never compacted
          */
         void published(long revision, long compactedRevision);
     }

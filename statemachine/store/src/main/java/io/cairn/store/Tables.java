@@ -49,15 +49,15 @@ public final class Tables {
     }
 
     /**
-     * The bytes that count against the quota: the uncompacted keys, on disk and in memtables, and the live
+     * Returns the bytes that count against the quota: the uncompacted keys, on disk and in memtables, and the live
      * {@link Store#usage}. Excludes the "latest" column family, which only speeds up reads and may hold second copies
-     * of values, so that a quota holds as much data as in etcd. Cheap.
+     * of values, so that a quota holds as much data as in etcd. This call is cheap.
      */
     public long bytes() {
         return quotaBytes(TABLE_BYTES);
     }
 
-    /** Estimated size excluding deleted data; at most {@link #bytes}. */
+    /** Returns the estimated size without deleted data. The result is at most {@link #bytes}. */
     public long bytesInUse() {
         return Math.min(bytes(), quotaBytes("rocksdb.estimate-live-data-size"));
     }
@@ -68,12 +68,18 @@ public final class Tables {
                 + store.usage().bytes();
     }
 
-    /** The size of all tables, blob files, record files and memtables, including duplicate values and obsolete rows. */
+    /**
+     * Returns the size of all tables, blob files, record files and memtables, including duplicate values and obsolete
+     * rows.
+     */
     public long bytesOnDisk() {
         return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL) + blobFiles().bytes() + recordFileBytes();
     }
 
-    /** The part of {@link #bytesOnDisk} that holds the {@link Store#usage}, including what is trimmed or overwritten. */
+    /**
+     * Returns the part of {@link #bytesOnDisk} that holds logs and state machine data, including trimmed and
+     * overwritten data.
+     */
     public long userDataBytesOnDisk() {
         return sum(TABLE_BYTES, USER_DATA)
                 + sum(MEMTABLE_BYTES, USER_DATA)
@@ -81,7 +87,10 @@ public final class Tables {
                 + recordFileBytes();
     }
 
-    /** Whether the records are spread over so many small files that {@link #defragmentUserData} should merge them. */
+    /**
+     * Returns whether the records are spread over so many small files that {@link #defragmentUserData} should merge
+     * them.
+     */
     public boolean isFragmented() {
         try (PinnedView view = store.pinned()) {
             return view.database().blobFiles().isFragmented()
@@ -89,7 +98,10 @@ public final class Tables {
         }
     }
 
-    /** The part of {@link #userDataBytesOnDisk} that is in record files. Only {@link #collectRecordFiles} frees it. */
+    /**
+     * Returns the part of {@link #userDataBytesOnDisk} that is in record files. Only {@link #collectRecordFiles} frees
+     * it.
+     */
     public long recordFileBytes() {
         try (PinnedView view = store.pinned()) {
             return view.database().recordFiles().bytes();
@@ -97,10 +109,12 @@ public final class Tables {
     }
 
     /**
-     * Deletes the record files whose chunks have been trimmed. One caller at a time; may run concurrently with any other method.
+     * Deletes the record files whose chunks have been trimmed. Only one call may run at a time, but it may run
+     * concurrently with any other method.
      *
-     * @param pause called repeatedly while a view of an older state is open, which may still read those chunks. It waits for a moment, or
-     *     returns false to proceed without the files that such a view can read
+     * @param pause called repeatedly while a view of an older state, which may still read those chunks, is open. It
+     *     either waits briefly and returns true, or returns false to proceed and skip the files that such a view can
+     *     read.
      */
     public RecordFileCollector.Result collectRecordFiles(RecordFileCollector.Scope scope, BooleanSupplier pause) {
         try (PinnedView view = store.pinned()) {
@@ -137,10 +151,10 @@ public final class Tables {
 
     /**
      * Deletes history rows that the published compaction made unreachable, resuming where the last call stopped, even
-     * after a crash. One caller at a time; may run concurrently with any other method.
+     * after a crash. Only one call may run at a time, but it may run concurrently with any other method.
      *
      * @param maxRows approximate limit on rows examined, excluding a key's older rows that are deleted with it
-     * @return the number of rows examined; 0 if there was nothing to do
+     * @return the number of rows examined, or 0 if there was nothing to do
      */
     public int collectGarbage(int maxRows) {
         return collectGarbage(maxRows, () -> Long.MAX_VALUE);
@@ -162,10 +176,10 @@ public final class Tables {
 
     /**
      * Verifies the checksum of every block, and throws a {@link io.cairn.store.model.FaultException} if a block is
-     * damaged. Bypasses the block cache and, for tables on a file system that allows it, the page cache. Does not keep obsolete
-     * rows or tables from being deleted.
+     * corrupt. Bypasses the block cache and, for tables on a file system that allows it, the page cache. Does not keep
+     * obsolete rows or tables from being deleted.
      *
-     * @param throttle a callback that receives the number of bytes that were read; may block, or throw to abort
+     * @param throttle a callback that receives the number of bytes that were read. It may block, or throw to abort.
      */
     public void verify(LongConsumer throttle) {
         Database verified;
@@ -188,7 +202,10 @@ public final class Tables {
         compact(ALL, blobs -> blobs.garbageBytes() > 0 || blobs.isFragmented());
     }
 
-    /** Like {@link #defragment}, but only for the logs and the state machine, and leaves a small share of trimmed records. */
+    /**
+     * Reclaims space like {@link #defragment}, but only for the logs and the state machine. A small share of trimmed
+     * records may remain.
+     */
     public void defragmentUserData() {
         compact(USER_DATA, BlobFiles::isWorthRewriting);
     }

@@ -31,7 +31,10 @@ import org.slf4j.LoggerFactory;
 final class TimerExecution {
     private static final Logger LOG = LoggerFactory.getLogger(TimerExecution.class);
 
-    /** Further due timers wait for the next entry, so that a backlog does not delay the clients' commands. */
+    /**
+     * The maximum number of timers per entry. Further due timers wait for the next entry, so that a backlog does not
+     * delay the clients' commands.
+     */
     private static final int TIMERS_PER_ENTRY_MAX = 1000;
 
     private final Overlay state;
@@ -151,7 +154,7 @@ final class TimerExecution {
         queue.advance();
     }
 
-    /** Returns false if the entry has too little budget left for the timer, which then stays due. */
+    /** Fires one timer. Returns false if the entry has too little budget left for the timer, which then stays due. */
     private boolean fire(
             Timers queue, Timers.Timer timer, Consumer<Bytes> action, BiConsumer<Timers.Timer, Outcome> onFailure) {
         if (!queue.take(timer)) {

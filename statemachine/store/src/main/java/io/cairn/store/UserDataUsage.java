@@ -49,7 +49,9 @@ public record UserDataUsage(
 
     private static final Bytes KEY = UserDataRows.USAGE.key();
 
-    /** The other kinds are bounded, or a log's head accounts for them. */
+    /**
+     * The kinds of rows that are counted. The other kinds are bounded in size, or a log's head row accounts for them.
+     */
     private static final Set<UserDataRows> COUNTED = EnumSet.of(
             UserDataRows.LOG_HEAD,
             UserDataRows.MACHINE_KEY,
@@ -64,12 +66,12 @@ public record UserDataUsage(
         this(logs, records, recordBytes, machineKeys, timers, machineBytes, 0, 0);
     }
 
-    /** The part of {@link #bytes} that the logs take. */
+    /** Returns the part of {@link #bytes} that the logs take. */
     public long logBytes() {
         return PER_LOG * logs + PER_ROW * records + recordBytes;
     }
 
-    /** The bytes that count against the quota. */
+    /** Returns the bytes that count against the quota. */
     public long bytes() {
         return logBytes() + PER_ROW * (machineKeys + timers + failedTimers) + machineBytes;
     }

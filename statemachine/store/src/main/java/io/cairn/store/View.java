@@ -44,19 +44,22 @@ import org.jspecify.annotations.Nullable;
  * the view, which must happen exactly once. Thread-safe.
  */
 public interface View extends AutoCloseable {
-    /** The store's revision; 1 before the first change. */
+    /** Returns the store's revision, which is 1 before the first change. */
     long revision();
 
-    /** The oldest revision that can be read; -1 before the first compaction. */
+    /** Returns the oldest revision that can be read, or -1 before the first compaction. */
     long compactedRevision();
 
-    /** The last entry that is in this view. */
+    /** Returns the ID of the last entry that this view includes. */
     EntryId lastEntry();
 
-    /** The latest time of an entry up to the {@link #lastEntry}, in milliseconds since the epoch; 0 if none had one. */
+    /**
+     * Returns the latest time of any entry up to the {@link #lastEntry}, in milliseconds since the epoch, or 0 if no
+     * entry had a time.
+     */
     long timeMillis();
 
-    /** The running checksum of the entries up to the {@link #lastEntry}. */
+    /** Returns the running checksum of the entries up to the {@link #lastEntry}. */
     int checksum();
 
     /**
@@ -71,7 +74,8 @@ public interface View extends AutoCloseable {
      * @param candidates a consumer that receives key-values in key order, and may throw. The result of the range is the
      *     first {@link Range#resultsMax} candidates by {@link Range#comparator}. When sorting by value, the candidates
      *     include their values even if only keys were requested
-     * @param examined called for each key that is stepped over, such as one that a filter excludes; may throw
+     * @param examined called for each key that is stepped over, such as one that a filter excludes. It may throw to
+     *     abort.
      */
     Outcome scan(Range range, Consumer<KeyValue> candidates, Runnable examined);
 
@@ -93,16 +97,17 @@ public interface View extends AutoCloseable {
     /**
      * Evaluates a transaction's guards and checks the operations of the branch taken, but runs none of them.
      *
-     * @param examined called for each key that a comparison of a range examines; may throw
+     * @param examined called for each key that a comparison of a range examines. It may throw to abort.
      * @return an {@link Outcome.Txn} without outcomes, or {@link Outcome.Rejected}
      */
     Outcome branch(Txn txn, Runnable examined);
 
     /**
-     * Returns why this view's users and roles deny access, or null if it is allowed or authentication is off. Also
-     * denies access to what a suspended state machine fences off. No other method checks permissions.
+     * Returns why this view's users and roles deny access, or null if access is allowed or authentication is off. Also
+     * denies access to the keys and logs that are fenced while the state machine is suspended. No other method checks
+     * permissions.
      *
-     * @param principal null if unauthenticated
+     * @param principal the caller, or null if it is not authenticated
      */
     Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission);
 
@@ -111,7 +116,10 @@ public interface View extends AutoCloseable {
         return Tenant.of(principal, permission -> denial(principal, permission) == null);
     }
 
-    /** An identity token for this view's users and roles, replaced whenever they may have changed. Cheap. */
+    /**
+     * Returns a token that identifies this version of the users and roles. The token is replaced by another object
+     * whenever they may have changed. This call is cheap.
+     */
     Object usersAndRoles();
 
     /**
@@ -121,51 +129,53 @@ public interface View extends AutoCloseable {
      */
     HashResult hash(long revision);
 
-    /** A CRC-32C over all data that a client can read, equal on peers at the same entry. Reads the whole store. */
+    /**
+     * Returns a CRC-32C over all data that a client can read, equal on peers at the same entry. Reads the whole store.
+     */
     default int stateHash() {
         return stateHash(bytes -> {});
     }
 
     /**
-     * Like {@link #stateHash()}. Adds nothing to the block cache.
+     * Computes the hash like {@link #stateHash()}, with a throttle. Does not fill the block cache.
      *
-     * @param throttle a callback that receives the size of each row that was read; may block, or throw to abort
+     * @param throttle a callback that receives the size of each row that was read. It may block, or throw to abort.
      */
     int stateHash(LongConsumer throttle);
 
-    /** The amount of data in the logs and the state machine. Costs one lookup. */
+    /** Returns the amount of data in the logs and the state machine. Costs one lookup. */
     UserDataUsage usage();
 
     /** Starts an export of the logs and the state machine's data. The caller must close the export before the view. */
     UserDataExport exportUserData();
 
-    /** A cursor over all retained changes. The caller must close it before the view. */
+    /** Returns a cursor over all retained changes. The caller must close it before the view. */
     HistoryCursor history();
 
-    /** The number of leases that count against the share of this user. Costs one lookup. */
+    /** Returns the number of leases that count against the share of this user. Costs one lookup. */
     long leasesOf(String user);
 
-    /** The users and roles, usable until the view is closed. */
+    /** Returns the users and roles, usable until the view is closed. */
     AuthView auth();
 
-    /** The logs, usable until the view is closed. */
+    /** Returns the logs, usable until the view is closed. */
     LogView logs();
 
-    /** The creation times of revisions, usable until the view is closed. */
+    /** Returns the creation times of revisions, usable until the view is closed. */
     RevisionTimes times();
 
-    /** The periods in which the cluster's time stood still. */
+    /** Returns the clock stalls, which are the periods in which the cluster time did not advance. */
     default List<ClockStall> clockStalls() {
         return times().clockStalls();
     }
 
-    /** The keys of the state machine, for a query. They must not be used once the view is closed. */
+    /** Returns the keys of the state machine, for a query. They must not be used once the view is closed. */
     Keys machineKeys();
 
-    /** The code, timers and notes of the state machine, usable until the view is closed. */
+    /** Returns the code, timers and notes of the state machine, usable until the view is closed. */
     MachineRows machine();
 
-    /** Which code of the state machine runs, and whether it does. Cheap. */
+    /** Returns which code of the state machine is active, and whether it is suspended. This call is cheap. */
     MachineState machineState();
 
     Versions versions();
@@ -183,7 +193,7 @@ public interface View extends AutoCloseable {
     void events(long revision, Consumer<Event> visitor);
 
     /**
-     * Returns the key-value as it was before the revision of an event of this view; null if the key did not exist or
+     * Returns the key-value as it was before the revision of an event of this view, or null if the key did not exist or
      * that version is compacted. Costs two lookups.
      */
     @Nullable
@@ -198,32 +208,40 @@ public interface View extends AutoCloseable {
 
     Configuration configuration();
 
-    /** All voters, listeners and invited members, by unsigned id. Names and client URLs are empty until published. */
+    /**
+     * Returns all voters, learners and invited members, sorted by unsigned ID. A member's name and client URLs are
+     * empty until it has published them.
+     */
     List<Member> members();
 
-    /** The invitations of members that an operator added, whether or not they have joined. */
+    /** Returns the invitations of members that an operator added, whether or not they have joined. */
     List<Invitation> invitations();
 
-    /** The spares, and the members that they must not replace. */
+    /** Returns the spares, and the members that they must not replace. */
     SpareTable spareTable();
 
-    /** The active alarms, in the order they were raised. */
+    /** Returns the active alarms, in the order they were raised. */
     List<Alarm> alarms();
 
-    /** The last report of each backup schedule. */
+    /** Returns the last report of each backup schedule. */
     List<BackupStatus> backups();
 
-    /** The status of the full checks. */
+    /** Returns the status of the full checks. */
     CheckStatus checks();
 
-    /** The most recent restores that led to this cluster, newest first; empty if it began without data. */
+    /**
+     * Returns the most recent restores that led to this cluster, newest first. The list is empty if the cluster started
+     * without data.
+     */
     List<Restore> lineage();
 
-    /** Returns null if there is no such lease. */
+    /** Returns the lease with this ID, or null if there is no such lease. */
     @Nullable
     Lease lease(long id);
 
-    /** Visits the live keys attached to a lease, ascending; none if there is no such lease. */
+    /**
+     * Visits the live keys that are attached to a lease, in ascending order. Visits nothing if there is no such lease.
+     */
     void leaseKeys(long id, Consumer<Bytes> visitor);
 
     default List<Bytes> leaseKeys(long id) {
@@ -232,7 +250,7 @@ public interface View extends AutoCloseable {
         return keys;
     }
 
-    /** Visits all leases, by unsigned id. */
+    /** Visits all leases, by unsigned ID. */
     void leases(Consumer<Lease> visitor);
 
     default List<Lease> leases() {

@@ -24,11 +24,11 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Authorizes requests against one version of the users and roles; replaced when they or the cluster version change. Caches each user's rights.
- * Thread-safe.
+ * Authorizes requests against one version of the users and roles, and caches each user's rights. The store replaces the
+ * instance when the users, the roles or the cluster version change. Thread-safe.
  */
 public final class Access {
-    /** Null if authentication is off. */
+    /** The key that signs tokens, or null if authentication is off. */
     private final @Nullable TokenKey tokenKey;
 
     private final Versions versions;
@@ -44,7 +44,7 @@ public final class Access {
         return new Access(new AuthTable(state).tokenKey(), versions);
     }
 
-    /** Returns null if authentication is off. */
+    /** Returns the key that signs tokens, or null if authentication is off. */
     public @Nullable TokenKey tokenKey() {
         return tokenKey;
     }
@@ -61,8 +61,8 @@ public final class Access {
     }
 
     /**
-     * Whether the command comes from a peer or the embedding application. Membership changes, upgrades and changes of
-     * the state machine come from operators, but are authorized before they are proposed.
+     * Returns whether the command comes from a peer or the embedding application. Membership changes, upgrades and
+     * changes of the state machine come from operators, but are authorized before they are proposed.
      */
     private static boolean isInternal(Command command) {
         if (command instanceof SetAlarm set) {
@@ -106,7 +106,7 @@ public final class Access {
         return Tenant.of(principal, permission -> denial(state, principal, permission) == null);
     }
 
-    /** Whether the tenant may write every key, or append to every log, in the range. */
+    /** Returns whether the tenant may write every key, or append to every log, in the range. */
     public boolean mayWrite(State state, Tenant tenant, KeyRange range) {
         UserRights rights = tenant.kind() == Tenant.Kind.USER ? rights(state, tenant.user()) : null;
         return tenant.equals(Tenant.ADMIN) || rights != null && rights.mayWrite(range);

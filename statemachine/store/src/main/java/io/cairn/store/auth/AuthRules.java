@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 /** Applies user and role commands with etcd's semantics. {@link Access} authorizes them. */
 public final class AuthRules {
     /**
-     * The name of the role that may do everything, and of the user who must have that role. The role need not exist to
-     * be granted.
+     * The name of the role that may do everything, and of the user who must have that role. The role can be granted
+     * even if it does not exist.
      */
     static final String ROOT = "root";
 
-    /** Heap copies of a changed row: as read, decoded, being encoded, and retained. */
+    /** The number of heap copies of a changed row: the row as read, decoded, being encoded, and retained. */
     private static final long ROW_COPIES = 4;
 
     private final TableOverlay state;
@@ -43,8 +43,11 @@ public final class AuthRules {
     }
 
     /**
+     * Applies a command to the users and roles.
+     *
      * @param revision the store's revision, which these commands do not change
-     * @param budget a callback that is charged with the heap bytes that the command is about to use; may throw
+     * @param budget a callback that is charged with the heap bytes that the command is about to use. It may throw to
+     *     abort.
      */
     public static Outcome run(TableOverlay state, AuthCommand command, long revision, LongConsumer budget) {
         Reason rejected = new AuthRules(state, budget).run(command);
@@ -199,7 +202,10 @@ public final class AuthRules {
         return changed();
     }
 
-    /** Charges the row to the entry's heap budget: rows grow with every grant, and nothing else bounds them. */
+    /**
+     * Writes a row and charges it to the entry's memory budget, because rows grow with every grant and nothing else
+     * bounds their size.
+     */
     private void keep(Bytes key, byte[] row) {
         budget.accept(ROW_COPIES * (key.length() + row.length));
         state.put(key, row);

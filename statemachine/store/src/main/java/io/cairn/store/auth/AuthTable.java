@@ -109,7 +109,7 @@ public record AuthTable(RowTable state) implements AuthView {
         return Bytes.utf8(ROLE + name);
     }
 
-    /** A null key turns authentication off. */
+    /** Stores the key that signs tokens. A null key turns authentication off. */
     public static void writeTokenKey(TableOverlay to, @Nullable TokenKey key) {
         if (key == null) {
             to.delete(TOKEN_KEY);

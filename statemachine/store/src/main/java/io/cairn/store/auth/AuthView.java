@@ -8,31 +8,34 @@ import org.jspecify.annotations.Nullable;
 
 /** Users and roles in one state. */
 public interface AuthView {
-    /** Counts changes of users and roles; 1 before the first. */
+    /** Returns the auth revision, which counts the changes of users and roles and is 1 before the first change. */
     long revision();
 
-    /** The token signing key; null if authentication is off. */
+    /** Returns the token signing key, or null if authentication is off. */
     @Nullable
     TokenKey tokenKey();
 
-    /** {@link PasswordHash#NONE} for a user without a password; null when there is no such user. */
+    /**
+     * Returns the password hash of a user, {@link PasswordHash#NONE} if the user has no password, or null if there is
+     * no such user.
+     */
     @Nullable
     PasswordHash passwordOf(String user);
 
-    /** Whether the user was created as a passwordless user. */
+    /** Returns whether the user was created as a passwordless user. */
     boolean isWithoutPassword(String user);
 
-    /** The names of all users, in ascending byte order. */
+    /** Returns the names of all users, in ascending byte order. */
     List<String> users();
 
-    /** The names of all roles, in ascending byte order. */
+    /** Returns the names of all roles, in ascending byte order. */
     List<String> roles();
 
-    /** The roles of a user, ascending; null when there is no such user. */
+    /** Returns the roles of a user in ascending order, or null if there is no such user. */
     @Nullable
     List<String> rolesOf(String user);
 
-    /** What a role allows, ascending by key; null when there is no such role. */
+    /** Returns the permissions of a role in ascending key order, or null if there is no such role. */
     @Nullable
     List<Permission> permissionsOf(String role);
 }

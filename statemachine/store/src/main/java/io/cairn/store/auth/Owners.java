@@ -9,8 +9,8 @@ import io.cairn.store.row.TableOverlay;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which user holds each item of one kind, so that users can be kept to their shares. Items of administrators, and those from before
- * cluster version 7, have no owner.
+ * Records which user owns each lease or session, so that each user can be limited to a fair share. Items of
+ * administrators, and items from before cluster version 7, have no owner.
  *
  * <pre>
  * KIND.owner.ID      user
@@ -32,13 +32,13 @@ public enum Owners {
         return row == null ? 0 : MetaRows.parse(row, ByteReader::readVarint);
     }
 
-    /** Null if the item has no owner. */
+    /** Returns the owner of an item, or null if the item has no owner. */
     public @Nullable String of(RowTable meta, long id) {
         byte[] owner = meta.row(ownerKey(id));
         return owner == null ? null : Bytes.unsafeWrap(owner).text();
     }
 
-    /** Gives an item without an owner to the tenant, if that is a user. */
+    /** Records the tenant as the owner of an item that has no owner yet. Does nothing unless the tenant is a user. */
     public void add(TableOverlay meta, long id, Tenant tenant) {
         if (tenant.kind() == Tenant.Kind.USER) {
             meta.put(ownerKey(id), Bytes.utf8(tenant.user()).unsafeArray());
@@ -46,7 +46,7 @@ public enum Owners {
         }
     }
 
-    /** Takes an item from its owner, if it has one. */
+    /** Removes the owner of an item, if it has one. */
     public void remove(TableOverlay meta, long id) {
         String user = of(meta, id);
         if (user != null) {

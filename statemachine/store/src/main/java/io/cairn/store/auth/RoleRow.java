@@ -34,7 +34,10 @@ public record RoleRow(List<Permission> permissions) {
         return new RoleRow(next);
     }
 
-    /** Index of the permission with the same range, or -1. As in etcd, only the first with that key is checked. */
+    /**
+     * Returns the index of the permission with the same range, or -1. As in etcd, only the first permission with that
+     * key is checked.
+     */
     private int place(Permission granted) {
         for (int i = 0; i < permissions.size(); i++) {
             Permission known = permissions.get(i);

@@ -6,18 +6,22 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Whose share of a shared limit a request counts against. See {@link #mayHold} for the shares. Compared by value.
+ * The party that a request is charged to when callers share a limit. See {@link #mayHold} for the shares. Compared by
+ * value.
  *
- * @param user the name of the user; empty unless the kind is {@link Kind#USER}
+ * @param user the name of the user, or empty unless the kind is {@link Kind#USER}
  */
 public record Tenant(Kind kind, String user) {
     public static final Tenant ADMIN = new Tenant(Kind.ADMIN, "");
     public static final Tenant ANONYMOUS = new Tenant(Kind.ANONYMOUS, "");
 
-    /** One part in this many of each limit is reserved for administrators. Unauthenticated callers may hold as much. */
+    /**
+     * The limit divided by this number is reserved for administrators. Unauthenticated callers may hold the same
+     * amount.
+     */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** A user leaves one part in this many of what is available to it, so that the next user finds something. */
+    /** A user must leave the available amount divided by this number unused, so that some remains for the next user. */
     private static final int HEADROOM_DIVISOR = 4;
 
     /** The classes of callers. */
@@ -48,13 +52,14 @@ public record Tenant(Kind kind, String user) {
     }
 
     /**
-     * Whether this tenant may hold the given amount of a limited resource. Administrators may use all of it. Other tenants leave an
-     * eighth of the limit free. A user may take three quarters of what the other tenants have left of the rest, so no fixed number of
-     * users has to be configured. This is the dynamic threshold of Choudhury and Hahne (IEEE/ACM Transactions on Networking 6(2), 1998).
-     * For example, of 1,024 cursors the first user can create 672, and the second 168.
+     * Returns whether this tenant may hold the given amount of a limited resource. Administrators may use the whole
+     * limit. Other tenants must leave an eighth of the limit free. Of the rest, a user may take three quarters of the
+     * amount that other tenants do not hold, so the number of users does not have to be configured. This is the dynamic
+     * threshold of Choudhury and Hahne (IEEE/ACM Transactions on Networking 6(2), 1998). For example, of 1,024 cursors
+     * the first user can create 672, and the second 168.
      *
-     * @param amount what this tenant would hold in total
-     * @param others what all other tenants hold
+     * @param amount the total amount that this tenant would hold
+     * @param others the amount that all other tenants hold
      */
     public boolean mayHold(long amount, long others, long limit) {
         long reserve = limit / RESERVE_DIVISOR;

@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 record UserRights(long password, boolean admin, KeySet readable, KeySet writable) {
     static final UserRights NONE = new UserRights(0, false, new KeySet(), new KeySet());
 
-    /** Returns null if there is no such user. */
+    /** Returns the rights of a user, or null if there is no such user. */
     static @Nullable UserRights of(AuthTable table, String name, Versions versions) {
         UserRow user = table.user(name);
         if (user == null) {
@@ -50,7 +50,10 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
         return new UserRights(user.password().id(), user.roles().contains(AuthRules.ROOT), readable, writable);
     }
 
-    /** A permission for all keys begins at the key 0x00, since no key is empty. It has to cover the empty prefix of logs too. */
+    /**
+     * Returns the range that a permission covers. A permission for all keys begins at the key 0x00, because no key is
+     * empty. From cluster version 7 on, it is extended to cover the empty prefix of logs too.
+     */
     private static KeyRange range(Permission permission, Versions versions) {
         KeyRange range = KeyRange.of(permission.key(), permission.end());
         return versions.hasV11() && range.start().equals(Bytes.EMPTY.next())
@@ -58,12 +61,17 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
                 : range;
     }
 
-    /** A transaction needs permission for both branches; otherwise its outcome would leak information. */
+    /**
+     * Returns whether the user may run the operation. A transaction needs permission for both branches, because its
+     * outcome would otherwise leak information.
+     */
     boolean allow(Operation operation, LeaseTable leases) {
         return allow(operation, leases, new HashSet<>());
     }
 
     /**
+     * Returns whether the user may run the operation.
+     *
      * @param writable a cache of the leases whose keys are all writable, since that check is linear in the number of
      *     keys
      */
@@ -106,7 +114,10 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
         return admin || writable.covers(range);
     }
 
-    /** Attaching a key to a lease, or revoking the lease, gives control over when its other keys are deleted. */
+    /**
+     * Returns whether the user may write all keys of a lease. This is required to attach a key to the lease or to
+     * revoke it, because both give control over when the lease's other keys are deleted.
+     */
     boolean mayWriteAll(long lease, LeaseTable leases) {
         return admin || leases.keys(lease, key -> mayWrite(KeyRange.single(key)));
     }
@@ -117,7 +128,7 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
 
     /** A union of key ranges. Not modified after publication to other threads. */
     static final class KeySet {
-        /** Keyed by start; no two ranges overlap or touch. */
+        /** The ranges by start key. No two ranges overlap or touch. */
         private final TreeMap<Bytes, KeyRange> ranges = new TreeMap<>();
 
         void add(KeyRange added) {
@@ -149,8 +160,8 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
         }
 
         /**
-         * Whether the set contains the whole range, including keys that do not exist yet. For an empty range, checks
-         * the start key, as etcd does.
+         * Returns whether the set contains the whole range, including keys that do not exist yet. For an empty range,
+         * checks the start key, as etcd does.
          */
         boolean covers(KeyRange range) {
             Map.Entry<Bytes, KeyRange> before = ranges.floorEntry(range.start());

@@ -26,7 +26,9 @@ public final class AlarmRules {
         return clusterMetadata.alarmed(Alarm.Type.NOSPACE) && GrowthEstimate.of(command) > 0 ? Reason.NO_SPACE : null;
     }
 
-    /** Whether timers may fire and data may expire. Both can free space, so only a CORRUPT alarm suspends them. */
+    /**
+     * Returns whether timers may fire and data may expire. Both can free space, so only a CORRUPT alarm suspends them.
+     */
     public static boolean allowsTimers(ClusterMetadata clusterMetadata) {
         return !clusterMetadata.alarmed(Alarm.Type.CORRUPT);
     }

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Cluster metadata: members, invitations, active alarms, spares, and the status of backups and checks. Immutable.
  *
- * @param members one row per participant, possibly more during a configuration change; sorted by unsigned id
+ * @param members one row per participant, possibly more during a configuration change; sorted by unsigned ID
  * @param invitations the invitations of members that were announced before they joined, in the order of announcement
  * @param alarms the alarms in the order they were raised
  */
@@ -45,9 +45,9 @@ public record ClusterMetadata(
     }
 
     /**
-     * Ensures a row for every participant of the old and new configuration; existing rows keep their published data.
-     * Only a stable configuration removes rows, since a joint one can still be rolled back. A departing member's
-     * invitation and alarms are removed too, as nothing else would clear them.
+     * Returns the metadata with a row for every participant of the old and the new configuration. Existing rows keep
+     * their published data. Only a stable configuration removes rows, since a joint one can still be rolled back. A
+     * departing member's invitation and alarms are removed too, as nothing else would clear them.
      */
     public ClusterMetadata with(Configuration next) {
         Map<Long, Participant> participants = new LinkedHashMap<>();
@@ -81,7 +81,10 @@ public record ClusterMetadata(
         return new Member(participant.id(), "", urls, List.of(), participant.voter());
     }
 
-    /** A no-op if the publisher is not in the configuration. */
+    /**
+     * Returns the metadata with a member's published name and URLs. Changes nothing if the member is not in the
+     * configuration.
+     */
     public ClusterMetadata with(PublishMember command) {
         if (!configuration.includes(command.id())) {
             return this;
@@ -116,13 +119,13 @@ public record ClusterMetadata(
         return new ClusterMetadata(configuration, members, invitations, alarms, backups, status, spareTable);
     }
 
-    /** Keeps only the marks that apply to the members. */
+    /** Returns the metadata with this spare table, without the marks that no longer apply to any member. */
     ClusterMetadata with(SpareTable next) {
         return new ClusterMetadata(
                 configuration, members, invitations, alarms, backups, checks, next.among(allMembers()));
     }
 
-    /** Current and invited members, sorted by unsigned id. */
+    /** Returns current and invited members, sorted by unsigned ID. */
     public List<Member> allMembers() {
         List<Member> rows = new ArrayList<>(
                 members.stream().filter(m -> configuration.includes(m.id())).toList());
@@ -133,7 +136,7 @@ public record ClusterMetadata(
         return rows;
     }
 
-    /** The invitations of members that are not yet in the configuration. */
+    /** Returns the invitations of members that are not yet in the configuration. */
     List<Invitation> pending() {
         return invitations.stream().filter(i -> !configuration.includes(i.id())).toList();
     }
@@ -148,7 +151,7 @@ public record ClusterMetadata(
         return invitations.stream().filter(i -> i.id() == id).findFirst().orElse(null);
     }
 
-    /** Whether any member has an active alarm of this type. */
+    /** Returns whether any member has an active alarm of this type. */
     public boolean alarmed(Alarm.Type type) {
         return alarms.stream().anyMatch(a -> a.type() == type);
     }

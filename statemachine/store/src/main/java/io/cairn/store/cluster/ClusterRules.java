@@ -29,6 +29,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
     /**
+     * Applies a command, and returns the resulting metadata and outcome.
+     *
      * @param index the index of the command's entry
      * @param timeMillis the time of the command's entry
      */
@@ -116,7 +118,10 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
                 .anyMatch(m -> m.id() != except && !Collections.disjoint(m.peerUrls(), urls));
     }
 
-    /** Counts members added as learners and not yet promoted; excludes voters that are joining or rejoining. */
+    /**
+     * Counts the members that were added as learners and are not promoted yet. Voters that are joining or rejoining do
+     * not count.
+     */
     private static long learners(ClusterMetadata clusterMetadata) {
         return clusterMetadata.invitations().stream()
                 .filter(Invitation::learner)

@@ -15,28 +15,30 @@ import org.jspecify.annotations.Nullable;
 
 /** The cluster metadata in the replicated state after one entry. Immutable, and does not need to be closed. */
 public interface ClusterState {
-    /** The last entry that was applied, whether it changed anything or not. */
+    /** Returns the last entry that was applied, whether it changed anything or not. */
     EntryId lastEntry();
 
-    /** The revision of the keys. */
+    /** Returns the revision of the keys. */
     long revision();
 
-    /** The latest time of any entry, in milliseconds since the epoch; 0 before the first entry with commands. */
+    /**
+     * Returns the latest time of any entry, in milliseconds since the epoch, or 0 before the first entry with commands.
+     */
     long timeMillis();
 
     Versions versions();
 
-    /** The Raft configuration. */
+    /** Returns the Raft configuration. */
     Configuration configuration();
 
-    /** The members, including members that were added but have not started yet. */
+    /** Returns the members, including members that were added but have not started yet. */
     List<Member> members();
 
     List<Invitation> invitations();
 
     /**
-     * Why a command that adds, claims, updates or removes a member would be rejected if it were applied next; null if it
-     * would succeed.
+     * Returns why a command that adds, claims, updates or removes a member would be rejected if it were applied next,
+     * or null if it would succeed.
      */
     Outcome.@Nullable Reason rejection(ClusterCommand command);
 
@@ -44,7 +46,10 @@ public interface ClusterState {
 
     SpareTable spareTable();
 
-    /** The deduplication state of a member, which identifies its last executed batch; null if it is not a member. */
+    /**
+     * Returns the deduplication state of a member, which identifies its last executed batch, or null if it is not a
+     * member.
+     */
     @Nullable
     DedupEntry dedupEntry(long id);
 }

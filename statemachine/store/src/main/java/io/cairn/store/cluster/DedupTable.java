@@ -8,7 +8,7 @@ import java.util.HashMap;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The deduplication table that ensures a batch executes at most once. Immutable; one row per member. */
+/** The deduplication table that ensures a batch executes at most once. It has one row per member. Immutable. */
 public record DedupTable(Map<Long, DedupEntry> rows) {
     public static final DedupTable NONE = new DedupTable(Map.of());
 
@@ -37,7 +37,10 @@ public record DedupTable(Map<Long, DedupEntry> rows) {
         return new DedupTable(next);
     }
 
-    /** Keeps exactly one row per member. Batches without a row are skipped, so a late duplicate cannot run again. */
+    /**
+     * Returns a table with exactly one row per member. A batch whose origin has no row is skipped, so a late duplicate
+     * from a removed member cannot run again.
+     */
     public DedupTable with(ClusterMetadata clusterMetadata) {
         Map<Long, DedupEntry> next = new HashMap<>();
         for (Member member : clusterMetadata.members()) {

@@ -11,7 +11,10 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/** Applies the commands about spares. Their order in the Raft log decides a race between an operator and a takeover. */
+/**
+ * Applies the commands that manage spares. If an operator's command races with a takeover, their order in the Raft log
+ * decides.
+ */
 final class SpareRules {
     private SpareRules() {}
 
@@ -34,7 +37,7 @@ final class SpareRules {
         return voter == 0 ? null : check(before, voter, member -> conflicts, Reason.TAKEOVER_CONFLICT);
     }
 
-    /** Whether the takeover in progress may promote this member. */
+    /** Returns whether the takeover in progress may promote this member. */
     private static boolean isCountedOn(SpareTable table, long id) {
         return table.vacancy() != 0
                 && table.spare(id).isPresent()

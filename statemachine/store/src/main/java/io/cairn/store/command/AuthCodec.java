@@ -74,7 +74,7 @@ final class AuthCodec {
         }
     }
 
-    /** Returns null if the tag is not an auth command. */
+    /** Reads the command with this tag, or returns null if the tag is not that of an auth command. */
     static @Nullable AuthCommand read(int tag, ByteReader in) throws UnknownCommandException {
         return switch (tag) {
             case Tag.ADD_USER ->
@@ -96,7 +96,7 @@ final class AuthCodec {
         };
     }
 
-    /** The exact size, found by encoding: these commands are rare and short. */
+    /** Returns the exact encoded size. These commands are rare and short, so they are measured by encoding them. */
     static long size(AuthCommand command) {
         ByteWriter out = new ByteWriter();
         write(out, command);

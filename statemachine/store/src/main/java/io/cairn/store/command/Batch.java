@@ -6,9 +6,9 @@ import java.util.List;
  * The ordered commands of one peer's clients, carried in a Raft log entry. Each (origin, incarnation, sequence) is
  * executed at most once, however often it appears in the Raft log.
  *
- * @param origin Raft id of the proposing peer
- * @param incarnation start counter of the origin's data directory; only goes up
- * @param nonce random id of the origin's process; two processes with the same incarnation indicate a cloned directory
+ * @param origin Raft ID of the proposing peer
+ * @param incarnation the number of times that the origin's data directory has been started, which only increases
+ * @param nonce random ID of the origin's process; two processes with the same incarnation indicate a cloned directory
  * @param sequence number of the batch within the incarnation, from 1
  */
 public record Batch(long origin, long incarnation, long nonce, long sequence, List<Command> commands) {
@@ -16,7 +16,7 @@ public record Batch(long origin, long incarnation, long nonce, long sequence, Li
         commands = List.copyOf(commands);
     }
 
-    /** Whether any command may call the state machine. */
+    /** Returns whether any command may call the state machine. */
     public boolean callsMachine() {
         for (Command wrapped : commands) {
             Command command = unwrapped(wrapped);
@@ -29,7 +29,7 @@ public record Batch(long origin, long incarnation, long nonce, long sequence, Li
         return false;
     }
 
-    /** Returns the command without its user and its session. */
+    /** Returns the command without its user and session wrappers. */
     public static Command unwrapped(Command command) {
         if (command instanceof Command.UserCommand user) {
             return unwrapped(user.command());

@@ -66,7 +66,11 @@ public final class BatchCodec {
 
     private BatchCodec() {}
 
-    /** @throws IllegalArgumentException for transactions nested deeper than {@link #MAX_TXN_DEPTH} */
+    /**
+     * Encodes a batch.
+     *
+     * @throws IllegalArgumentException for transactions nested deeper than {@link #MAX_TXN_DEPTH}
+     */
     public static byte[] encode(Batch batch) {
         return new BatchEncoder(batch).encode(batch);
     }
@@ -175,12 +179,15 @@ public final class BatchCodec {
         return size;
     }
 
-    /** A single-key range is encoded without its end, so a request for a key of 1 MiB must not count as 2 MiB. */
+    /**
+     * Returns the encoded length of a range's end. A single-key range is encoded without its end, so that a request for
+     * a key of 1 MiB does not count as 2 MiB.
+     */
     private static long endLength(KeyRange range) {
         return range.end() == null || range.isSingle() ? 0 : range.end().length();
     }
 
-    /** A character is at most three bytes of UTF-8. */
+    /** Returns an upper bound on the encoded size of the texts. A character takes at most three bytes of UTF-8. */
     private static long sizeOf(List<String> texts) {
         return texts.stream().mapToLong(text -> 10L + 3L * text.length()).sum();
     }
@@ -201,7 +208,10 @@ public final class BatchCodec {
         }
     }
 
-    /** A batch from a newer peer, with a format version or tag unknown to this build. Never skipped. */
+    /**
+     * A batch from a newer peer, with a format version or tag unknown to this build. Such a batch must never be
+     * skipped.
+     */
     public static final class UnknownCommandException extends MalformedBatchException {
         private static final long serialVersionUID = 1L;
 

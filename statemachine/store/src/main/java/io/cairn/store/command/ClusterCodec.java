@@ -72,7 +72,7 @@ final class ClusterCodec {
         }
     }
 
-    /** Returns null if the tag is not a cluster command. */
+    /** Reads the command with this tag, or returns null if the tag is not that of a cluster command. */
     static @Nullable ClusterCommand read(int tag, ByteReader in) throws UnknownCommandException {
         return switch (tag) {
             case Tag.ADD_MEMBER -> addMember(in);

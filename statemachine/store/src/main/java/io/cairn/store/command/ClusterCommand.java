@@ -8,10 +8,10 @@ import java.util.List;
 /** Changes cluster metadata: invitations, addresses, alarms, backups, checks. Never affects keys or the revision. */
 public sealed interface ClusterCommand extends Command {
     /**
-     * Invites a peer. Rejected if the id or a URL is in use, or if the learner limit is reached.
+     * Invites a peer. Rejected if the ID or a URL is in use, or if the learner limit is reached.
      *
-     * @param id the new member's id, never 0
-     * @param name what the operator calls the new member; may be empty
+     * @param id the new member's ID, never 0
+     * @param name the name that the operator gave the new member, which may be empty
      * @param learnersMax maximum number of learners, including this one
      */
     record AddMember(long id, String name, List<String> peerUrls, boolean learner, int learnersMax)
@@ -22,7 +22,7 @@ public sealed interface ClusterCommand extends Command {
     }
 
     /**
-     * Claims an invitation for a data directory. The last claim wins until the id is in the Raft configuration; after
+     * Claims an invitation for a data directory. The last claim wins until the ID is in the Raft configuration; after
      * that, only the same directory may repeat its claim.
      *
      * @param claim the random ID of the data directory, never 0
@@ -69,7 +69,10 @@ public sealed interface ClusterCommand extends Command {
      */
     record SetSpare(long id, long afterMillis) implements SpareCommand {}
 
-    /** Protects a member from spares, or ends that. Rejected for the voter and the spares of a takeover in progress. */
+    /**
+     * Marks a member as under maintenance, so that no spare replaces it, or removes the mark. Marking is rejected for
+     * the voter and the spares of a takeover in progress.
+     */
     record SetMaintenance(long id, boolean active) implements SpareCommand {}
 
     /**

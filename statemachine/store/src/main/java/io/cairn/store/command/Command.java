@@ -61,12 +61,12 @@ public sealed interface Command
      * Expires a lease. Like {@link LeaseRevoke}, but valid only in an entry of the term in which the leader detected
      * the expiry: a later leader may have renewed the lease.
      *
-     * @param granted the index of the entry that granted the lease; a later lease with the same id is unaffected
+     * @param granted the index of the entry that granted the lease; a later lease with the same ID is unaffected
      * @param term the term in which the expiry was detected
      */
     record LeaseExpire(long id, long granted, long term) implements Command {}
 
-    /** Publishes a peer's name and URLs at each start. Ignored if the id is not in the Raft configuration. */
+    /** Publishes a peer's name and URLs at each startup. Ignored if the ID is not in the Raft configuration. */
     record PublishMember(long id, String name, List<String> peerUrls, List<String> clientUrls) implements Command {
         public PublishMember {
             peerUrls = List.copyOf(peerUrls);
@@ -86,7 +86,7 @@ public sealed interface Command
     }
 
     /**
-     * The embedding program's command for its {@link io.cairn.statemachine.StateMachine}. Unlike an
+     * The embedding application's command for its {@link io.cairn.statemachine.StateMachine}. Unlike an
      * {@link Operation.Submit}, it needs no permission, so it must never be made from a client's request.
      *
      * @param mayPut false if the command was submitted while the store had no space; it is then rejected if it adds
@@ -98,7 +98,10 @@ public sealed interface Command
         }
     }
 
-    /** Does nothing. Its entry carries the time, so that timers fire and records expire while no client writes. */
+    /**
+     * Has no effect of its own. Its entry advances the cluster time, so that timers fire and records expire while no
+     * client writes.
+     */
     record Tick() implements Command {}
 
     /** Ends the {@link io.cairn.store.timer.RestorePause} of a restore. */
@@ -110,7 +113,7 @@ public sealed interface Command
     /**
      * Raises the active versions; see {@link Versions#raisedTo}. Every member must support them.
      *
-     * @param machine the version of an embedded state machine to activate; null to leave it unchanged
+     * @param machine the version of an embedded state machine to activate, or null to leave it unchanged
      */
     record Upgrade(int clusterVersion, Versions.@Nullable Machine machine) implements Command {
         // This is not a compact constructor, because javac would then leave the annotation out of the class file, where
@@ -138,7 +141,7 @@ public sealed interface Command
      */
     record OpenSession(long nonce) implements Command {}
 
-    /** An operation that is applied once, however many peers propose it. */
+    /** An operation that is applied only once, even if several peers propose it. */
     record SessionWrite(RequestId id, Command write) implements Command {
         public SessionWrite {
             if (!(write instanceof Operation)) {

@@ -3,17 +3,17 @@ package io.cairn.store.command;
 import java.util.List;
 
 /**
- * What one entry of the Raft log holds.
+ * The contents of one Raft log entry.
  *
  * @param timeMillis the time at which the leader created the entry, in milliseconds since the epoch
  */
 public record Entry(long timeMillis, List<Batch> batches) {
 
     /**
-     * Whether clients of the given peer may be waiting for this entry, because it contains their commands or appends
-     * records to a log that they may be following.
+     * Returns whether clients of the given peer may be waiting for this entry, because it contains their commands or
+     * appends records to a log that they may be subscribed to.
      *
-     * @param hasReaders false if no client of that peer follows a log
+     * @param hasReaders false if no client of that peer is subscribed to a log
      */
     public boolean isAwaitedAt(long peer, boolean hasReaders) {
         for (Batch batch : batches) {

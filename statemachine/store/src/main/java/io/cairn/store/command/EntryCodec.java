@@ -20,6 +20,8 @@ public final class EntryCodec {
     private EntryCodec() {}
 
     /**
+     * Encodes an entry.
+     *
      * @param timeMillis the entry's time, in milliseconds since the epoch
      * @param batches the encoded batches, at least one
      */

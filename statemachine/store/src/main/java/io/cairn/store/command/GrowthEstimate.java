@@ -55,8 +55,9 @@ public final class GrowthEstimate {
     }
 
     /**
-     * Whether the command moves a cursor, and writes only if it does. Such a command may add data while the store is full, because it
-     * lets a retention that waits for the cursor free space.
+     * Returns whether the command is a transaction that moves a cursor and writes nothing unless the cursor moves. Such
+     * a command may add data while the store is full, because a retention that waits for the cursor can then free
+     * space.
      */
     public static boolean isCursorCommit(Command command) {
         if (command instanceof UserCommand userCommand) {
@@ -70,7 +71,10 @@ public final class GrowthEstimate {
                 && txn.failure().stream().allMatch(Operation.Range.class::isInstance);
     }
 
-    /** Whether the command contains one for the state machine, whose growth is known only when it is applied. */
+    /**
+     * Returns whether the growth of the command is unknown until it is applied, because it contains a state machine
+     * command.
+     */
     public static boolean isUnknown(Command command) {
         if (command instanceof UserCommand userCommand) {
             return isUnknown(userCommand.command());

@@ -59,7 +59,7 @@ final class LogCodec {
         }
     }
 
-    /** Returns null if the tag belongs to another kind of command. */
+    /** Reads the operation with this tag, or returns null if the tag belongs to another kind of command. */
     static @Nullable Operation read(int tag, ByteReader in) {
         return switch (tag) {
             case Tag.APPEND -> append(in);

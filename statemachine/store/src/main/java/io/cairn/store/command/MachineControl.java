@@ -3,7 +3,9 @@ package io.cairn.store.command;
 import io.cairn.common.Bytes;
 import io.cairn.store.model.MachineCode;
 
-/** Changes the code of the state machine, or whether it runs. Only peers propose these commands. */
+/**
+ * Changes the code of the state machine, or suspends or resumes the state machine. Only peers propose these commands.
+ */
 public sealed interface MachineControl extends Command {
     /**
      * Stores a chunk of a jar, which has no effect until the jar is activated.
@@ -14,17 +16,19 @@ public sealed interface MachineControl extends Command {
     record StoreCode(Bytes digest, int chunk, Bytes content) implements MachineControl {}
 
     /**
-     * Switches to code whose chunks are all stored. Ends a suspension after a stall.
+     * Activates code whose chunks are all stored. If an operator activates the code, this also ends a suspension that a
+     * stalled call caused.
      *
-     * @param automatic whether a peer initiated this, in which case it never replaces kept code that already runs
+     * @param automatic whether a peer initiated the activation, in which case it never replaces stored code that is
+     *     already active
      */
     record ActivateCode(MachineCode code, boolean automatic) implements MachineControl {}
 
     /**
      * Suspends the state machine because the peers' data differs, or widens the fence of such a suspension.
      *
-     * @param index the entry after which the data was compared. The command is ignored if the peers have agreed on one
-     *     copy since
+     * @param index the entry after which the data was compared. The command is ignored if the peers have since agreed
+     *     on one copy of the data
      * @param fence the keys and logs that clients must not use
      */
     record Suspend(long index, String reason, WriteSet fence) implements MachineControl {}
@@ -33,13 +37,13 @@ public sealed interface MachineControl extends Command {
      * Chooses the copy of the data that all peers continue from.
      *
      * @param suspension the index of the entry that began the suspension
-     * @param fingerprint the fingerprint that the copy had then
+     * @param fingerprint the fingerprint that the copy had when the suspension began
      */
     record ChooseCopy(long suspension, long fingerprint) implements MachineControl {}
 
     /** Ends the suspension that began at the given entry. If the data differed, a copy must have been chosen. */
     record Resume(long suspension) implements MachineControl {}
 
-    /** Schedules all timers that have failed again, or discards them. */
+    /** Reschedules or discards all failed timers. */
     record ResolveFailedTimers(boolean discard) implements MachineControl {}
 }

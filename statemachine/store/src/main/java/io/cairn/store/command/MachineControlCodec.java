@@ -49,12 +49,12 @@ final class MachineControlCodec {
         return out;
     }
 
-    /** These commands are rare, so they are measured by encoding them. */
+    /** Returns the exact encoded size. These commands are rare, so they are measured by encoding them. */
     static long size(MachineControl command) {
         return write(new ByteWriter(), command).toArray().length;
     }
 
-    /** Returns null if the tag belongs to another kind of command. */
+    /** Reads the command with this tag, or returns null if the tag belongs to another kind of command. */
     static @Nullable MachineControl read(int tag, ByteReader in) throws UnknownCommandException {
         return switch (tag) {
             case Tag.STORE_CODE -> new StoreCode(in.readBytes(), (int) in.readVarint(), in.readBytes());

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** An operation in a transaction branch. */
 public sealed interface Operation {
-    /** Whether the predicate matches this operation, or any operation nested in its branches at any depth. */
+    /** Returns whether the predicate matches this operation, or any operation nested in its branches at any depth. */
     default boolean contains(Predicate<Operation> matches) {
         return matches.test(this);
     }
@@ -60,12 +60,12 @@ public sealed interface Operation {
             return new Range(range, 0, 0, Order.NONE, Range.Target.KEY, false, false, 0, 0, 0, 0);
         }
 
-        /** The limit, or {@link Long#MAX_VALUE} if there is none. */
+        /** Returns the limit, or {@link Long#MAX_VALUE} if there is none. */
         public long resultsMax() {
             return limit > 0 ? limit : Long.MAX_VALUE;
         }
 
-        /** The order of the results; null for key order, which also breaks ties. */
+        /** Returns the order of the results, or null for key order. Key order also breaks ties. */
         public @Nullable Comparator<KeyValue> comparator() {
             boolean descending = order == Order.DESCEND;
             if (target == Range.Target.KEY && !descending) {
@@ -85,7 +85,7 @@ public sealed interface Operation {
     /**
      * Sets a key. Unless {@code ignoreLease} is set, {@code lease} replaces the key's current lease.
      *
-     * @param lease 0: none
+     * @param lease the lease ID, or 0 for no lease
      * @param prevKv return the previous key-value
      * @param ignoreValue keep the current value; the key must exist
      * @param ignoreLease keep the current lease; the key must exist
@@ -126,26 +126,27 @@ public sealed interface Operation {
     /** Changes a log. Logs are not keys: they have no history, and leave the revision as it is. */
     sealed interface LogWrite extends Command, Operation {
         /**
-         * The name of the log; see {@link LogInfo#checkName}. Appending requires permission to write the key with the
-         * same name. The other writes remove records, and require permission to read it too.
+         * Returns the name of the log; see {@link LogInfo#checkName}. Appending requires permission to write the key
+         * with the same name. The other writes remove records, and require permission to read it too.
          */
         String log();
     }
 
     /**
-     * Appends records at consecutive positions. If an expectation is not met, the whole command ends as
+     * Appends records at consecutive positions. If an expectation is not met, the whole command fails with
      * {@link Outcome.WrongPosition}.
      *
      * @param records at least one
-     * @param expected the position that the first record must get; 0 for any
-     * @param expectedSequence the sequence number that the log's last record must have; 0 for any
-     * @param key the idempotency key; empty for none
+     * @param expected the position that the first record must get, or 0 for any
+     * @param expectedSequence the sequence number that the log's last record must have, or 0 for any
+     * @param key the idempotency key, or empty for none
      */
     record Append(String log, Records records, long expected, long expectedSequence, String key) implements LogWrite {
         public Append {
             LogInfo.checkName(log);
             if (records.count() == 0) {
-                // It would create a log without taking a sequence number, so the next log would get the same id.
+                // An empty append would create a log without allocating a sequence number, so the next log would get
+                // the same ID.
                 throw new IllegalArgumentException("an append needs at least one record");
             }
         }
@@ -165,7 +166,7 @@ public sealed interface Operation {
         }
     }
 
-    /** Replaces a log's retention, which takes effect at once. */
+    /** Replaces a log's retention, which takes effect immediately. */
     record Retain(String log, Retention retention) implements LogWrite {
         public Retain {
             LogInfo.checkName(log);
@@ -189,18 +190,19 @@ public sealed interface Operation {
     }
 
     /**
-     * Makes the caller the cursor's only consumer. A new cursor is before the oldest record. Ends as {@link Outcome.Gap} if
-     * records that the cursor has not passed were removed, unless it is reset.
+     * Makes the caller the cursor's only consumer. A new cursor starts before the oldest record. Fails with
+     * {@link Outcome.Gap} if records that the cursor has not passed were removed, unless the cursor is reset.
      *
-     * @param resetAfter the sequence number to put the cursor at; empty to leave it where it is
+     * @param resetAfter the sequence number to reset the cursor to, or empty to leave the cursor where it is
      */
     record AcquireCursor(CursorId cursor, OptionalLong resetAfter) implements CursorWrite {}
 
     /**
-     * Moves a cursor forward. The whole command ends as {@link Outcome.Fenced} unless the epoch is the cursor's.
+     * Moves a cursor forward. The whole command fails with {@link Outcome.Fenced} unless the epoch is the cursor's
+     * current epoch.
      *
-     * @param epoch from the outcome of {@link AcquireCursor}
-     * @param after the sequence number of the last record that is consumed
+     * @param epoch the epoch from the outcome of {@link AcquireCursor}
+     * @param after the sequence number of the last consumed record
      */
     record MoveCursor(CursorId cursor, long epoch, long after) implements CursorWrite {}
 
@@ -221,7 +223,10 @@ public sealed interface Operation {
         }
     }
 
-    /** Runs commands in order. Each succeeds or fails by itself, so this cannot be part of a transaction. */
+    /**
+     * Runs commands in order. Each command succeeds or fails independently, so this operation cannot be part of a
+     * transaction.
+     */
     record SubmitAll(List<Submit> commands) implements Command, Operation {
         public SubmitAll {
             commands = List.copyOf(commands);

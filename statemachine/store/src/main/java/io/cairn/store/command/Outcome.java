@@ -11,32 +11,51 @@ import org.jspecify.annotations.Nullable;
 
 /** The result of a command, computed identically on every peer. */
 public sealed interface Outcome {
-    /** Takes the place of a sequence number before {@link ClusterVersion#V1_1}, when sessions and idempotency keys cannot remember one. */
+    /**
+     * The placeholder for a sequence number before {@link ClusterVersion#V1_1}, when sessions and idempotency keys
+     * cannot store sequence numbers.
+     */
     long NO_SEQUENCE = -1;
 
-    /** The store's revision after the command (inside a transaction: after the operation). */
+    /** Returns the store's revision after the command (inside a transaction: after the operation). */
     long revision();
 
-    /** @param previous the previous key-value, if requested and the key existed */
+    /**
+     * The result of a put.
+     *
+     * @param previous the previous key-value, if requested and the key existed
+     */
     record Put(long revision, @Nullable KeyValue previous) implements Outcome {}
 
-    /** @param previous the deleted keys as they were, in key order, if requested */
+    /**
+     * The result of a delete.
+     *
+     * @param previous the deleted keys as they were, in key order, if requested
+     */
     record Deleted(long revision, long deleted, List<KeyValue> previous) implements Outcome {}
 
     /**
+     * The result of a range read.
+     *
      * @param more whether the limit truncated the result
      * @param count number of live keys in the range at that revision, ignoring limit and filters
      */
     record Range(long revision, List<KeyValue> kvs, boolean more, long count) implements Outcome {}
 
-    /** @param outcomes the outcomes of the operations of the branch taken, in order */
+    /**
+     * The result of a transaction.
+     *
+     * @param outcomes the outcomes of the operations of the branch taken, in order
+     */
     record Txn(long revision, boolean succeeded, List<Outcome> outcomes) implements Outcome {}
 
     record Compacted(long revision) implements Outcome {}
 
     /**
+     * The result of an append.
+     *
      * @param first the position of the first appended record
-     * @param sequence the sequence number of the last one, or {@link #NO_SEQUENCE}
+     * @param sequence the sequence number of the last appended record, or {@link #NO_SEQUENCE}
      */
     record Appended(long revision, long first, long sequence) implements Outcome {
         public Appended(long revision, long first) {
@@ -44,7 +63,11 @@ public sealed interface Outcome {
         }
     }
 
-    /** @param log the state of the log after a trim or a change of its retention, or before its deletion */
+    /**
+     * The result of a trim, a change of retention, or the deletion of a log.
+     *
+     * @param log the state of the log after a trim or a change of its retention, or before its deletion
+     */
     record Trimmed(long revision, LogInfo log) implements Outcome {}
 
     /**
@@ -55,17 +78,18 @@ public sealed interface Outcome {
     record WrongPosition(long revision, String log, long next) implements Outcome {}
 
     /**
-     * A cursor after a write, or before its deletion; all 0 if there was none to delete.
+     * The state of a cursor after a write, or before its deletion. The epoch and the sequence number are 0 if there was
+     * no cursor to delete.
      *
-     * @param epoch the sequence number at which it was acquired
-     * @param after the sequence number of the last record that is consumed
+     * @param epoch the sequence number at which the cursor was acquired
+     * @param after the sequence number of the last consumed record
      */
     record Cursor(long revision, long epoch, long after) implements Outcome {}
 
     /** The cursor was acquired by another consumer, deleted, or restored. The command changed nothing. */
     record Fenced(long revision) implements Outcome {}
 
-    /** The cursor cannot go on without missing records. The command changed nothing. */
+    /** The cursor cannot continue without missing records. The command changed nothing. */
     record Gap(long revision, LogGap gap) implements Outcome {}
 
     /**
@@ -86,6 +110,8 @@ public sealed interface Outcome {
     record Failed(long revision, Throwable cause) implements Outcome {}
 
     /**
+     * The results of an {@link Operation.SubmitAll}.
+     *
      * @param outcomes a {@link MachineResult}, {@link Failed}, {@link Rejected} or {@link AlreadyApplied} for each
      *     command, in order. Commands that did not fit into the entry have not run, and are left out at the end
      */
@@ -105,12 +131,20 @@ public sealed interface Outcome {
     /** A command that has no result of its own succeeded, such as an update of the cluster metadata. */
     record Published(long revision) implements Outcome {}
 
-    /** @param alarms the alarms that the command raised (or found raised already), or cleared */
+    /**
+     * The result of raising or clearing an alarm.
+     *
+     * @param alarms the alarms that the command raised (or found raised already), or cleared
+     */
     record Alarms(long revision, List<Alarm> alarms) implements Outcome {}
 
     record Granted(long revision, Lease lease) implements Outcome {}
 
-    /** @param revision the revision at which the lease's keys were deleted, if it had any */
+    /**
+     * The lease was revoked or has expired.
+     *
+     * @param revision the revision at which the lease's keys were deleted, if it had any
+     */
     record Revoked(long revision, long id) implements Outcome {}
 
     /**
@@ -142,7 +176,7 @@ public sealed interface Outcome {
         MEMBER_ID_EXISTS,
         PEER_URL_EXISTS,
         TOO_MANY_LEARNERS,
-        /** No member or invitation has that id. */
+        /** No member or invitation has that ID. */
         MEMBER_NOT_FOUND,
         /** The member is already in the Raft configuration. */
         MEMBER_JOINED,
@@ -152,9 +186,9 @@ public sealed interface Outcome {
         ROLE_NOT_FOUND,
         ROLE_NOT_GRANTED,
         PERMISSION_NOT_GRANTED,
-        /** Authentication cannot be switched on: there is no user root. */
+        /** Authentication cannot be enabled, because there is no user root. */
         ROOT_NOT_FOUND,
-        /** Authentication cannot be switched on: the user root has no role root. */
+        /** Authentication cannot be enabled, because the user root does not have the role root. */
         ROOT_WITHOUT_ROLE,
         /** The root user and role are required for administration while authentication is on. */
         ROOT_NEEDED,
@@ -169,15 +203,21 @@ public sealed interface Outcome {
         ENTRY_FULL,
         /** A client submitted a command, and the cluster has no active state machine. */
         NO_STATE_MACHINE,
-        /** The state machine is suspended, and the request needs it or touches what it may have made differ. */
+        /**
+         * The state machine is suspended, and the request either needs it or accesses keys or logs that may differ
+         * between peers.
+         */
         MACHINE_SUSPENDED,
-        /** The state machine is not in the state that a {@link MachineControl} was made for. */
+        /** The state of the state machine has changed since the {@link MachineControl} was created. */
         MACHINE_CHANGED,
         /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
         INTERNAL,
         /** Only a learner can be a spare. */
         MEMBER_VOTES,
-        /** A takeover and a maintenance mark for the same member, or two takeovers, exclude each other. */
+        /**
+         * The command conflicts with a takeover or a maintenance mark. A member cannot be both under maintenance and
+         * part of a takeover, and only one takeover may run at a time.
+         */
         TAKEOVER_CONFLICT
     }
 }

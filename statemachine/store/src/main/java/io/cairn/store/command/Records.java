@@ -8,14 +8,15 @@ import java.util.Iterator;
 import java.util.List;
 
 /**
- * Consecutive records, each prefixed with its length. They keep this form from the peer that takes an append to the row
- * that stores it, and share the buffer that they were read from, so applying an append copies no record by itself.
+ * Consecutive records, each prefixed with its length. The records keep this encoding from the peer that receives an
+ * append to the row that stores them. They share the buffer that they were read from, so applying an append never
+ * copies records individually.
  */
 public final class Records implements Iterable<Bytes> {
     private final int count;
     private final int valueBytes;
 
-    /** Its position and limit never move. */
+    /** The encoded records. The buffer's position and limit never change. */
     private final ByteBuffer packed;
 
     private Records(int count, int valueBytes, ByteBuffer packed) {
@@ -40,7 +41,10 @@ public final class Records implements Iterable<Bytes> {
         return first(packed.slice(), Integer.MAX_VALUE, Integer.MAX_VALUE);
     }
 
-    /** The first records: as many as these limits allow, but at least one if {@code countMax} is positive. */
+    /**
+     * Returns as many of the first records as the limits allow, but at least one record if {@code countMax} is
+     * positive.
+     */
     public Records first(int countMax, int valueBytesMax) {
         return countMax >= count && valueBytesMax >= valueBytes ? this : first(packed, countMax, valueBytesMax);
     }
@@ -63,7 +67,7 @@ public final class Records implements Iterable<Bytes> {
         return new Records(count, valueBytes, packed.slice(0, size));
     }
 
-    /** The records after some {@link #first} ones. */
+    /** Returns the remaining records after the given result of {@link #first}. */
     public Records after(Records first) {
         return new Records(
                 count - first.count, valueBytes - first.valueBytes, packed.slice(first.size(), size() - first.size()));
@@ -73,22 +77,22 @@ public final class Records implements Iterable<Bytes> {
         return count;
     }
 
-    /** The sum of the records' lengths. */
+    /** Returns the sum of the records' lengths. */
     public int valueBytes() {
         return valueBytes;
     }
 
-    /** The size in bytes, including the lengths. */
+    /** Returns the encoded size in bytes, including the length prefixes. */
     public int size() {
         return packed.limit();
     }
 
-    /** The records, each after its length. */
+    /** Returns the encoded records, each prefixed with its length. */
     public ByteBuffer packed() {
         return packed.asReadOnlyBuffer();
     }
 
-    /** Copies each record when it is reached. */
+    /** Returns an iterator that copies each record when it reaches that record. */
     @Override
     public Iterator<Bytes> iterator() {
         ByteReader in = new ByteReader(packed.duplicate());

@@ -35,7 +35,7 @@ public sealed interface RequiredPermission {
         return new Execute(Range.of(range));
     }
 
-    /** The permission that a client command requires; unlisted commands default to admin. */
+    /** Returns the permission that a client command requires; unlisted commands default to admin. */
     static RequiredPermission of(Command command) {
         if (command instanceof Operation operation) {
             return new Execute(operation);

@@ -6,7 +6,7 @@ import io.cairn.store.model.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions that are active in a cluster. They only rise.
+ * The versions that are active in a cluster. They never decrease.
  *
  * @param cluster see {@link ClusterVersion}
  * @param machine null until a state machine has been activated
@@ -22,7 +22,11 @@ public record Versions(int cluster, @Nullable Machine machine) {
      * @param version see {@link StateMachine#version}
      */
     public record Machine(String name, int version) {
-        /** @throws IllegalArgumentException if the version is below 1 */
+        /**
+         * Validates the version.
+         *
+         * @throws IllegalArgumentException if the version is below 1
+         */
         public Machine {
             if (version < 1) {
                 throw new IllegalArgumentException("the version of " + name + " must be at least 1, not " + version);
@@ -47,7 +51,10 @@ public record Versions(int cluster, @Nullable Machine machine) {
         }
     }
 
-    /** Whether the rules of {@link ClusterVersion#V1_1} apply. Until then, every entry must have the effect that it has in Cairn 1.0. */
+    /**
+     * Returns whether the rules of {@link ClusterVersion#V1_1} apply. Until then, every entry must have the effect that
+     * it has in Cairn 1.0.
+     */
     public boolean hasV11() {
         return cluster >= ClusterVersion.V1_1;
     }

@@ -12,8 +12,8 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * Covers the shared keys and the logs that the state machine has written. As in permissions, a log counts as the key
- * with the same name. The set may cover more than was added, since it merges neighbors to stay small. Immutable.
+ * The shared keys and the logs that the state machine has written. As in permissions, a log counts as the key with the
+ * same name. The set may cover more than was added, since it merges neighbors to stay small. Immutable.
  *
  * @param ranges sorted and disjoint
  */
@@ -21,7 +21,10 @@ public record WriteSet(List<KeyRange> ranges) {
     public static final WriteSet NONE = new WriteSet(List.of());
     public static final WriteSet ALL = new WriteSet(List.of(KeyRange.all()));
 
-    /** Enough for the prefixes of an application, and few enough to search for each write. */
+    /**
+     * The maximum number of ranges. It is enough for the prefixes of an application, and small enough to search the
+     * ranges on each write.
+     */
     static final int RANGES_MAX = 32;
 
     /** A longer key is represented by its prefix, which bounds the size of the set. */
@@ -31,12 +34,12 @@ public record WriteSet(List<KeyRange> ranges) {
         ranges = List.copyOf(ranges);
     }
 
-    /** Returns this object if it already covers the key. */
+    /** Returns a set that also covers the key, or this set if it already does. */
     public WriteSet with(Bytes key) {
         return with(key.length() > KEY_BYTES_MAX ? prefix(key, KEY_BYTES_MAX) : KeyRange.single(key));
     }
 
-    /** Returns this object if it already covers the other. */
+    /** Returns a set that also covers the other set, or this set if it already does. */
     public WriteSet with(WriteSet other) {
         WriteSet union = this;
         for (KeyRange range : other.ranges) {
@@ -45,7 +48,10 @@ public record WriteSet(List<KeyRange> ranges) {
         return union;
     }
 
-    /** Each range is a key or a prefix, so of two ranges that overlap, one covers the other. */
+    /**
+     * Returns a set that also covers the range. Each range is a single key or a prefix, so if two ranges overlap, one
+     * of them covers the other.
+     */
     private WriteSet with(KeyRange added) {
         if (ranges.stream().anyMatch(range -> covers(range, added))) {
             return this;
@@ -81,7 +87,7 @@ public record WriteSet(List<KeyRange> ranges) {
                 && (outer.end() == null || inner.end() != null && inner.end().compareTo(outer.end()) <= 0);
     }
 
-    /** Whether the operation could read or write anything in this set, in any branch. */
+    /** Returns whether the operation could read or write anything in this set, in any branch. */
     public boolean isTouchedBy(Operation operation) {
         return !ranges.isEmpty() && operation.contains(inner -> rangesOf(inner).anyMatch(this::overlaps));
     }
@@ -123,7 +129,9 @@ public record WriteSet(List<KeyRange> ranges) {
         return new WriteSet(in.readList(() -> KeyRange.of(in.readBytes(), in.readBytes())));
     }
 
-    /** Describes each range for an operator: a key as it is, and a prefix with an asterisk. */
+    /**
+     * Describes each range for an operator. A single key is shown unchanged, and a prefix is followed by an asterisk.
+     */
     public List<String> describe() {
         return ranges.stream()
                 .map(range -> range.start() + (range.isSingle() ? "" : "*"))

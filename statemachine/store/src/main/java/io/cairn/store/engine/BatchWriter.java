@@ -34,7 +34,9 @@ public final class BatchWriter implements AutoCloseable {
     private WriteBatch batch = new WriteBatch();
 
     /**
-     * @param state null if only the metadata changed
+     * Writes the changes and the metadata of one entry.
+     *
+     * @param state the entry's changes, or null if only the metadata changed
      * @return {@code after}, with the checksum that covers the entry
      */
     public StoreMetadata write(Database database, @Nullable Overlay state, StoreMetadata before, StoreMetadata after) {
@@ -60,8 +62,9 @@ public final class BatchWriter implements AutoCloseable {
     }
 
     /**
-     * Returns the pointers to store instead of chunks. Cairn 1.0 cannot read record files, and a change outside an entry has no new index to name
-     * a file after.
+     * Appends the entry's bulk chunks to a record file, and returns the pointers to store instead of those chunks.
+     * Appends nothing before cluster version 7, because Cairn 1.0 cannot read record files. Also appends nothing for a
+     * change outside an entry, which has no new index to name a file after.
      */
     private Map<Bytes, byte[]> appendBulkChunks(
             Database database, Overlay state, StoreMetadata before, StoreMetadata after) throws RocksDBException {
@@ -144,7 +147,7 @@ public final class BatchWriter implements AutoCloseable {
         }
     }
 
-    /** @param value null deletes the row */
+    /** Adds a row to the batch and the checksum. A null value deletes the row. */
     private void set(Database database, Family family, byte[] key, byte @Nullable [] value) throws RocksDBException {
         addToChecksum(family, key, value);
         if (value == null) {

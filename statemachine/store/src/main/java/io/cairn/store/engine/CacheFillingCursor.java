@@ -18,14 +18,18 @@ final class CacheFillingCursor implements State.Cursor {
     /** All key-values from {@link #runStart} up to, but excluding, the current key. */
     private final List<KeyValue> run = new ArrayList<>();
 
-    /** Null after a key whose value was not loaded. */
+    /** The start key of the current run, or null after a key whose value was not loaded. */
     private @Nullable Bytes runStart;
 
     private long runBytes;
     private boolean onKey;
     private @Nullable KeyValue loaded;
 
-    /** @param reserved whether the range is in a reserved page, which can only be filled as a whole */
+    /**
+     * Wraps a cursor over RocksDB.
+     *
+     * @param reserved whether the range is in a reserved page, which can only be filled as a whole
+     */
     CacheFillingCursor(RangeCache cache, State.Cursor stored, KeyRange range, long revision, boolean reserved) {
         this.cache = cache;
         this.stored = stored;

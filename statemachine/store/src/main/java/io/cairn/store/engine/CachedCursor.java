@@ -25,10 +25,14 @@ final class CachedCursor implements State.Cursor {
     private State.Cursor part = new PageCursor(List.of());
     private int emptyParts;
 
-    /** Where the next part begins; null after the last. */
+    /** The start key of the next part, or null after the last part. */
     private @Nullable Bytes rest;
 
-    /** @param stored a function that opens cursors on the published state at {@code revision} */
+    /**
+     * Creates a cursor over a range.
+     *
+     * @param stored a function that opens cursors on the published state at {@code revision}
+     */
     CachedCursor(RangeCache cache, Function<KeyRange, State.Cursor> stored, KeyRange range, long revision) {
         this.cache = cache;
         this.stored = stored;

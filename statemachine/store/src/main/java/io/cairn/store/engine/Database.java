@@ -39,10 +39,13 @@ public final class Database {
         NativeLibrary.load();
     }
 
-    /** Each attempt outlasts at least one flush, and writes stall long before this many flushes are waiting. */
+    /**
+     * The maximum number of flush attempts. Each attempt waits for at least one flush, and writes stall long before
+     * this many flushes are pending.
+     */
     private static final int FLUSH_ATTEMPTS_MAX = 32;
 
-    /** An optional flush is put off at this many uncompacted tables. RocksDB slows writes down at 20. */
+    /** An optional flush is postponed when level 0 has this many tables. RocksDB slows down writes at 20 tables. */
     private static final int LEVEL_0_TABLES_MAX = 10;
 
     private final RocksDB rocks;
@@ -66,6 +69,8 @@ public final class Database {
     }
 
     /**
+     * Opens the database in a directory.
+     *
      * @param create whether to create the database if it is missing
      * @throws IOException if the database is locked by another process, unreadable, or written by a newer build
      */
@@ -217,7 +222,10 @@ public final class Database {
         }
     }
 
-    /** Links or copies the files into a new directory. Damage that would spoil every later checkpoint is a fault. */
+    /**
+     * Links or copies the files into a new directory. Corruption that would make every later checkpoint fail causes a
+     * {@link io.cairn.store.model.FaultException}.
+     */
     public void writeCheckpoint(Path directory) throws IOException, RocksDBException {
         recordFiles.beginCheckpoint();
         try {
@@ -301,12 +309,12 @@ public final class Database {
         }
     }
 
-    /** RocksDB's own flush on close can leave out a memtable, as {@link #flush} describes. */
+    /** Flushes explicitly, because RocksDB's own flush on close can skip a memtable, as {@link #flush} describes. */
     private void flushBeforeClose() {
         try {
             flush();
         } catch (RocksDBException e) {
-            // As after a crash, the next start replays the Raft log from the last flush.
+            // As after a crash, the next startup replays the Raft log from the last flush.
         }
     }
 

@@ -8,7 +8,8 @@ import java.util.Map;
 
 /**
  * Finds gaps while rows are being deleted in key order, as by a range delete or a queue consumer, so that not even the
- * first scan has to step over the tombstones. The work is proportional to the number of deletes. Apply thread.
+ * first scan has to step over the tombstones. The work is proportional to the number of deletes. Only the apply thread
+ * may use it.
  */
 final class DeletedRuns {
     /** The minimum number of deletes between two gap searches in a family. */
@@ -26,7 +27,11 @@ final class DeletedRuns {
 
     private final Map<Family, Run> runs = new EnumMap<>(Family.class);
 
-    /** @param snapshot a snapshot that includes the changes */
+    /**
+     * Records an entry's deletes, and searches for a gap once enough deletes have accumulated.
+     *
+     * @param snapshot a snapshot that includes the changes
+     */
     void follow(RowChanges changes, ReadSnapshot snapshot) {
         for (Family family : ScanHints.FAMILIES) {
             List<Bytes> deleted = changes.deleted(family);

@@ -53,7 +53,8 @@ record GapSearch(ReadSnapshot snapshot, Family family) {
     }
 
     /**
-     * Whether a scan of this range, which has no rows, would exceed the limit on skipped tombstones and old versions.
+     * Returns whether a scan of this range, which has no rows, would exceed the limit on skipped tombstones and old
+     * versions.
      */
     boolean isLong(KeyRange gap) {
         try (RowIterator rows = snapshot.iterator(family, gap.end(), SKIPS_MAX)) {

@@ -16,12 +16,12 @@ import org.jspecify.annotations.Nullable;
 record Gaps(Spans spans) {
     static final Gaps NONE = new Gaps(Spans.NONE);
 
-    /** @param gap a non-empty range */
+    /** Returns a single gap with this range, which must not be empty. */
     static Gaps of(KeyRange gap) {
         return new Gaps(Spans.of(List.of(new Span(gap, 0))));
     }
 
-    /** The gap that contains the row, or else the first one after it. */
+    /** Returns the gap that contains the row, or else the first gap after the row, or null if there is none. */
     @Nullable
     KeyRange from(Bytes row) {
         Span gap = spans.from(row);

@@ -28,10 +28,12 @@ final class HistoricalCounts {
 
     private record Counted(long revision, Counts counts) {}
 
-    /** The most recently used first. */
+    /** The cached revisions, the most recently used first. */
     private final AtomicReference<List<Counted>> revisions = new AtomicReference<>(List.of());
 
     /**
+     * Returns the number of keys in a range at a past revision.
+     *
      * @param range a non-empty range
      * @param current the counts at the current revision of {@code rows}
      */

@@ -23,7 +23,7 @@ public final class HistoricalCursor implements State.Cursor {
     private final HistoryLookups history;
     private @Nullable Scan latest;
 
-    /** Where the index rows of the following keys begin. */
+    /** The lower bound of the index rows of the keys after the current key. */
     private byte[] following;
 
     private Bytes key = Bytes.EMPTY;
@@ -83,7 +83,7 @@ public final class HistoricalCursor implements State.Cursor {
         return latest.value();
     }
 
-    /** @param found the index row of a put */
+    /** Reads the key-value that the index row of a put refers to. */
     public static KeyValue keyValue(Rows rows, byte[] found) {
         return KeyValueRow.decode(
                 rows.history(RowKeys.history(RowKeys.indexMain(found), RowKeys.indexSub(found), false)));

@@ -12,7 +12,7 @@ import io.cairn.store.row.RowKeys.IndexValue;
  * computed lazily, so that it costs no more than it can save.
  */
 final class HistoricalReadCost implements AutoCloseable {
-    /** A {@link HistoricalCursor} spends about as much on one key as reading this many changes costs. */
+    /** The cost of one key for a {@link HistoricalCursor}, in units of reading one change. */
     private static final int CHANGES_PER_KEY = 4;
 
     private static final int PAGE_KEYS = RecentCursor.CHANGES_MAX / CHANGES_PER_KEY;
@@ -38,7 +38,7 @@ final class HistoricalReadCost implements AutoCloseable {
         this.liveKeysLeft = range.isEmpty() ? 0 : page;
     }
 
-    /** Whether the cursor would cost at least as much as reading this many changes. */
+    /** Returns whether the cursor would cost at least as much as reading this many changes. */
     boolean reaches(long changes) {
         while (cost < changes && liveKeysLeft > 0 && index.advance(following)) {
             following = RowKeys.indexAfter(RowKeys.indexKey(index.key()));

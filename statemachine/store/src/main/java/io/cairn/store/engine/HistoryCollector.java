@@ -28,6 +28,8 @@ public final class HistoryCollector implements AutoCloseable {
     private final Rows rows;
 
     /**
+     * Creates a collector with its own snapshot of the database.
+     *
      * @param revision the revision of the newest published state
      * @param compactedRevision the compacted revision of the newest published state
      */
@@ -38,7 +40,10 @@ public final class HistoryCollector implements AutoCloseable {
         snapshot.learn(Objects.requireNonNull(database.collected().get()));
     }
 
-    /** Returns the number of rows examined; 0 if there was nothing to do. */
+    /**
+     * Deletes the next part of the unreachable history. Returns the number of rows examined, or 0 if there was nothing
+     * to do.
+     */
     public int collect(int maxRows) {
         CollectorRow from = CollectorRow.read(rows).towards(rows.compactedRevision());
         if (from.isDone()) {
@@ -104,7 +109,9 @@ public final class HistoryCollector implements AutoCloseable {
         return older;
     }
 
-    /** Whether the revision can no longer be watched; a watch may still start at the compacted revision itself. */
+    /**
+     * Returns whether the revision can no longer be watched; a watch may still start at the compacted revision itself.
+     */
     private static boolean isPast(long revision, long target) {
         return revision < target;
     }

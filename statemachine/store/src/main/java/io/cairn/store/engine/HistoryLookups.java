@@ -44,7 +44,8 @@ final class HistoryLookups implements AutoCloseable {
     }
 
     static FaultException missing(long revision) {
-        return new FaultException("the store refers to a change of revision " + revision + " that is not there");
+        return new FaultException(
+                "the store refers to a change of revision " + revision + " that is missing from its history");
     }
 
     @Override

@@ -8,17 +8,18 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The small keys that were looked up last, decoded. In RocksDB, a value takes two lookups.
+ * Caches the most recently read small keys in decoded form, because reading a value from RocksDB takes two lookups.
  *
- * <p>Each key belongs to one slot, which holds a key-value and the last revision that changed any of its keys. If that
- * revision is no later than two published states, both have the same value for the key. So a write removes nothing, and
- * does not race with a reader that adds what it has read. Thread-safe and non-blocking.
+ * <p>Each key maps to one slot. A slot holds one key-value and the last revision that changed any key of the slot. If
+ * that revision is no later than the revisions of two published states, the key has the same value in both states. A
+ * write therefore does not have to evict anything, and does not race with a reader that adds the value that it has
+ * read. Thread-safe and non-blocking.
  */
 final class KeyCache {
-    /** Together with {@link #BYTES_MAX}, about 600 KiB of heap. */
+    /** The number of slots. With values of {@link #BYTES_MAX}, the cache takes about 600 KiB of heap. */
     static final int SLOTS = 512;
 
-    /** The limit for a key and its value. */
+    /** The maximum combined size of a cached key and its value. */
     static final int BYTES_MAX = 1 << 10;
 
     private record Read(KeyValue kv, long revision) {}
@@ -27,9 +28,9 @@ final class KeyCache {
     private final AtomicLongArray changed = new AtomicLongArray(SLOTS);
 
     /**
-     * Returns the key as it is in a published state; null if it is not live.
+     * Returns the key-value in a published state, or null if the key is not live.
      *
-     * @param stored reads it from that state
+     * @param stored a function that reads the key from that state on a cache miss
      */
     @Nullable
     KeyValue get(Bytes key, long revision, Supplier<@Nullable KeyValue> stored) {
@@ -45,7 +46,7 @@ final class KeyCache {
         return kv;
     }
 
-    /** Call for every entry, before its state is published. */
+    /** Records the revision in the slots of the changed keys. Call for every entry, before its state is published. */
     void apply(Iterable<Overlay.Change> changes, long revision) {
         for (Overlay.Change change : changes) {
             changed.set(slot(change.key()), revision);

@@ -9,7 +9,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Counts keys before a client asks, so that a {@link RangeCounter} finds all keys in spans of moderate size. */
+/**
+ * Counts keys in the background before a client requests a count, so that a {@link RangeCounter} finds all keys in
+ * spans of moderate size.
+ */
 public final class KeyPrecounter {
     /**
      * A client's count scans the spans at both ends of its range. Up to this span size, that takes a few milliseconds.

@@ -24,12 +24,12 @@ public final class LatestRow {
 
     private static final int REFERENCE = 0;
 
-    /** Enough for most references. */
+    /** The initial buffer size, which is enough for most references. */
     private static final int REFERENCE_BYTES = 32;
 
     private LatestRow() {}
 
-    /** @param change a put */
+    /** Encodes the latest row for a change, which must be a put. */
     static byte[] encode(Overlay.Change change) {
         KeyValue kv = Objects.requireNonNull(change.kv());
         if (kv.value().length() <= COPIED_BYTES_MAX) {
@@ -45,7 +45,11 @@ public final class LatestRow {
                 .toArray();
     }
 
-    /** @param history a function that reads a history row by its row key, from the same state as the latest row */
+    /**
+     * Decodes a latest row, and looks up the history row if the latest row is a reference.
+     *
+     * @param history a function that reads a history row by its row key, from the same state as the latest row
+     */
     static KeyValue keyValue(byte[] row, UnaryOperator<byte[]> history) {
         return KeyValueRow.decode(isReference(row) ? history.apply(MetaRows.parse(row, LatestRow::readTarget)) : row);
     }

@@ -19,7 +19,7 @@ public final class LeaseOverlay implements LeaseTable {
     /**
      * One change of one row.
      *
-     * @param value null: deleted
+     * @param value the new value, or null if the row was deleted
      * @param older this entry's previous change to the same row
      */
     record Edit(
@@ -37,7 +37,7 @@ public final class LeaseOverlay implements LeaseTable {
         edit(LeaseKeys.lease(lease.id()), LeaseKeys.value(lease));
     }
 
-    /** The lease's keys must already be detached. */
+    /** Removes a lease, whose keys must already be detached. */
     public void remove(long id) {
         edit(LeaseKeys.lease(id), null);
     }
@@ -61,7 +61,7 @@ public final class LeaseOverlay implements LeaseTable {
         edits.add(edit);
     }
 
-    /** How many changes there were so far. */
+    /** Returns the number of changes so far. */
     int edits() {
         return edits.size();
     }
@@ -77,7 +77,7 @@ public final class LeaseOverlay implements LeaseTable {
         }
     }
 
-    /** The last change of each changed row. */
+    /** Returns the last change of each changed row. */
     NavigableMap<Bytes, Edit> newest() {
         return newest;
     }

@@ -8,7 +8,10 @@ import io.cairn.store.row.Family;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The restores that led to this cluster, newest first: a varint count, then the fields of each as fixed64. */
+/**
+ * Encodes the restores that led to this cluster, newest first. The row holds a varint count, and then each field of
+ * each restore as a fixed64.
+ */
 public final class LineageRow {
     public static final byte[] KEY = Bytes.utf8("lineage").unsafeArray();
 

@@ -181,7 +181,7 @@ public final class MetaRows {
         }
     }
 
-    /** Whether the row is identical on peers that applied the same entries, regardless of local activity. */
+    /** Returns whether the row is identical on peers that applied the same entries, regardless of local activity. */
     static boolean isReplicated(byte[] key) {
         return !Arrays.equals(key, APPLIED)
                 && !Arrays.equals(key, COLLECTED)
@@ -215,7 +215,10 @@ public final class MetaRows {
                 .toArray();
     }
 
-    /** This build understands every valid row in the store, so a parse failure means corruption. */
+    /**
+     * Parses a row. This build understands every valid row in the store, so a parse failure means corruption and causes
+     * a {@link FaultException}.
+     */
     public static <T> T parse(byte[] row, Function<ByteReader, T> reader) {
         try {
             return reader.apply(new ByteReader(row));

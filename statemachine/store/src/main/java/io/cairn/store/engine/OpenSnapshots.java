@@ -16,7 +16,7 @@ final class OpenSnapshots {
         open.remove(snapshot);
     }
 
-    /** The highest of RocksDB's sequence numbers below the given one that an open snapshot has. */
+    /** Returns the highest RocksDB sequence number of any open snapshot that is below the given number. */
     OptionalLong newestBefore(long sequence) {
         return open.stream()
                 .mapToLong(ReadSnapshot::sequence)

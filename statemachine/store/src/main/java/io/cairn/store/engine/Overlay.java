@@ -20,7 +20,7 @@ public final class Overlay implements State {
     /**
      * One change of one key.
      *
-     * @param kv null: deleted
+     * @param kv the new key-value, or null if the key was deleted
      * @param row the history row; encoded eagerly, so that an encoding failure fails the command
      * @param older this entry's previous change to the same key
      */
@@ -35,7 +35,10 @@ public final class Overlay implements State {
             return kv == null;
         }
 
-        /** What the entry's changes of this key, up to this one, add to the number of keys: -1, 0 or 1. */
+        /**
+         * Returns how the entry's changes of this key, up to and including this change, affect the number of keys: -1,
+         * 0 or 1.
+         */
         int growth() {
             Change oldest = this;
             while (oldest.older != null) {
@@ -93,7 +96,7 @@ public final class Overlay implements State {
         compactedRevision = savepoint.compactedRevision();
     }
 
-    /** Includes the revision of the current command as soon as it has changed something. */
+    /** Returns the revision, which includes that of the current command as soon as the command has changed a key. */
     @Override
     public long revision() {
         return revision;
@@ -118,7 +121,11 @@ public final class Overlay implements State {
         return kv;
     }
 
-    /** @param lease the key's lease; 0 if none */
+    /**
+     * Deletes a key.
+     *
+     * @param lease the key's lease, or 0 if it has none
+     */
     public void delete(Bytes key, long lease) {
         advance();
         add(key, null);
@@ -191,7 +198,7 @@ public final class Overlay implements State {
                 + changesIn(range, at).stream().mapToLong(Change::growth).sum();
     }
 
-    /** For each key in the range, the last change at or before a revision, in key order. */
+    /** Returns the last change at or before a revision of each key in the range, in key order. */
     private List<Change> changesIn(KeyRange range, long at) {
         if (range.isEmpty() || newest.isEmpty() || at <= base.revision()) {
             return List.of();
@@ -209,12 +216,12 @@ public final class Overlay implements State {
         return found;
     }
 
-    /** All changes, in order. */
+    /** Returns all changes, in order. */
     List<Change> changes() {
         return changes;
     }
 
-    /** The last change of each changed key, in key order. */
+    /** Returns the last change of each changed key, in key order. */
     public Iterable<Change> newest() {
         return newest.values();
     }

@@ -18,7 +18,11 @@ final class OverlayCursor implements State.Cursor {
 
     private boolean onBelow;
 
-    /** @param above the changes, in key order */
+    /**
+     * Creates a cursor that shows the changes on top of the keys of another cursor.
+     *
+     * @param above the changes, in key order
+     */
     OverlayCursor(State.Cursor below, List<Change> above) {
         this.below = below;
         this.above = above;

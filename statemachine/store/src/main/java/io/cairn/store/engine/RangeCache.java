@@ -48,8 +48,10 @@ final class RangeCache {
     private static final int KEY_VALUE_BYTES = 128;
 
     /**
+     * The cached keys of one range.
+     *
      * @param revision a revision after which no key in the range has changed
-     * @param kvs the key-values in key order; null if the page is only reserved
+     * @param kvs the key-values in key order, or null if the page is only reserved
      * @param bytes the size of the page; for a reserved page, the size that it would have if filled
      */
     record Page(KeyRange range, long revision, @Nullable List<KeyValue> kvs, long bytes, int changes) {
@@ -89,7 +91,7 @@ final class RangeCache {
         this.bytesMax = bytesMax;
     }
 
-    /** The page that contains the key, or else the first one after it. */
+    /** Returns the page that contains the key, or else the first page after the key, or null if there is none. */
     @Nullable
     Page from(Bytes key) {
         Page page = containing(key);
@@ -105,7 +107,7 @@ final class RangeCache {
         return entry == null ? null : entry.getValue();
     }
 
-    /** The most that a page may hold, by {@link #sizeOf}. */
+    /** Returns the maximum size of a page, as measured by {@link #sizeOf}. */
     long pageBytesMax() {
         return Math.min(PAGE_BYTES_MAX, bytesMax / PAGES_MIN);
     }
@@ -168,7 +170,8 @@ final class RangeCache {
     }
 
     /**
-     * Call for every entry, before its state is published. Apply thread.
+     * Updates the pages that contain the changed keys. Call for every entry, before its state is published. Runs on the
+     * apply thread.
      *
      * @param changes the last change of each key
      */
@@ -210,7 +213,7 @@ final class RangeCache {
         return (long) KEY_VALUE_BYTES + kv.key().length() + kv.value().length();
     }
 
-    /** The index of the first key that is not below the given one. */
+    /** Returns the index of the first key that is at or after the given key. */
     static int indexOf(List<KeyValue> kvs, Bytes key) {
         KeyValue probe = new KeyValue(key, 0, 0, 0, Bytes.EMPTY, 0);
         int found = Collections.binarySearch(kvs, probe, Comparator.comparing(KeyValue::key));

@@ -26,20 +26,27 @@ final class RangeCounter {
      */
     static final int BOUNDARY_BYTES_MAX = 8 << 10;
 
-    /** If a range leaves out no more than these first keys of a span, they are counted instead of the rest. */
+    /**
+     * If a range omits at most this many keys at the start of a span, the omitted keys are counted and subtracted,
+     * instead of counting the rest of the span.
+     */
     private static final int SKIPPED_MAX = 16;
 
     private final Function<KeyRange, State.Cursor> keys;
     private final Consumer<Counts> report;
     private final List<Span> found = new ArrayList<>();
 
-    /** @param keys a function that opens cursors at the revision being counted */
+    /**
+     * Creates a counter that passes newly counted spans to {@code report}.
+     *
+     * @param keys a function that opens cursors at the revision being counted
+     */
     RangeCounter(Function<KeyRange, State.Cursor> keys, Consumer<Counts> report) {
         this.keys = keys;
         this.report = report;
     }
 
-    /** @param range a non-empty range */
+    /** Returns the number of keys in a range, which must not be empty. */
     long count(KeyRange range, Counts known) {
         long count = 0;
         Bytes reached = range.start();

@@ -19,7 +19,7 @@ public final class ReadSnapshot {
     private final RecentRows recent;
     private final ReferenceCount references = new ReferenceCount();
 
-    /** Retains its own reference to the database, which must be open. */
+    /** Takes a snapshot of an open database, and retains a reference to that database. */
     public ReadSnapshot(Database database) {
         this(database, new ScanHintsCache(), null, new DeletedRuns(), RecentRows.NONE);
     }
@@ -45,7 +45,8 @@ public final class ReadSnapshot {
     }
 
     /**
-     * Takes a new snapshot after the next write. The new snapshot inherits this snapshot's scan hints. Apply thread.
+     * Takes a new snapshot after the next write. The new snapshot inherits this snapshot's scan hints. Runs on the
+     * apply thread.
      *
      * @param entry the changes that were written; null if only the metadata changed
      */
@@ -93,12 +94,15 @@ public final class ReadSnapshot {
         return new Rows(database, options, this, metadata.revision(), metadata.compactedRevision());
     }
 
-    /** The options for reading at this snapshot, which remain its own. */
+    /** Returns the options for reading at this snapshot. The snapshot owns them, so the caller must not close them. */
     public ReadOptions options() {
         return options;
     }
 
-    /** RocksDB's sequence number of the newest open snapshot that is older than this one. No such snapshot can be opened later. */
+    /**
+     * Returns the RocksDB sequence number of the newest open snapshot that is older than this snapshot. Older snapshots
+     * can only be closed, never opened, after this call.
+     */
     public OptionalLong newestOlderSequence() {
         return database.snapshots().newestBefore(sequence);
     }

@@ -8,7 +8,9 @@ import java.util.concurrent.atomic.AtomicLongArray;
  * read.
  */
 public final class RecentChecksums {
-    /** Enough for several seconds of entries at full speed. Takes 256 KiB. */
+    /**
+     * The number of checksums that are kept, which covers several seconds of entries at full speed and takes 256 KiB.
+     */
     static final int KEPT = 1 << 15;
 
     /**
@@ -24,14 +26,14 @@ public final class RecentChecksums {
         lastIndex = index;
     }
 
-    /** The index of the newest entry that has a checksum; 0 if there is none. */
+    /** Returns the index of the newest entry that has a checksum, or 0 if there is none. */
     public long lastIndex() {
         return lastIndex;
     }
 
     /**
-     * Returns the checksum after an entry; empty if this process has no checksum for the entry, or has applied too many
-     * entries since.
+     * Returns the checksum after an entry, or empty if this process has no checksum for the entry, or has applied too
+     * many entries since.
      */
     public OptionalInt after(long index) {
         long found = slots.get(slot(index));
@@ -43,7 +45,8 @@ public final class RecentChecksums {
     }
 
     /**
-     * The pass through the ring buffer that an index belongs to. Starts at 1, so that an empty slot matches no index.
+     * Returns the pass through the ring buffer that an index belongs to. The first pass is 1, so that an empty slot
+     * matches no index.
      */
     private static long lap(long index) {
         return index / KEPT + 1;

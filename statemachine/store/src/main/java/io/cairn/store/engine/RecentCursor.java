@@ -50,9 +50,9 @@ final class RecentCursor implements State.Cursor {
     }
 
     /**
-     * Returns null if too much has changed since the revision.
+     * Opens a cursor, or returns null if too much has changed since the revision.
      *
-     * @param affordable whether reading this many changes is worth it
+     * @param affordable tests whether the given number of changes is cheap enough to read
      */
     static @Nullable RecentCursor open(Rows rows, KeyRange range, long revision, LongPredicate affordable) {
         // Each revision has at least one change.

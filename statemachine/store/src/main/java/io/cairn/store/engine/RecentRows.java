@@ -6,13 +6,17 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The rows of the meta and user data families that the last entry wrote, if they are few. The next entry usually reads the same session
- * and the same log's head, and followers of a log read the record that was just appended. Immutable.
+ * Caches the rows of the meta and user data families that the last entry wrote, if they are few. The next entry usually
+ * reads the same session and the same log's head, and subscribers of a log read the record that was just appended.
+ * Immutable.
  */
 final class RecentRows {
     static final RecentRows NONE = new RecentRows(Map.of(), Map.of());
 
-    /** Each view may hold a set of its own, outside any budget. The lookups of a larger entry are a small part of its cost. */
+    /**
+     * The maximum size of the cached rows. It is small because each view may hold its own set of rows, outside any
+     * budget. A larger entry gains little, because lookups are a small part of its cost.
+     */
     static final int BYTES_MAX = 4 << 10;
 
     /** The heap for a row without its bytes. */
@@ -26,7 +30,7 @@ final class RecentRows {
         this.userData = userData;
     }
 
-    /** @param entry changes that are complete, and written */
+    /** Returns the rows of an entry whose changes are complete and have been written. */
     static RecentRows of(Overlay entry) {
         Map<Bytes, Optional<byte[]>> meta = entry.meta().changes();
         Map<Bytes, Optional<byte[]>> userData = entry.userData().changes();
@@ -45,7 +49,7 @@ final class RecentRows {
         return bytes;
     }
 
-    /** The changes of a family's table. An empty value marks a deleted row. */
+    /** Returns the changes of a family's table. An empty value marks a deleted row. */
     Map<Bytes, Optional<byte[]>> in(Family family) {
         return family == Family.META ? meta : userData;
     }

@@ -6,7 +6,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 final class ReferenceCount {
     private final AtomicInteger count = new AtomicInteger(1);
 
-    /** Returns false if the count is zero: the resource is closed or closing. */
+    /** Adds a reference. Returns false if the count is zero, which means that the resource is closed or closing. */
     boolean retain() {
         int seen = count.get();
         while (seen > 0) {
@@ -18,7 +18,7 @@ final class ReferenceCount {
         return false;
     }
 
-    /** Returns true for the last reference; the caller must then close the resource. */
+    /** Removes a reference. Returns true for the last reference, and the caller must then close the resource. */
     boolean release() {
         int left = count.decrementAndGet();
         if (left < 0) {

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The rows that one entry added to and deleted from the families of a {@link ScanHints}, each in ascending order. */
 final class RowChanges {
-    /** Heap for an instance and its link in a {@link ScanHintsCache}, and for a row without the bytes of its key. */
+    /**
+     * The heap overhead of an instance, including its link in a {@link ScanHintsCache}. The next constant is the
+     * overhead of a row.
+     */
     private static final int ENTRY_BYTES = 512;
 
     private static final int ROW_BYTES = 40;
@@ -26,7 +29,7 @@ final class RowChanges {
     private final IndexRows index = new IndexRows();
     private long bytes = ENTRY_BYTES;
 
-    /** @param entry null if only the metadata changed */
+    /** Collects the row changes of an entry, which is null if only the metadata changed. */
     RowChanges(@Nullable Overlay entry) {
         if (entry == null) {
             return;
@@ -56,17 +59,20 @@ final class RowChanges {
         bytes += ROW_BYTES + row.length();
     }
 
-    /** The added rows. Exact for the "latest" family; in other families, overwritten rows are included. */
+    /**
+     * Returns the added rows. The list is exact for the "latest" family. For other families, it also includes
+     * overwritten rows.
+     */
     List<Bytes> added(Family family) {
         return family == Family.INDEX ? index : added.getOrDefault(family, List.of());
     }
 
-    /** The deleted rows. Exact for the "latest" family; in other families, only a hint. */
+    /** Returns the deleted rows. The list is exact for the "latest" family, and only a hint for other families. */
     List<Bytes> deleted(Family family) {
         return deleted.getOrDefault(family, List.of());
     }
 
-    /** An estimate of the heap that this holds. */
+    /** Returns the estimated heap size of this object, in bytes. */
     long bytes() {
         return bytes;
     }

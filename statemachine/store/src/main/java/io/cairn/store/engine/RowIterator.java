@@ -22,8 +22,10 @@ final class RowIterator implements AutoCloseable {
     private final RocksIterator iterator;
 
     /**
-     * @param snapshot null to read the live database
-     * @param end first row after the scan; null: to the end of the family
+     * Opens an iterator.
+     *
+     * @param snapshot the snapshot to read, or null to read the live database
+     * @param end the exclusive upper bound, or null to scan to the end of the family
      * @param skipsMax the number of skipped tombstones and old versions after which a seek or step gives up
      * @param cached whether the blocks that the iterator reads go into the block cache
      */

@@ -28,7 +28,11 @@ public final class Rows implements State {
     private final long revision;
     private final long compactedRevision;
 
-    /** @param options the options for point lookups; must use the same snapshot. The caller retains ownership */
+    /**
+     * Creates a reader of the database.
+     *
+     * @param options the options for point lookups; must use the same snapshot. The caller retains ownership
+     */
     public Rows(
             Database database,
             ReadOptions options,
@@ -94,7 +98,7 @@ public final class Rows implements State {
         }
     }
 
-    /** The keys of a range as they are in this state. */
+    /** Returns a cursor over the latest versions of the keys in a range. */
     Cursor latest(KeyRange range) {
         return new CachedCursor(database.ranges(), part -> new LatestCursor(this, part), range, revision);
     }
@@ -136,7 +140,11 @@ public final class Rows implements State {
         }
     }
 
-    /** @param end first row after the scan; null: to the end of the family */
+    /**
+     * Opens a scan.
+     *
+     * @param end the exclusive upper bound, or null to scan to the end of the family
+     */
     public Scan scan(Family family, byte @Nullable [] end) {
         return new Scan(database, family, snapshot, end);
     }
@@ -209,7 +217,7 @@ public final class Rows implements State {
             return true;
         }
 
-        /** Visits all leases, by unsigned id. */
+        /** Visits all leases, by unsigned ID. */
         public void all(Consumer<Lease> visitor) {
             try (Scan scan = rows.scan(Family.LEASE, LeaseKeys.afterLeases())) {
                 for (boolean more = scan.seek(LeaseKeys.firstLease()); more; more = scan.next()) {
@@ -219,7 +227,11 @@ public final class Rows implements State {
         }
     }
 
-    /** @param family the family of each row; a scan stays within one */
+    /**
+     * A table of stored rows.
+     *
+     * @param family a function that returns the family of a row. A scan must stay within one family.
+     */
     private record StoredTable(Rows rows, Function<Bytes, Family> family) implements RowTable {
         @Override
         public byte @Nullable [] row(Bytes key) {

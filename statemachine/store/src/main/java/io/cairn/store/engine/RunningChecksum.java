@@ -15,7 +15,11 @@ final class RunningChecksum {
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer header = ByteBuffer.allocate(5 * Long.BYTES);
 
-    /** @param entry the state after the entry, still with the previous checksum */
+    /**
+     * Starts the checksum of an entry.
+     *
+     * @param entry the state after the entry, still with the previous checksum
+     */
     void begin(StoreMetadata entry) {
         crc.reset();
         crc.update(header.clear()
@@ -27,7 +31,7 @@ final class RunningChecksum {
                 .flip());
     }
 
-    /** @param value null for a deletion */
+    /** Adds a row to the checksum. A null value stands for a deletion. */
     void add(Family family, byte[] key, byte @Nullable [] value) {
         crc.update(header.clear()
                 .put((byte) family.ordinal())

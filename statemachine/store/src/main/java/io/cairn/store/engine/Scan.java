@@ -10,7 +10,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A bounded iterator over one family, which seeks over {@link Gaps}. Errors are thrown, never mistaken for the end. */
 public final class Scan implements AutoCloseable {
-    /** A seek costs about ten steps, so a few wasted steps matter little. */
+    /**
+     * The number of steps that {@link #advance} tries before it seeks. A seek costs about ten steps, so a few wasted
+     * steps matter little.
+     */
     private static final int STEPS_BEFORE_SEEK = 2;
 
     /**
@@ -21,7 +24,7 @@ public final class Scan implements AutoCloseable {
 
     private final @Nullable Bytes end;
 
-    /** Null if this scan steps over all deleted rows. */
+    /** The search for gaps to seek over, or null if this scan steps over all deleted rows. */
     private final @Nullable GapSearch gaps;
 
     private RowIterator rows;
@@ -32,8 +35,10 @@ public final class Scan implements AutoCloseable {
     private byte @Nullable [] key;
 
     /**
-     * @param snapshot null to read the live database
-     * @param end first row after the scan; null: to the end of the family
+     * Opens a scan.
+     *
+     * @param snapshot the snapshot to read, or null to read the live database
+     * @param end the exclusive upper bound, or null to scan to the end of the family
      */
     Scan(Database database, Family family, @Nullable ReadSnapshot snapshot, byte @Nullable [] end) {
         this.end = end == null ? null : Bytes.unsafeWrap(end);
@@ -43,7 +48,7 @@ public final class Scan implements AutoCloseable {
                 : snapshot.iterator(family, this.end, gaps == null ? RowIterator.UNLIMITED : GapSearch.SKIPS_MAX);
     }
 
-    /** Moves to the first row at or after the given one; false when there is none. */
+    /** Moves to the first row at or after the given row. Returns false if there is none. */
     public boolean seek(byte[] row) {
         started = true;
         Bytes from = Bytes.unsafeWrap(row);
@@ -94,7 +99,7 @@ public final class Scan implements AutoCloseable {
         return found;
     }
 
-    /** Do not modify the result. */
+    /** Returns the key of the current row. The caller must not modify it. */
     public byte[] key() {
         return Objects.requireNonNull(key);
     }

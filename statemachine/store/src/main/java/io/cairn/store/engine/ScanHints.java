@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What is known about the distribution of rows in one snapshot. The hints are exact but never complete: they only save
- * work, differ between peers, and are not stored. Immutable.
+ * The known gaps and key counts of one snapshot. The hints are exact but incomplete. They only save work, differ
+ * between peers, and are not stored. Immutable.
  *
  * @param counts the number of live keys in some ranges
  */
@@ -33,7 +33,7 @@ record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
         return gaps.getOrDefault(family, Gaps.NONE);
     }
 
-    /** @param found further hints about the same snapshot */
+    /** Returns these hints together with further hints about the same snapshot. */
     ScanHints with(ScanHints found) {
         Map<Family, Gaps> all = new EnumMap<>(Family.class);
         all.putAll(gaps);
@@ -41,7 +41,11 @@ record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
         return new ScanHints(all, counts.with(found.counts));
     }
 
-    /** @param nearby any open snapshot, to estimate which gaps are still worth knowing */
+    /**
+     * Returns the hints that remain valid after the changes.
+     *
+     * @param nearby any open snapshot, which is used to estimate which gaps are still worth keeping
+     */
     ScanHints after(RowChanges changes, ReadSnapshot nearby) {
         Map<Family, Gaps> rest = new EnumMap<>(Family.class);
         gaps.forEach((family, known) ->

@@ -36,13 +36,16 @@ final class ScanHintsCache {
         known.updateAndGet(hints -> hints.with(found));
     }
 
-    /** Call when the snapshot has no readers left. */
+    /** Discards the hints. Call when the snapshot has no readers left. */
     void close() {
         closed = true;
         known.set(ScanHints.UNKNOWN);
     }
 
-    /** The caches of a database, starting with the oldest cache that still has readers. Apply thread. */
+    /**
+     * The caches of a database, starting with the oldest cache that still has readers. Only the apply thread may use
+     * it.
+     */
     static final class Chain {
         /**
          * The heap limit for the changes in all links, enough for about 20,000 puts. Hints that readers of older
@@ -60,6 +63,8 @@ final class ScanHintsCache {
         }
 
         /**
+         * Links the cache of a new snapshot to the chain, and passes the current hints on to it.
+         *
          * @param next the empty cache of the new snapshot
          * @param snapshot the first snapshot that includes the changes
          */

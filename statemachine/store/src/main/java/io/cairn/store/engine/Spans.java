@@ -23,6 +23,8 @@ final class Spans {
     private final long bytes;
 
     /**
+     * A range and its number of rows.
+     *
      * @param range a non-empty range
      * @param scanned the number of rows that the range had when it was scanned
      */
@@ -51,7 +53,7 @@ final class Spans {
         this.bytes = bytes;
     }
 
-    /** @param spans disjoint spans in ascending order */
+    /** Creates an instance from disjoint spans in ascending order. */
     static Spans of(List<Span> spans) {
         return new Spans(List.copyOf(spans), bytes(spans));
     }
@@ -64,7 +66,7 @@ final class Spans {
         return bytes;
     }
 
-    /** Do not modify the result. */
+    /** Returns all spans. The caller must not modify the list. */
     List<Span> all() {
         return spans;
     }
@@ -77,21 +79,21 @@ final class Spans {
         return bytes <= BYTES_MAX;
     }
 
-    /** The span that contains the row, or else the first one after it. */
+    /** Returns the span that contains the row, or else the first span after the row, or null if there is none. */
     @Nullable
     Span from(Bytes row) {
         int index = indexFrom(row);
         return index < spans.size() ? spans.get(index) : null;
     }
 
-    /** The last span that begins before the row. */
+    /** Returns the last span that begins before the row. */
     @Nullable
     Span before(Bytes row) {
         int index = countBefore(row);
         return index > 0 ? spans.get(index - 1) : null;
     }
 
-    /** @param range a non-empty range */
+    /** Returns the spans that overlap a range, which must not be empty. */
     List<Span> overlapping(KeyRange range) {
         return spans.subList(indexFrom(range.start()), countBefore(range.end()));
     }

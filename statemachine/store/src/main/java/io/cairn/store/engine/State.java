@@ -11,39 +11,42 @@ import org.jspecify.annotations.Nullable;
 
 /** The published or pending state that queries and guards read: keys at a revision, and current leases. */
 public interface State {
-    /** The newest revision that can be read. */
+    /** Returns the newest revision that can be read. */
     long revision();
 
-    /** The oldest revision that can be read; -1 when all can. */
+    /** Returns the oldest revision that can be read, or -1 if the history was never compacted. */
     long compactedRevision();
 
     /**
-     * The key as it was at a revision, null when it was not live.
+     * Returns the key-value at a revision, or null if the key was not live then.
      *
-     * @param revision from {@link #compactedRevision} to {@link #revision}
+     * @param revision a revision from {@link #compactedRevision} to {@link #revision}
      */
     @Nullable
     KeyValue get(Bytes key, long revision);
 
-    /** The key as it is now, null if it is not live. The cost does not depend on the size of its value. */
+    /**
+     * Returns the current key-value without its value, or null if the key is not live. The cost does not depend on the
+     * size of the value.
+     */
     @Nullable
     KeyValue withoutValue(Bytes key);
 
-    /** The key as it is now, null if it is not live. */
+    /** Returns the current key-value, or null if the key is not live. */
     default @Nullable KeyValue current(Bytes key, boolean withValue) {
         return withValue ? get(key, revision()) : withoutValue(key);
     }
 
-    /** The live keys of the range at a revision, ascending. */
+    /** Returns a cursor over the live keys of a range at a revision, in ascending order. */
     Cursor cursor(KeyRange range, long revision);
 
-    /** The number of live keys in the range at a revision. */
+    /** Returns the number of live keys in the range at a revision. */
     long count(KeyRange range, long revision);
 
-    /** Users, roles and sessions. */
+    /** Returns the table of users, roles and sessions. */
     RowTable meta();
 
-    /** Logs, timers and the keys of the state machine; see {@link UserDataRows}. */
+    /** Returns the table of logs, timers and state machine keys. See {@link UserDataRows}. */
     RowTable userData();
 
     LeaseTable leases();

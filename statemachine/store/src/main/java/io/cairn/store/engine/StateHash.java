@@ -99,7 +99,10 @@ public final class StateHash {
         return Arrays.equals(index.key(), RowKeys.index(key, RowKeys.historyMain(row), RowKeys.historySub(row)));
     }
 
-    /** The index has a key's newest change first. */
+    /**
+     * Returns whether an index row is the put that was current at the compacted revision. The index lists a key's
+     * newest change first.
+     */
     private boolean isKeptInIndex(byte[] row, byte[] value) {
         Bytes key = RowKeys.indexKey(row);
         boolean newest = compactedKey == null || !compactedKey.equals(key);

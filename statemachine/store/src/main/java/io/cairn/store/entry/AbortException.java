@@ -4,19 +4,25 @@ import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Outcome;
 import java.util.function.LongFunction;
 
-/** Undoes a command like a {@link CommandRefusedException}, but with an outcome that the client's session remembers. */
+/**
+ * Rolls back a command like a {@link CommandRefusedException}, but with an outcome that the client's session remembers.
+ */
 public final class AbortException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final transient LongFunction<Outcome> outcome;
 
-    /** @param outcome a function that creates the outcome from the store's revision after the command was undone */
+    /**
+     * Creates an exception without a stack trace.
+     *
+     * @param outcome a function that creates the outcome from the store's revision after the command was undone
+     */
     public AbortException(LongFunction<Outcome> outcome) {
         super(null, null, false, false);
         this.outcome = outcome;
     }
 
-    /** Rejects the command with a reason for its client, as a state machine does. */
+    /** Returns an exception that rejects the command with a reason for the client, as a state machine can. */
     public static AbortException rejecting(String reason) {
         return new AbortException(revision -> new Outcome.Failed(revision, new Rejection(reason)));
     }

@@ -6,25 +6,31 @@ import io.cairn.store.command.Outcome.Reason;
 import java.util.HashMap;
 import java.util.Map;
 
-/** The heap that one entry's changes and outcomes retain until it is written; see {@link EntryLimit}. */
+/** The heap that one entry's changes and outcomes retain until the entry is written. See {@link EntryLimit}. */
 public final class EntryBudget {
     /** Overhead of a change, including its map and list entries for the store and for leases. */
     private static final long CHANGE_BYTES = 256;
 
-    /** Heap copies of a key: in the change, the history row and the lease row. */
+    /** The number of heap copies of a key: in the change, the history row and the lease row. */
     private static final long KEY_COPIES = 3;
 
-    /** What examining a key counts against a user's share: under a million keys for each entry with the default memory limit. */
+    /**
+     * The bytes that are charged to a user's share for each examined key. With the default memory limit, a user can
+     * examine fewer than a million keys per entry.
+     */
     private static final long EXAMINED_KEY_BYTES = 128;
 
     private final EntryLimit limit;
 
-    /** What each user's commands were charged. It is never refunded, since a command that fails has still taken its time. */
+    /**
+     * The bytes charged to each user's commands. They are never refunded, because a command that fails has still taken
+     * time.
+     */
     private final Map<Tenant, Long> byUser = new HashMap<>();
 
     private Tenant tenant = Tenant.ADMIN;
 
-    /** What the current command's user was charged before it. */
+    /** The bytes charged to the current command's user before that command began. */
     private long userBytesBefore;
     /** The bytes charged by all commands so far. */
     private long bytes;
@@ -70,7 +76,8 @@ public final class EntryBudget {
     }
 
     /**
-     * Counts a key that a comparison or a filter has examined. That takes no memory, but it holds up all later commands.
+     * Charges the user for a key that a comparison or a filter has examined. Examining a key takes no memory, but it
+     * delays all later commands.
      *
      * @throws CommandRefusedException if the user's share is used up
      */
@@ -90,7 +97,7 @@ public final class EntryBudget {
         byUser.put(tenant, charged);
     }
 
-    /** The heap bytes of one change of this key, without its value. */
+    /** Returns the heap bytes of one change of this key, without its value. */
     public static long changeOf(Bytes key) {
         return CHANGE_BYTES + KEY_COPIES * key.length();
     }

@@ -26,12 +26,19 @@ public record EntryLimit(long bytes) {
     /** The limit of the smallest supported peer, which is assumed for a member that has not published its limit yet. */
     public static final long BYTES_MIN = 24L << 20;
 
-    /** Enough to delete a million keys of 80 bytes. A larger entry would hold up all other writes for too long. */
+    /**
+     * The highest limit, which is enough to delete a million keys of 80 bytes. A larger entry would delay all other
+     * writes for too long.
+     */
     public static final long BYTES_MAX = 512L << 20;
 
     private static final Bytes ROW = Bytes.utf8("entry.limits");
 
-    /** @param assumedBytes the limit of a member that has not published one; {@link #BYTES_MIN}, except in tests */
+    /**
+     * Returns the smallest limit of any member.
+     *
+     * @param assumedBytes the limit of a member that has not published one; {@link #BYTES_MIN}, except in tests
+     */
     public static EntryLimit of(RowTable state, Configuration members, long assumedBytes) {
         Map<Long, Long> limits = byMember(state);
         return new EntryLimit(Stream.concat(members.current().stream(), members.previous().stream())
@@ -68,16 +75,16 @@ public record EntryLimit(long bytes) {
     }
 
     /**
-     * How much one command or query of the state machine may read. What is read may be held in several forms at once,
-     * by a command and by several queries, so this is a small part of the limit.
+     * Returns how many bytes one command or query of the state machine may read. This is a small part of the limit,
+     * because a command and several queries may run concurrently, and each may hold the data in several forms.
      */
     public long readBytes() {
         return bytes / 6;
     }
 
     /**
-     * The part of the limit that the end of a lease may use, and likewise all commands of a user who is not an administrator. The rest is
-     * reserved for the other commands in the entry.
+     * Returns the part of the limit that the revocation or expiry of a lease may use. The same bound applies to all
+     * commands of one user who is not an administrator. The rest is reserved for the other commands in the entry.
      */
     public long sharedBytes() {
         return bytes - bytes / 8;

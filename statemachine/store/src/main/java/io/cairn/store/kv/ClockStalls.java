@@ -10,11 +10,17 @@ import io.cairn.store.row.TableOverlay;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Keeps the most recent {@link ClockStall}s in a row of the meta family, oldest first: a count, and their fields as varints. */
+/**
+ * Stores the most recent {@link ClockStall}s in a row of the meta family, oldest first. The row holds a count, and then
+ * the fields of each stall as varints.
+ */
 public final class ClockStalls {
     private static final Bytes KEY = Bytes.utf8("standstills");
 
-    /** Each file of the archive has them all. Beyond this number, the oldest two become one. */
+    /**
+     * The maximum number of stalls, which is small because each file of the archive contains all of them. Beyond this
+     * number, the two oldest stalls are merged.
+     */
     private static final int COUNT_MAX = 16;
 
     private ClockStalls() {}
@@ -29,17 +35,20 @@ public final class ClockStalls {
                                 in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint(), in.readVarint())));
     }
 
-    /** Whether the last entry was part of a standstill. */
+    /** Returns whether the last entry was part of a clock stall. */
     public static boolean isOngoing(RowTable meta) {
         return read(meta).stream().anyMatch(clockStall -> !clockStall.isOver());
     }
 
-    /** Whether an entry with this time from the clocks begins or continues a standstill. */
+    /** Returns whether an entry with this wall-clock time begins or continues a clock stall. */
     public static boolean isBehind(long clockMillis, StoreMetadata before) {
         return clockMillis != 0 && clockMillis < before.timeMillis() - ClockStall.TOLERANCE.toMillis();
     }
 
-    /** Call for an entry that {@link #isBehind}, or while a standstill {@link #isOngoing}. Returns whether it still is. */
+    /**
+     * Updates the stored clock stalls for an entry, and returns whether the stall is still ongoing. Call for an entry
+     * that {@link #isBehind}, or while a stall {@link #isOngoing}.
+     */
     public static boolean record(TableOverlay meta, long clockMillis, StoreMetadata before, StoreMetadata after) {
         List<ClockStall> all = new ArrayList<>(read(meta));
         ClockStall last = all.isEmpty() || all.get(all.size() - 1).isOver()

@@ -4,7 +4,7 @@ import io.cairn.store.command.Outcome;
 
 /** The result of {@code View.hash}. */
 public sealed interface HashResult {
-    /** @param hash CRC-32C */
+    /** The CRC-32C of the history up to a revision. */
     record Hash(int hash, long revision, long compactedRevision) implements HashResult {}
 
     record Rejected(Outcome.Reason reason) implements HashResult {}

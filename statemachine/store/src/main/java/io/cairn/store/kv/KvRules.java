@@ -15,7 +15,9 @@ import io.cairn.store.model.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Reads, writes and compacts keys as etcd does. An operation that is refused throws a {@link CommandRefusedException}. */
+/**
+ * Reads, writes and compacts keys as etcd does. An operation that is rejected throws a {@link CommandRefusedException}.
+ */
 public record KvRules(Overlay state, EntryBudget budget) {
     /** Overhead of a {@link KeyValue}, excluding key and value. */
     private static final long KEY_VALUE_BYTES = 128;

@@ -15,10 +15,13 @@ import java.util.function.Consumer;
 
 /** Evaluates one {@link Range} over a state, by etcd's rules. */
 public final class Query {
-    /** What a request for the first key loads: that key, and one more to detect truncation. */
+    /** The number of keys that a request for the first key loads. The second key is loaded to detect truncation. */
     private static final int FIRST_KEYS_MAX = 2;
 
-    /** Such a request counts this many keys with its cursor. Opening another for the count costs more than these steps. */
+    /**
+     * A request for the first key counts up to this many keys with its own cursor, because opening another cursor for
+     * the count costs more than these steps.
+     */
     private static final int STEPPED_KEYS_MAX = 16;
 
     private final State state;
@@ -41,8 +44,10 @@ public final class Query {
     }
 
     /**
-     * @param held a callback for each key-value that may be retained on the heap; may throw
-     * @param examined called for each key that is stepped over; may throw
+     * Evaluates a range and returns its key-values.
+     *
+     * @param held a callback for each key-value that may be retained on the heap. It may throw to abort.
+     * @param examined called for each key that is stepped over. It may throw to abort.
      */
     public static Outcome run(State state, Range range, Consumer<KeyValue> held, Runnable examined) {
         List<KeyValue> kvs = new ArrayList<>();
@@ -154,7 +159,10 @@ public final class Query {
         return count;
     }
 
-    /** Loads one key beyond the limit to detect truncation, or all keys if sorting or filtering needs them. */
+    /**
+     * Returns how many keys to load. That is one key beyond the limit to detect truncation, or all keys if sorting or
+     * filtering needs them.
+     */
     private long loadLimit() {
         boolean ordered = range.order() == Range.Order.NONE
                 || range.order() == Range.Order.ASCEND && range.target() == Range.Target.KEY;

@@ -42,7 +42,11 @@ public final class RevisionTimes {
     public sealed interface Lookup {
         record Found(long revision) implements Lookup {}
 
-        /** @param reason a one-line explanation for the user */
+        /**
+         * No single revision can be determined for the time.
+         *
+         * @param reason a one-line explanation for the user
+         */
         record Unknown(String reason) implements Lookup {}
     }
 
@@ -120,14 +124,14 @@ public final class RevisionTimes {
             long low = Math.min(revision, clockStall.firstRevision());
             long high = Math.max(revision, clockStall.lastRevision());
             if (clockStall.contains(second) && low < high) {
-                return new Lookup.Unknown(
-                        clockStall.explain(second, low, high) + ". Name one; `cairn history KEY` lists those of a key");
+                return new Lookup.Unknown(clockStall.explain(second, low, high)
+                        + ". Specify a revision instead. `cairn history KEY` lists the revisions of a key");
             }
         }
         return new Lookup.Found(revision);
     }
 
-    /** The periods in which times say nothing about the order of writes, oldest first. */
+    /** Returns the clock stalls, oldest first. During a clock stall, times do not reflect the order of writes. */
     public List<ClockStall> clockStalls() {
         return ClockStalls.read(rows.meta());
     }
@@ -152,7 +156,11 @@ public final class RevisionTimes {
         return before;
     }
 
-    /** @param next the oldest revision that is known to be too late */
+    /**
+     * Returns the explanation for a time that precedes all known revisions.
+     *
+     * @param next the oldest revision that is known to be too late
+     */
     private String tooEarly(Instant second, long next) {
         Optional<Row> row = covering(rows.meta(), next);
         if (row.isPresent() && row.get().revision() != BEGINNING && next == rows.compactedRevision()) {
@@ -168,7 +176,7 @@ public final class RevisionTimes {
         return Instant.ofEpochMilli(restore.millis()).truncatedTo(ChronoUnit.SECONDS);
     }
 
-    /** The newest row at or before a revision. */
+    /** Returns the newest time row at or before a revision. */
     private static Optional<Row> covering(RowTable meta, long revision) {
         return meta.first(new KeyRange(key(Math.max(BEGINNING, revision)), END), 1).stream()
                 .findFirst()

@@ -19,7 +19,11 @@ import org.jspecify.annotations.Nullable;
  * @param nested plans of the transactions inside the branch taken, in order
  */
 public record TxnPlan(boolean succeeded, List<Operation> operations, List<TxnPlan> nested) {
-    /** @param examined called for each key that a comparison of a range examines; may throw */
+    /**
+     * Evaluates the guards of a transaction and of the nested transactions in the branch taken.
+     *
+     * @param examined called for each key that a comparison of a range examines. It may throw to abort.
+     */
     public static TxnPlan of(State before, Txn txn, Runnable examined) {
         boolean succeeded = true;
         for (Compare compare : txn.compares()) {

@@ -14,7 +14,7 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Lease;
 
 /**
- * Grants, revokes and expires leases. A command that is refused throws a {@link CommandRefusedException}.
+ * Grants, revokes and expires leases. A command that is rejected throws a {@link CommandRefusedException}.
  *
  * @param entryId the term and index of the entry that is being applied
  */
@@ -34,8 +34,8 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
     }
 
     /**
-     * Expires a lease. Refused if the entry is not from the term in which the expiry was detected, or if the lease has
-     * been granted again since.
+     * Expires a lease. The command is rejected if the entry is not from the term in which the expiry was detected, or
+     * if the lease has been granted again since.
      */
     public Outcome expire(LeaseExpire expire) {
         if (expire.term() != entryId.term()) {

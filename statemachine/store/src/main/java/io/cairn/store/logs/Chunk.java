@@ -21,31 +21,42 @@ import java.nio.ByteBuffer;
  * </pre>
  *
  * @param first the position of the first record
- * @param sequence the sequence number of the first record; those of the others follow it
- * @param previous the sequence number of the log's record before the first; 0 if there was none
+ * @param sequence the sequence number of the first record. The other records have consecutive numbers.
+ * @param previous the sequence number of the log's record before the first, or 0 if there was none
  * @param offset the offset of the first record; see {@link LogHead}
  * @param records at least one
  */
 record Chunk(long first, long sequence, long previous, long offset, long timeMillis, Records records) {
-    /** Only a single record makes a larger chunk. Reading one record reads its chunk, and trimming one rewrites it. */
+    /**
+     * The maximum size of a chunk, unless it consists of a single larger record. Chunks are small because reading one
+     * record reads its whole chunk, and trimming one record rewrites the chunk.
+     */
     static final int BYTES_MAX = 32 << 10;
 
-    /** Bounds the heap that decoding tiny records takes. */
+    /** The maximum number of records in a chunk, which bounds the heap needed to decode tiny records. */
     static final int RECORDS_MAX = 1024;
 
     private static final int HEADER_BYTES_MAX = 60;
 
-    /** @param log the {@link LogHead#id} */
+    /**
+     * Returns the row key of the chunk that ends at a position.
+     *
+     * @param log the {@link LogHead#id}
+     */
     static Bytes key(long log, long position) {
         return UserDataRows.LOG_CHUNK.key(UserDataRows.sortable(log), UserDataRows.sortable(position));
     }
 
-    /** The rows of the chunks whose last position is at least {@code from} and below {@code to}. */
+    /** Returns the row range of the chunks whose last position is at least {@code from} and below {@code to}. */
     static KeyRange range(long log, long from, long to) {
         return new KeyRange(key(log, from), key(log, to));
     }
 
-    /** @param position a position between the log's first and last positions, inclusive */
+    /**
+     * Reads the chunk that contains a position.
+     *
+     * @param position a position between the log's first and last positions, inclusive
+     */
     static Chunk at(RowTable table, LogHead log, long position) {
         return table.first(range(log.id(), position, log.next()), 1).stream()
                 .map(row -> decode(row.getValue()))
@@ -94,7 +105,7 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
                 .array();
     }
 
-    /** The position after the last record. */
+    /** Returns the position after the last record. */
     long next() {
         return first + records.count();
     }
@@ -107,22 +118,25 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
         return sequence + (position - first);
     }
 
-    /** The sequence number of the log's record before a position of this chunk. */
+    /** Returns the sequence number of the log's record that precedes a position in this chunk. */
     long sequenceBefore(long position) {
         return position == first ? previous : sequenceOf(position - 1);
     }
 
-    /** The first position of this chunk with a higher sequence number, or else {@link #next}. */
+    /**
+     * Returns the first position in this chunk whose sequence number is above the given number, or {@link #next} if
+     * there is none.
+     */
     long positionAfter(long other) {
         return first + Math.max(0, Math.min(other, lastSequence()) + 1 - sequence);
     }
 
-    /** The offset after the last record. */
+    /** Returns the offset after the last record. */
     long nextOffset() {
         return offset + records.valueBytes();
     }
 
-    /** The chunk without the records before one of its positions. */
+    /** Returns this chunk without the records before a position, which must be in this chunk. */
     Chunk from(long position) {
         Records before = records.first((int) (position - first), Integer.MAX_VALUE);
         return new Chunk(

@@ -10,8 +10,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The place of a {@link Chunk} in the order of all commits. Scanning these small rows finds the records of many logs
- * without reading those of others. After a large trim, rows may outlive their chunks for a moment.
+ * An index row that locates a {@link Chunk} in the commit order of all logs. By scanning these small rows, a reader
+ * finds the records of many logs without reading the records of unrelated logs. After a large trim, index rows may
+ * briefly outlive their chunks.
  *
  * <pre>
  * key = 's' lastSequence:fixed64
@@ -50,7 +51,7 @@ record ChunkIndex(
                 (key, row) -> visitor.test(decode(LogRows.suffix(key), row)));
     }
 
-    /** The first row that has a record after the sequence number. */
+    /** Returns the first index row whose chunk has a record after the sequence number. */
     static Optional<ChunkIndex> first(RowTable table, long after) {
         return table.first(LogRows.after(UserDataRows.LOG_INDEX, after), 1).stream()
                 .map(row -> decode(LogRows.suffix(row.getKey()), row.getValue()))
@@ -78,7 +79,7 @@ record ChunkIndex(
                 .toArray();
     }
 
-    /** How many of the chunk's records come after a sequence number that is below {@link #lastSequence}. */
+    /** Returns how many of the chunk's records follow a sequence number, which must be below {@link #lastSequence}. */
     long countAfter(long sequence) {
         return Math.min(count, lastSequence - sequence);
     }

@@ -4,17 +4,18 @@ import io.cairn.store.row.RowTable;
 import java.util.function.ToLongFunction;
 
 /**
- * Finds where a condition begins to hold for the records of a log, by exponential search. The number of chunks that it
- * reads is logarithmic in the distance from the end at which it begins.
+ * Finds the first record of a log that satisfies a condition, by exponential search from the oldest or the newest
+ * record. The number of chunks read is logarithmic in the distance from that starting point.
  */
 enum ChunkSearch {
     FROM_OLDEST,
     FROM_NEWEST;
 
     /**
-     * Returns the first position at which the condition holds, or else the log's next position.
+     * Returns the first position that satisfies the condition, or the log's next position if there is none.
      *
-     * @param firstIn returns that position within one chunk, or else the position after the chunk
+     * @param firstIn a function that returns the first such position in a chunk, or the position after the chunk if
+     *     there is none
      */
     long find(RowTable table, LogHead log, ToLongFunction<Chunk> firstIn) {
         long low = log.first();

@@ -21,7 +21,10 @@ final class Chunks {
      */
     private static final long RECORD_OVERHEAD = 1024;
 
-    /** The index rows that one step deletes, so that a trim of any size fits the smallest entry budget. */
+    /**
+     * The maximum number of index rows that one step deletes, so that a trim of any size fits into the smallest entry
+     * budget.
+     */
     private static final int SWEEP_ROWS_MAX = 512;
 
     private final LogRows rows;
@@ -34,7 +37,7 @@ final class Chunks {
         this.sweeps = new Timers(table, UserDataRows.LOG_SWEEP, rows.budget());
     }
 
-    /** Returns the log with the records. The caller saves its head. */
+    /** Appends the records and returns the log's new head, which the caller must save. */
     LogHead append(LogHead before, Records records, long timeMillis) {
         long sequence = Sequences.take(table, records.count());
         LogHead log = before.createdAt(sequence);
@@ -56,15 +59,19 @@ final class Chunks {
     }
 
     /**
-     * What is left of a log after a removal.
+     * The boundary between the removed and the remaining records of a log.
      *
-     * @param offset the offset of the first record that is kept
-     * @param through the sequence number of the last record that is gone
-     * @param timeMillis the time of that record
+     * @param offset the offset of the first remaining record
+     * @param through the sequence number of the last removed record
+     * @param timeMillis the time of the last removed record
      */
     record Cut(long offset, long through, long timeMillis) {}
 
-    /** @param before a position after the log's first, and at most its next */
+    /**
+     * Removes the records before a position.
+     *
+     * @param before a position after the log's first position, and at most its next position
+     */
     Cut remove(LogHead log, long before) {
         if (before == log.next()) {
             long timeMillis = timeOf(log.lastSequence());
@@ -78,13 +85,14 @@ final class Chunks {
         }
         Chunk kept = chunk.from(before);
         if (before > chunk.first()) {
-            // Otherwise a trimmed record would stay in the tables, and in backups, as long as its neighbors.
+            // The chunk is rewritten, because its trimmed records would otherwise stay in the tables and in backups for
+            // as long as the rest of the chunk.
             put(log, kept);
         }
         return new Cut(kept.offset(), kept.previous(), timeMillis);
     }
 
-    /** The time of the chunk that ends with this sequence number. */
+    /** Returns the time of the chunk that ends with this sequence number. */
     private long timeOf(long lastSequence) {
         ChunkIndex row = ChunkIndex.load(table, lastSequence);
         return row == null ? 0 : row.timeMillis();
@@ -104,7 +112,7 @@ final class Chunks {
         sweep(lastSequence);
     }
 
-    /** The timers that continue the deletion of index rows. */
+    /** Returns the timers that continue the deletion of index rows. */
     Timers sweeps() {
         return sweeps;
     }
@@ -114,7 +122,10 @@ final class Chunks {
         sweep(LogRows.suffix(timer));
     }
 
-    /** Deletes an index row and those of the same log before it. */
+    /**
+     * Deletes an index row and the earlier index rows of the same log. Schedules a timer if there are too many for one
+     * step.
+     */
     private void sweep(long lastSequence) {
         ChunkIndex row = ChunkIndex.load(table, lastSequence);
         for (int left = SWEEP_ROWS_MAX; row != null && left > 0; left--) {

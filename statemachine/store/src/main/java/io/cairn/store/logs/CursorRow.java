@@ -34,10 +34,12 @@ record CursorRow(
         long after,
         @Nullable LogRemoval missed) {
     /**
-     * Who created a cursor.
+     * The owner of a cursor.
      *
-     * @param user the user whose share it counts against; empty for an administrator, and before cluster version 7
-     * @param holdsRetention whether a retention that waits for cursors, and a deletion, wait for this one
+     * @param user the user whose share the cursor counts against. It is empty for an administrator, and before cluster
+     *     version 7.
+     * @param holdsRetention whether the cursor blocks the trims of a retention that waits for cursors, and the deletion
+     *     of the log
      */
     record Owner(String user, boolean holdsRetention) {
         static final Owner NONE = new Owner("", true);
@@ -62,7 +64,10 @@ record CursorRow(
         return withKeyPrefix(table, UserDataRows.LOG_CURSOR.key(), CursorRules.COUNT_MAX);
     }
 
-    /** Up to {@code limit} of the cursors that the records of this log are for. The cost hardly depends on the number of other cursors. */
+    /**
+     * Returns up to {@code limit} of the cursors on this log, including cursors on a prefix of its name. The cost
+     * barely depends on the number of other cursors.
+     */
     static List<CursorRow> on(RowTable table, String log, int limit) {
         byte[] name = Bytes.utf8(log).unsafeArray();
         List<CursorRow> cursors = new ArrayList<>(withKeyPrefix(table, keyPrefix(OF_LOG, name), limit));
@@ -74,7 +79,8 @@ record CursorRow(
             if (next.isEmpty()) {
                 break;
             }
-            // No prefix of the name that is shorter than what it shares with the next row has a cursor.
+            // Skip the prefixes of the name that are shorter than its common prefix with the next row, because none of
+            // them has a cursor.
             byte[] prefix =
                     Bytes.utf8(decode(next.get(0).getValue()).id.logs().text()).unsafeArray();
             int shared = Arrays.equals(prefix, name) ? name.length : Arrays.mismatch(prefix, name);
@@ -115,18 +121,21 @@ record CursorRow(
         return (missed == null ? out : missed.write(out)).toArray();
     }
 
-    /** What keeps the cursor from going on; null if nothing does. */
+    /** Returns the gap that blocks the cursor, or null if there is none. */
     @Nullable
     LogGap gap() {
         return missed == null ? null : missed.gap();
     }
 
-    /** Whether this is the cursor of a single log that was deleted. */
+    /** Returns whether this is the cursor of a single log that was deleted. */
     boolean isOrphan() {
         return missed != null && missed.stops(id.logs(), Long.MAX_VALUE);
     }
 
-    /** Its consumer may have received records before they were removed, so moving past them makes up for a removal. */
+    /**
+     * Returns the cursor at a new sequence number. Moving past removed records clears the gap, because the consumer may
+     * have received those records before they were removed.
+     */
     CursorRow movedTo(long sequence) {
         return new CursorRow(
                 id, owner, epoch, sequence, missed != null && missed.stops(id.logs(), sequence) ? missed : null);

@@ -16,13 +16,21 @@ import org.jspecify.annotations.Nullable;
 
 /** Applies one entry's writes to named cursors. Failures are thrown as {@link AbortException}. */
 final class CursorRules {
-    /** Each trim looks at the cursors on its log, and each cursor has metrics. */
+    /**
+     * The maximum number of cursors in a cluster. It is bounded because each trim reads the cursors on its log, and
+     * each cursor has metrics.
+     */
     static final int COUNT_MAX = 1024;
 
-    /** The most cursors that a log may have for each append to trim it. A trim reads and may rewrite every one of them. */
+    /**
+     * If a log has more cursors than this, a timer trims it instead of each append. A trim reads every cursor on the
+     * log, and may rewrite each of them.
+     */
     private static final int FEW = 8;
 
-    /** What reading a cursor counts against the budget, which bounds the time that an entry spends on cursors. */
+    /**
+     * The bytes charged to the budget for reading a cursor. The charge bounds the time that an entry spends on cursors.
+     */
     private static final long READ_BYTES = 64;
 
     private final Overlay state;
@@ -48,7 +56,10 @@ final class CursorRules {
                 : new Outcome.Cursor(state.revision(), cursor.epoch(), cursor.after());
     }
 
-    /** A cursor holds retention from the first time that a writer of its logs acquires it. */
+    /**
+     * Returns the owner of a cursor that is being acquired. The cursor holds retention once a user who may write its
+     * logs has acquired it.
+     */
     private Owner owner(@Nullable CursorRow cursor, Tenant tenant, boolean isWriter) {
         if (cursor != null) {
             return new Owner(cursor.owner().user(), isWriter || cursor.owner().holdsRetention());
@@ -84,7 +95,10 @@ final class CursorRules {
         return new CursorRow(acquire.cursor(), owner, Sequences.take(rows.table(), 1), after, null);
     }
 
-    /** A restore fences every consumer, because it may have lost the moves that the consumer believes it has made. */
+    /**
+     * Moves a cursor forward. A restore fences every consumer, because the restore may have lost moves that the
+     * consumer has made.
+     */
     private CursorRow move(MoveCursor move, @Nullable CursorRow cursor) {
         if (cursor == null || cursor.epoch() != move.epoch() || cursor.epoch() < Sequences.origin(rows.table())) {
             throw new AbortException(Outcome.Fenced::new);
@@ -102,19 +116,22 @@ final class CursorRules {
         }
     }
 
-    /** Whether the log has so many cursors that it must not be trimmed with each write. */
+    /** Returns whether the log has so many cursors that it must not be trimmed with each write. */
     boolean areMany(String log) {
         return charged(CursorRow.on(rows.table(), log, FEW + 1)).size() > FEW;
     }
 
-    /** The cursor that is furthest behind among those that hold the retention of this log, even if it waits for a reset. */
+    /**
+     * Returns the cursor that is furthest behind among the cursors that hold this log's retention. A cursor that is
+     * blocked by a gap counts too.
+     */
     Optional<CursorRow> slowest(String log) {
         return on(log).stream()
                 .filter(cursor -> cursor.owner().holdsRetention())
                 .min(Comparator.comparingLong(CursorRow::after));
     }
 
-    /** Marks the cursors that miss records through this removal. */
+    /** Records a gap in each cursor that misses records because of this removal. */
     void removed(LogRemoval removal) {
         for (CursorRow cursor : on(removal.gap().log())) {
             CursorRow marked = cursor.missing(removal);

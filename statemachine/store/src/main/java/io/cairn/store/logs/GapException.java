@@ -2,7 +2,7 @@ package io.cairn.store.logs;
 
 import io.cairn.store.model.LogGap;
 
-/** A read cannot go on without missing records. */
+/** A read cannot continue without missing records. */
 public final class GapException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -9,13 +9,13 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 
 /**
- * The row that describes a log: the numbers as varints, then the retention. An offset is the sum of the lengths of all
- * records before a position, trimmed ones included.
+ * The row that describes a log. It holds the numeric fields as varints, followed by the retention. An offset is the sum
+ * of the lengths of all records before a position, trimmed ones included.
  *
- * @param id the sequence number at which the log was created, which tells it from deleted logs with its name; 0 if the
- *     log does not exist
- * @param lastSequence the sequence number of the last record, even if it is trimmed; 0 if there was none
- * @param lastTrim the sequence number of the last trim; 0 if there was none. See {@link Removals}
+ * @param id the sequence number at which the log was created, which distinguishes it from deleted logs with the same
+ *     name, or 0 if the log does not exist
+ * @param lastSequence the sequence number of the last record, even if it is trimmed, or 0 if there was none
+ * @param lastTrim the sequence number of the last trim, or 0 if there was none. See {@link Removals}
  */
 public record LogHead(
         String name,
@@ -69,7 +69,7 @@ public record LogHead(
         return first == next;
     }
 
-    /** The log, created at this sequence number unless it exists. */
+    /** Returns this head if the log exists, or else the head of a new log that is created at this sequence number. */
     LogHead createdAt(long sequence) {
         return exists() ? this : new LogHead(name, sequence, first, next, firstOffset, nextOffset, 0, 0, retention);
     }

@@ -16,11 +16,13 @@ public interface LogListener {
     };
 
     /**
+     * Called after an entry has changed logs.
+     *
      * @param logs the logs that an entry may have appended to or deleted
      * @param lastSequence the last sequence number after that entry
      */
     void changed(Set<String> logs, long lastSequence);
 
-    /** A snapshot install or a change of permissions may affect any reader. */
+    /** Called after a snapshot install or a change of permissions, which may affect any reader. */
     void changedAll();
 }

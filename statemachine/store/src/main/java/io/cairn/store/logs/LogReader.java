@@ -19,23 +19,23 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
     }
 
     /**
-     * The records that follow a sequence number.
+     * The number of records that follow a sequence number.
      *
-     * @param oldestMillis the time of the first of them; 0 if there is none
-     * @param through the sequence number up to which they were counted
+     * @param oldestMillis the time of the first of these records, or 0 if there is none
+     * @param through the sequence number up to which records were counted
      */
     public record Backlog(long records, long oldestMillis, long through) {}
 
-    /** The view's last sequence number. A reader that has come this far has seen all records. */
+    /** Returns the view's last sequence number. A reader that has reached it has seen all records. */
     public final long end() {
         return end;
     }
 
     /**
-     * Finds where to begin.
+     * Returns the bookmark at which a read begins.
      *
-     * @param examined called for each row that is looked at, where their number has no bound; may throw
-     * @throws GapException if the start is no place in these logs
+     * @param examined called for each row of a scan whose length is unbounded. It may throw to abort.
+     * @throws GapException if the start is not a valid position in these logs
      */
     public final Bookmark seek(ReadStart start, Runnable examined) {
         if (start instanceof ReadStart.Resume resume) {
@@ -61,7 +61,10 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
                 end);
     }
 
-    /** Searches the index, in which time never goes back. */
+    /**
+     * Returns a sequence number that separates the records before a time from the later records. A binary search of the
+     * index finds it, because times in the index never decrease.
+     */
     private long before(long millis) {
         long low = 0;
         long high = end;
@@ -78,8 +81,8 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
     }
 
     /**
-     * Offers records to the visitor, and returns where to continue. It may return before the {@link #end} even if the
-     * visitor wants more, since it does a bounded amount of work besides visiting.
+     * Offers records to the visitor, and returns the bookmark to continue from. Each call does a bounded amount of
+     * scanning, so it may return before the {@link #end} even if the visitor accepts every record.
      *
      * @param from the result of {@link #seek} or of an earlier read, in this view or an older one
      * @param visitor returns false to decline a record, which ends the read before it
@@ -90,25 +93,34 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
         return checked < end ? new Bookmark(from.after(), checked) : new Bookmark(visit(from.after(), visitor), end);
     }
 
-    /** Counts the records after a sequence number, looking at about {@code rowsMax} rows at most. */
+    /** Counts the records after a sequence number. Examines at most about {@code rowsMax} rows. */
     public abstract Backlog backlog(long after, int rowsMax);
 
-    /** Returns the sequence number after which the given position comes. */
+    /** Returns the sequence number after which a read must begin to start at the given position. */
     abstract long beforePosition(long position);
 
-    /** Returns the sequence number after which this many records come. */
+    /** Returns the sequence number after which a read must begin to get the last {@code records} records. */
     abstract long beforeLast(long records, Runnable examined);
 
-    /** Returns the sequence number up to which removals were checked. */
+    /**
+     * Checks for removed records that the reader has missed, and returns the sequence number up to which removals were
+     * checked.
+     */
     abstract long checkRemovals(Bookmark reader);
 
     /** See {@link Removals#checkSince}. */
     abstract void checkRemovalsSince(long millis, long after, Runnable examined);
 
-    /** Returns the sequence number after which to continue. */
+    /**
+     * Offers the records after a sequence number to the visitor, and returns the sequence number after which to
+     * continue.
+     */
     abstract long visit(long after, Predicate<LogRecord> visitor);
 
-    /** Offers a chunk's records from a position on. Returns the first position that was not taken. */
+    /**
+     * Offers a chunk's records to the visitor, starting at a position. Returns the first position that the visitor did
+     * not accept.
+     */
     static long offer(String log, Chunk chunk, long from, Predicate<LogRecord> visitor) {
         long position = from;
         for (Bytes record : chunk.from(from).records()) {

@@ -8,9 +8,10 @@ import io.cairn.store.model.LogSelector;
 /**
  * A trim or the deletion of a log.
  *
- * @param through the sequence number of the log's last record that is gone
- * @param gap what a reader that missed these records is told
- * @param timeMillis the time of that record; 0 if it was removed before cluster version 7, or if there is none
+ * @param through the sequence number of the last removed record
+ * @param gap the gap to report to a reader that missed the removed records
+ * @param timeMillis the time of the last removed record, or 0 if there is none or it was removed before cluster version
+ *     7
  */
 record LogRemoval(long through, LogGap gap, long timeMillis) {
     static LogRemoval read(ByteReader in) {
@@ -23,8 +24,8 @@ record LogRemoval(long through, LogGap gap, long timeMillis) {
     }
 
     /**
-     * Whether a reader of these logs cannot go on. The reader of a single log ends with that log even if it has read
-     * everything, since a new log with the same name has the same positions.
+     * Returns whether this removal prevents a reader of these logs from continuing. Deleting a log stops a reader of
+     * that single log even if it has read every record, because a new log with the same name reuses the positions.
      */
     boolean stops(LogSelector logs, long after) {
         return logs.matches(gap.log()) && (through > after || gap.kind() == LogGap.Kind.DELETED && !logs.isPrefix());

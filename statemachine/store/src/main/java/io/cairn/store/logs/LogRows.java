@@ -20,12 +20,15 @@ record LogRows(TableOverlay table, LongConsumer budget) {
         table.delete(key);
     }
 
-    /** The number at the end of a row's key. */
+    /** Returns the number at the end of a row's key. */
     static long suffix(Bytes key) {
         return ByteBuffer.wrap(key.unsafeArray()).getLong(key.length() - Long.BYTES);
     }
 
-    /** The rows of a kind that are keyed by a number, for the numbers above the given one. */
+    /**
+     * Returns the range of the rows whose number is above the given number, for a kind of row that is keyed by a
+     * number.
+     */
     static KeyRange after(UserDataRows kind, long number) {
         return kind.range(new KeyRange(UserDataRows.sortable(number + 1), null));
     }

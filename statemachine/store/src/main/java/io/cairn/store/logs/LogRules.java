@@ -33,7 +33,10 @@ public final class LogRules {
     /** Expired records are trimmed at most this often, so that a busy log does not need a Raft log entry per record. */
     private static final long EXPIRY_INTERVAL_MILLIS = 1000;
 
-    /** How often a log that waits for a cursor is looked at again. One cursor may hold back a million logs. */
+    /**
+     * The interval at which a log whose retention waits for a cursor is checked again. It is long because one cursor
+     * may block the retention of a million logs.
+     */
     static final long WAIT_INTERVAL_MILLIS = 60_000;
 
     private final Overlay state;
@@ -47,7 +50,11 @@ public final class LogRules {
     private final Supplier<Versions> versions;
     private final Set<String> changed = new HashSet<>();
 
-    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
+    /**
+     * Creates the rules for one entry.
+     *
+     * @param budget a callback that is charged with the heap bytes that a row is about to use. It may throw to abort.
+     */
     public LogRules(Overlay state, long nowMillis, Supplier<Versions> versions, LongConsumer budget) {
         this.versions = versions;
         this.state = state;
@@ -60,17 +67,17 @@ public final class LogRules {
         this.nowMillis = nowMillis;
     }
 
-    /** The logs that the entry may have appended to or deleted. */
+    /** Returns the logs that the entry may have appended to or deleted. */
     public Set<String> changed() {
         return changed;
     }
 
-    /** The timers that enforce retention; see {@link #expire}. */
+    /** Returns the timers that enforce retention; see {@link #expire}. */
     public Timers expiries() {
         return expiries;
     }
 
-    /** The timers that finish large trims; see {@link #sweep}. */
+    /** Returns the timers that finish large trims; see {@link #sweep}. */
     public Timers sweeps() {
         return chunks.sweeps();
     }
@@ -88,8 +95,10 @@ public final class LogRules {
     }
 
     /**
+     * Applies a write to a log.
+     *
      * @param user the owner of the write's idempotency key
-     * @throws AbortException if the write does not fit the log
+     * @throws AbortException if the state of the log does not allow the write
      */
     public Outcome write(LogWrite write, String user) {
         LogHead log = LogHead.load(table, write.log());
@@ -108,8 +117,11 @@ public final class LogRules {
     }
 
     /**
-     * @param isWriter whether the user may write all logs of the cursor. A mere reader must not keep records against their owner's retention
-     * @throws AbortException if the write does not fit the cursor
+     * Applies a write to a cursor.
+     *
+     * @param isWriter whether the user may write all logs of the cursor. A user who may only read them must not be able
+     *     to block their retention.
+     * @throws AbortException if the state of the cursor does not allow the write
      */
     public Outcome write(CursorWrite write, Tenant tenant, boolean isWriter) {
         Outcome outcome = cursors.write(write, tenant, isWriter);
@@ -128,7 +140,7 @@ public final class LogRules {
     }
 
     /**
-     * Appends for the state machine.
+     * Appends a record on behalf of the state machine.
      *
      * @throws Rejection if the record is larger than the log's retention
      */
@@ -140,7 +152,10 @@ public final class LogRules {
         return append(log, Records.of(List.of(record)));
     }
 
-    /** A repeated append gets its first position even if it would now fail, so the key is looked at first. */
+    /**
+     * Appends unless the idempotency key was used before. The key is checked first, so that a retry gets its original
+     * position even if the append would now fail.
+     */
     private Outcome appendOnce(LogHead log, Append append, String user) {
         Outcome.Appended outcome = keys.firstOutcome(user, append, state.revision());
         if (outcome == null) {
@@ -186,9 +201,12 @@ public final class LogRules {
                 state.revision(), before.next(), versions.get().hasV11() ? log.lastSequence() : Outcome.NO_SEQUENCE);
     }
 
-    /** Leaves the trim of a log with many cursors to its timer, so that the cost of a write does not grow with their number. Returns whether it did. */
+    /**
+     * Defers the trim of a log with many cursors to the log's timer, so that the cost of a write does not grow with the
+     * number of cursors. Returns whether the trim was deferred.
+     */
     private boolean deferTrim(LogHead log) {
-        // The timers stand still while a restored cluster holds back what is overdue.
+        // The timer would not fire while retention is paused after a restore.
         if (!versions.get().hasV11()
                 || !cursors.areMany(log.name())
                 || RestorePause.of(table).expiry()) {
@@ -236,7 +254,11 @@ public final class LogRules {
         }
     }
 
-    /** @param before the new first position: after the log's first, and at most its next */
+    /**
+     * Trims a log and returns its new head.
+     *
+     * @param before the new first position, which is after the log's first position and at most its next position
+     */
     private LogHead trim(LogHead log, long before) {
         Chunks.Cut cut = chunks.remove(log, before);
         LogRemoval trim =
@@ -254,7 +276,7 @@ public final class LogRules {
             }
             lastMillis = timeOf(chunks.remove(log, log.next()));
         }
-        // The cursors already know of the records that were trimmed.
+        // Earlier trims are already recorded in the cursors.
         cursors.removed(new LogRemoval(log.isEmpty() ? 0 : log.lastSequence(), gap, 0));
         Removals.deleted(rows, log, new LogRemoval(log.lastSequence(), gap, lastMillis));
         expiries.cancel(Bytes.utf8(log.name()));

@@ -24,15 +24,19 @@ public final class LogView {
     }
 
     /**
-     * @param sequence the record's place among the records of all logs; see {@link Sequences}
+     * A record of a log.
+     *
+     * @param sequence the record's number in the commit order of all logs; see {@link Sequences}
      * @param timeMillis the time of the entry that appended the record, in milliseconds since the epoch
      */
     public record LogRecord(String log, long position, long sequence, long timeMillis, Bytes value) {}
 
     /**
-     * @param after the sequence number of the last record that was consumed
-     * @param gap what keeps the cursor from going on; null if nothing does
-     * @param holdsRetention whether a retention that waits for cursors waits for this one
+     * The state of a named cursor.
+     *
+     * @param after the sequence number of the last consumed record
+     * @param gap the gap that blocks the cursor, or null if there is none
+     * @param holdsRetention whether a retention that waits for cursors waits for this cursor
      */
     public record Cursor(CursorId id, long after, @Nullable LogGap gap, boolean holdsRetention) {}
 
@@ -41,17 +45,23 @@ public final class LogView {
         return LogHead.load(table.get(), name).info();
     }
 
-    /** The number that tells a log from earlier and later logs with its name; it rises with each. 0 if the log does not exist. Costs one lookup. */
+    /**
+     * Returns the ID of a log, or 0 if the log does not exist. A log that is deleted and created again gets a higher
+     * ID. Costs one lookup.
+     */
     public long id(String name) {
         return LogHead.load(table.get(), name).id();
     }
 
-    /** The sequence number of the last deletion that may have been that of a log with this name; 0 if there was none. Costs a scan. */
+    /**
+     * Returns the sequence number of the last deletion that may have removed a log with this name, or 0 if there was
+     * none. Costs a scan.
+     */
     public long lastDeletion(String name) {
         return Removals.lastDeletion(table.get(), name);
     }
 
-    /** The last sequence number that was given out. Costs one lookup. */
+    /** Returns the last allocated sequence number. Costs one lookup. */
     public long lastSequence() {
         return Sequences.last(table.get());
     }
@@ -66,7 +76,7 @@ public final class LogView {
                                         .info()));
     }
 
-    /** All cursors; their number is bounded. */
+    /** Returns all cursors. Their number is bounded. */
     public List<Cursor> cursors() {
         return CursorRow.all(table.get()).stream()
                 .map(row ->
@@ -74,7 +84,10 @@ public final class LogView {
                 .toList();
     }
 
-    /** Whether the cursor exists, and has been neither acquired nor reset since it got this epoch. Costs one lookup. */
+    /**
+     * Returns whether the cursor exists, and has been neither acquired nor reset since it got this epoch. Costs one
+     * lookup.
+     */
     public boolean hasEpoch(CursorId cursor, long epoch) {
         CursorRow row = CursorRow.load(table.get(), cursor);
         return row != null && row.epoch() == epoch;
@@ -88,12 +101,15 @@ public final class LogView {
                 : new SingleLogReader(rows, LogHead.load(rows, logs.text()));
     }
 
-    /** What a restore holds back, or would if the cluster began at this time. Reads a chunk or a few of each such log. */
+    /**
+     * Returns the records and timers that are overdue at the given time, and that a restore therefore pauses. Reads a
+     * few chunks of each overdue log.
+     */
     public Overdue overdue(long nowMillis) {
         return Overdue.at(table.get(), nowMillis, Long.MAX_VALUE);
     }
 
-    /** What is held back since a restore. Costs one lookup. */
+    /** Returns whether retention and timers are paused after a restore. Costs one lookup. */
     public RestorePause hold() {
         return RestorePause.of(table.get());
     }

@@ -10,22 +10,27 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * What would expire or fire at once, because its time has passed while no cluster ran.
+ * The records that would expire and the timers that would fire immediately, because they became due while no cluster
+ * was running.
  *
- * @param logs the logs that have records older than their retention
+ * @param logs the number of logs that have records older than their retention
  * @param records the number of those records
- * @param timers the state machine's timers that are due
- * @param names the first of those logs, longest overdue first
+ * @param timers the number of the state machine's timers that are due
+ * @param names the names of the first of those logs, longest overdue first
  */
 public record Overdue(long logs, long records, long timers, List<String> names) {
-    /** Enough to show which applications are concerned, in one line. */
+    /** The maximum number of names. It is enough to show in one line which applications are affected. */
     private static final int NAMES_MAX = 10;
 
     public Overdue {
         names = List.copyOf(names);
     }
 
-    /** @param limit the number of logs, and of timers, at which counting stops */
+    /**
+     * Counts the records and timers that are overdue at the given time.
+     *
+     * @param limit the number of logs, and of timers, at which counting stops
+     */
     static Overdue at(RowTable table, long nowMillis, long limit) {
         AtomicLong logs = new AtomicLong();
         AtomicLong records = new AtomicLong();
@@ -44,7 +49,10 @@ public record Overdue(long logs, long records, long timers, List<String> names) 
         return new Overdue(logs.get(), records.get(), timers.get(), names);
     }
 
-    /** Holds back each kind of which something is overdue when a restored cluster begins. */
+    /**
+     * Pauses retention if any record is overdue, and timers if any timer is overdue. Call when a restored cluster is
+     * created.
+     */
     public static void hold(TableOverlay table, long nowMillis) {
         Overdue any = at(table, nowMillis, 1);
         new RestorePause(any.logs > 0, any.timers > 0).save(table);

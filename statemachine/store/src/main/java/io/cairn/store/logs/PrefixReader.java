@@ -17,10 +17,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Reads the logs with a prefix through the {@link ChunkIndex}. The cost does not depend on the number of logs. */
 final class PrefixReader extends LogReader {
-    /** The index rows that one read looks at, which takes a few milliseconds. */
+    /** The maximum number of index rows that one read examines, which takes a few milliseconds. */
     private static final int ROWS_PER_READ_MAX = 8192;
 
-    /** With no more logs than this, asking each for its next record is about as fast as one read. */
+    /** With at most this many logs, looking up the next record of each log is about as fast as one read. */
     private static final int FEW_LOGS = 128;
 
     private final LogSelector prefix;
@@ -35,7 +35,10 @@ final class PrefixReader extends LogReader {
         throw new IllegalArgumentException("a prefix has no positions");
     }
 
-    /** Scans go forward only, so this counts the records in windows that double in size as they go back. */
+    /**
+     * Scans can only go forward, so this method counts the records in windows that double in size as they move back
+     * from the end.
+     */
     @Override
     long beforeLast(long records, Runnable examined) {
         long missing = records;
@@ -119,7 +122,7 @@ final class PrefixReader extends LogReader {
         });
     }
 
-    /** Returns null if the chunk was removed and its index row is still to be swept. */
+    /** Reads the chunk of an index row. Returns null if the chunk was removed and its index row is not deleted yet. */
     private @Nullable Chunk chunk(ChunkIndex index) {
         byte[] row = table.row(Chunk.key(index.log(), index.lastPosition()));
         if (row != null) {
@@ -133,9 +136,10 @@ final class PrefixReader extends LogReader {
     }
 
     /**
-     * Returns the sequence number that the scan has come to.
+     * Scans the index, and returns the sequence number that the scan has reached.
      *
-     * @param visitor gets the matching rows, and returns the sequence number that it has come to in each
+     * @param visitor a function that receives each matching row, and returns the sequence number that it has reached in
+     *     that row
      */
     private long scan(long after, int rowsMax, ToLongFunction<ChunkIndex> visitor) {
         AtomicLong through = new AtomicLong(end());
@@ -149,7 +153,10 @@ final class PrefixReader extends LogReader {
         return rows.get() < rowsMax ? through.get() : skip(through.get());
     }
 
-    /** Returns a sequence number up to which no record of the prefix comes after the given one. */
+    /**
+     * Skips the records of other logs. Returns a sequence number such that the prefix has no record above {@code after}
+     * and up to that number.
+     */
     private long skip(long after) {
         List<Map.Entry<Bytes, byte[]>> heads = table.first(KeyRange.prefix(LogHead.key(prefix.text())), FEW_LOGS + 1);
         if (heads.size() > FEW_LOGS) {

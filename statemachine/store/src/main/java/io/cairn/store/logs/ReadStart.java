@@ -2,24 +2,24 @@ package io.cairn.store.logs;
 
 import io.cairn.store.model.Bookmark;
 
-/** Where a reader begins. */
+/** The point at which a read begins. */
 public sealed interface ReadStart {
-    /** At the oldest record that exists. */
+    /** Starts at the oldest record that exists. */
     ReadStart OLDEST = new Resume(new Bookmark(0, Long.MAX_VALUE));
 
-    /** Where a reader has stopped. */
+    /** Starts where an earlier read stopped. */
     record Resume(Bookmark bookmark) implements ReadStart {}
 
-    /** At a position, which only a single log has. */
+    /** Starts at a position. This is valid only for a single log. */
     record Position(long position) implements ReadStart {}
 
     /**
-     * At the first record that was appended at or after this time, in milliseconds since the epoch.
+     * Starts at the first record that was appended at or after this time, in milliseconds since the epoch.
      *
-     * @param skipsRemoved whether to pass over such records that were trimmed or deleted, instead of failing
+     * @param skipsRemoved whether to skip such records that were trimmed or deleted, instead of failing
      */
     record Time(long millis, boolean skipsRemoved) implements ReadStart {}
 
-    /** This many records before the end, or at the oldest record if there are fewer. */
+    /** Starts this many records before the end, or at the oldest record if there are fewer. */
     record Last(long records) implements ReadStart {}
 }

@@ -11,16 +11,20 @@ import io.cairn.store.row.UserDataRows;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Remembers the last trim of each log and the most recent deletions, so that no reader passes over removed records
- * without noticing. Each is keyed by the sequence number at which it happened, so a reader checks it only once.
+ * Records the last trim of each log and the most recent deletions of logs, so that no reader silently skips removed
+ * records. Each removal is keyed by the sequence number at which it happened, so a reader checks it only once.
  */
 final class Removals {
-    /** The deletions that are remembered, in about 3 MB. Named cursors do not depend on them. */
+    /** The maximum number of recorded deletions, which take about 3 MB. Named cursors do not depend on these rows. */
     static final int DELETIONS_MAX = 65_536;
 
     private static final Bytes DELETIONS = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("d"));
 
-    /** @param forgotten the sequence number of the last deletion that is no longer remembered; 0 if there is none */
+    /**
+     * The number of recorded deletions.
+     *
+     * @param forgotten the sequence number of the last deletion that is no longer remembered, or 0 if there is none
+     */
     private record Deletions(long count, long forgotten) {
         static Deletions load(RowTable table) {
             byte[] row = table.row(DELETIONS);
@@ -81,7 +85,7 @@ final class Removals {
         return last.get();
     }
 
-    /** The time of the log's last record that was trimmed; 0 if there is none, or if it is not known. */
+    /** Returns the time of the log's last trimmed record, or 0 if there is none or its time is unknown. */
     static long lastTrimmedMillis(RowTable table, LogHead log) {
         byte[] row = log.lastTrim() == 0 ? null : table.row(key(UserDataRows.LOG_TRIM, log.lastTrim()));
         return row == null ? 0 : MetaRows.parse(row, LogRemoval::read).timeMillis();
@@ -91,7 +95,7 @@ final class Removals {
      * Checks the removals of one kind for a reader that begins at a time.
      *
      * @param after a sequence number up to which all records are older than that time
-     * @param examined called for each removal; may throw
+     * @param examined called for each removal. It may throw to abort.
      * @throws GapException if a record of these logs from that time on was removed
      */
     static void checkSince(
@@ -106,7 +110,11 @@ final class Removals {
         });
     }
 
-    /** @throws GapException if the reader of this log cannot go on */
+    /**
+     * Checks the removals for the reader of a single log.
+     *
+     * @throws GapException if the reader cannot continue without missing records
+     */
     static void check(RowTable table, LogHead log, Bookmark reader) {
         LogSelector logs = LogSelector.log(log.name());
         if (!log.exists() || log.id() > reader.checked()) {
@@ -119,10 +127,10 @@ final class Removals {
     }
 
     /**
-     * Checks the removals for the reader of a prefix, as far as {@link #DELETIONS_MAX} rows of each kind reach.
+     * Checks the removals for the reader of a prefix. Examines up to {@link #DELETIONS_MAX} rows of each kind.
      *
-     * @return the sequence number up to which they are checked; {@link Long#MAX_VALUE} if all are
-     * @throws GapException if the reader cannot go on
+     * @return the sequence number up to which removals were checked, or {@link Long#MAX_VALUE} if all were checked
+     * @throws GapException if the reader cannot continue without missing records
      */
     static long check(RowTable table, LogSelector prefix, Bookmark reader) {
         checkDeletions(table, prefix, reader);

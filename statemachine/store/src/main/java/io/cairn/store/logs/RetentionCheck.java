@@ -11,23 +11,27 @@ import java.util.Iterator;
  * @param expiredMillis records that were appended at or before this time are too old; negative if none is
  */
 record RetentionCheck(LogHead log, long expiredMillis) {
-    /** @param byAge false to ignore the bound on the age */
+    /**
+     * Creates a check for the given time.
+     *
+     * @param byAge false to ignore the age limit
+     */
     static RetentionCheck of(LogHead log, long nowMillis, boolean byAge) {
         long age = log.retention().ageMillis();
         return new RetentionCheck(log, byAge && age > 0 ? nowMillis - age : -1);
     }
 
-    /** Whether the log has too many records or bytes. Reads nothing. */
+    /** Returns whether the log has too many records or bytes. Does not read any rows. */
     boolean exceedsSize() {
         return exceedsSize(log.first(), log.firstOffset());
     }
 
-    /** The first position that is kept. */
+    /** Returns the first position that the retention keeps. */
     long firstRetained(RowTable table) {
         return ChunkSearch.FROM_OLDEST.find(table, log, this::firstRetained);
     }
 
-    /** The number of records that are too old. */
+    /** Returns the number of records that are too old. */
     long expired(RowTable table) {
         return ChunkSearch.FROM_OLDEST.find(
                         table, log, chunk -> chunk.timeMillis() <= expiredMillis ? chunk.next() : chunk.first())
@@ -48,7 +52,7 @@ record RetentionCheck(LogHead log, long expiredMillis) {
         return position;
     }
 
-    /** Whether the log would be too long if it began at this position and offset. */
+    /** Returns whether the log would be too long if it began at this position and offset. */
     private boolean exceedsSize(long position, long offset) {
         Retention retention = log.retention();
         return retention.records() > 0 && log.next() - position > retention.records()

@@ -14,8 +14,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives out sequence numbers, which order all records of all logs by their commits. Creating a log, removing records
- * and acquiring a cursor take a number too. No number is given out twice, not even after a restore.
+ * Allocates sequence numbers, which give the commit order of the records of all logs. Creating a log, removing records
+ * and acquiring a cursor take a number too. No number is allocated twice, not even after a restore.
  *
  * <pre>
  * 'l'    varint: the last number that was given out
@@ -30,23 +30,29 @@ public final class Sequences {
     private static final long EPOCH_MILLIS =
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
-    /** A higher rate than any cluster sustains. Numbers stay below 2^53, which JSON tools keep exact, until 2054. */
+    /**
+     * The rate at which a restore assumes that numbers were allocated, which is higher than any cluster sustains. Until
+     * 2054, the numbers stay below 2^53, up to which JSON tools represent integers exactly.
+     */
     private static final long NUMBERS_PER_MILLI = 10_000;
 
-    /** Added to the jump of a restore whose clock is behind that of an earlier one: eleven days at a million records a second. */
+    /**
+     * The minimum jump of a restore whose clock is behind that of an earlier restore. It covers eleven days at a
+     * million records per second.
+     */
     private static final long JUMP_MIN = 1_000_000_000_000L;
 
     private record Jump(long from, long to) {}
 
     private Sequences() {}
 
-    /** The last number that was given out; 0 at first. */
+    /** Returns the last allocated number, or 0 if there is none. */
     public static long last(RowTable table) {
         byte[] row = table.row(LAST);
         return row == null ? 0 : MetaRows.parse(row, ByteReader::readVarint);
     }
 
-    /** Returns the first of as many new numbers. */
+    /** Allocates {@code count} consecutive numbers, and returns the first. */
     static long take(TableOverlay table, int count) {
         long last = last(table);
         setLast(table, last + count);
@@ -58,8 +64,9 @@ public final class Sequences {
     }
 
     /**
-     * Skips all numbers that the cluster of a backup may have given out since, and that any cluster restored from it
-     * earlier may have. The clock advances faster than clusters give out numbers.
+     * Skips all numbers that the source cluster may have allocated after the backup, or that an earlier restore of the
+     * backup may have allocated. The new number is derived from the clock, which advances faster than clusters allocate
+     * numbers.
      */
     public static void restore(TableOverlay table, long nowMillis) {
         long from = last(table);
@@ -80,12 +87,14 @@ public final class Sequences {
                 : MetaRows.parse(row, in -> in.readList(() -> new Jump(in.readVarint(), in.readVarint())));
     }
 
-    /** The number after which this cluster began; 0 unless it was restored. */
+    /** Returns the number that the last restore skipped to, or 0 if the cluster was never restored. */
     static long origin(RowTable table) {
         return jumps(table).stream().mapToLong(Jump::to).max().orElse(0);
     }
 
-    /** Why the number is no place in this cluster's history; null if it is one. */
+    /**
+     * Returns the gap that explains why the number is not part of this cluster's history, or null if it is part of it.
+     */
     static @Nullable LogGap gapAt(RowTable table, long sequence) {
         long last = last(table);
         if (sequence > last) {

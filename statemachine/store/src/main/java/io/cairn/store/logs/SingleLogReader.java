@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class SingleLogReader extends LogReader {
     private final LogHead log;
 
-    /** The state of one {@link #visit}. */
+    /** The next position to offer during a call of {@link #visit}. */
     private long position;
 
     private long stoppedAfter;
@@ -65,12 +65,18 @@ final class SingleLogReader extends LogReader {
                 end());
     }
 
-    /** Returns the sequence number before the log's first record after the given one; the end if there is none. */
+    /**
+     * Returns the sequence number just before the log's first record after {@code after}, or the end if there is no
+     * such record.
+     */
     long beforeNext(long after) {
         return beforePosition(positionAfter(after));
     }
 
-    /** The index has the answer whenever the next record of all logs belongs to this one, as it does between pages. */
+    /**
+     * Returns the position of the log's first record after a sequence number. One index lookup is enough if the next
+     * record of all logs belongs to this log, as it does between pages. Otherwise the chunks are searched.
+     */
     private long positionAfter(long sequence) {
         if (sequence >= log.lastSequence()) {
             return log.next();
@@ -99,7 +105,10 @@ final class SingleLogReader extends LogReader {
         return stoppedAfter;
     }
 
-    /** Spares a reader that keeps up two scans. Returns null unless the last chunk has all records after the sequence number, and some. */
+    /**
+     * Returns the log's last chunk if the log has records after the sequence number and all of them are in that chunk,
+     * and null otherwise. This saves two scans for a reader that is caught up.
+     */
     private @Nullable Chunk onlyChunkAfter(long after) {
         long behind = log.lastSequence() - after;
         if (behind <= 0 || behind > Chunk.RECORDS_MAX || log.first() == log.next()) {

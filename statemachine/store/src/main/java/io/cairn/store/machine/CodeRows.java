@@ -12,15 +12,18 @@ import java.util.Objects;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
-/** The jars that the cluster keeps. Each row is a chunk, named by the jar's digest and then chunk:fixed64. */
+/**
+ * Reads the state machine's jars that are stored in the cluster. Each row is a chunk of a jar, keyed by the jar's
+ * digest followed by the chunk number as a fixed64.
+ */
 public record CodeRows(RowTable table) {
-    /** Returns null if the chunk is not stored. */
+    /** Returns a chunk of a jar, or null if the chunk is not stored. */
     public @Nullable Bytes chunk(Bytes digest, int number) {
         byte[] row = table.row(key(digest, number));
         return row == null ? null : Bytes.unsafeWrap(row);
     }
 
-    /** Joins the chunks of a kept jar. The caller verifies the digest. */
+    /** Concatenates the chunks of a stored jar. The caller must verify the digest. */
     public Bytes jar(MachineCode code) {
         ByteArrayOutputStream jar = new ByteArrayOutputStream(code.bytes());
         for (int number = 0; number < code.chunks(); number++) {

@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 
 /** The store as one command or timer of the state machine sees it. */
 public final class CommandTransaction implements Transaction {
-    /** Heap copies of a shared value: the original, the row buffered here, and the entry's row. */
+    /** The number of heap copies of a shared value: the original, the row buffered here, and the entry's row. */
     private static final long VALUE_COPIES = 3;
 
     /** Up to a thousand due timers are loaded at a time, so their IDs must be small. */
@@ -35,9 +35,9 @@ public final class CommandTransaction implements Transaction {
     private static final Instant NEVER = Instant.ofEpochMilli(Timers.NEVER);
 
     /**
-     * What the commands of an entry have in common.
+     * The context that all commands of an entry share.
      *
-     * @param budget a callback that is charged with the heap bytes that a change is about to use; may throw a
+     * @param budget a callback that is charged with the heap bytes that a change is about to use. It may throw a
      *     {@link CommandRefusedException}
      */
     public record Context(Overlay state, LogRules logs, MachineTimers timers, long nowMillis, LongConsumer budget) {}
@@ -125,7 +125,7 @@ public final class CommandTransaction implements Transaction {
         call.execute(() -> entry.timers().schedule(id, dueMillis));
     }
 
-    /** Rounds up, so that no timer is early. */
+    /** Converts a due time to milliseconds. Rounds up, so that no timer fires early. */
     private long dueMillis(Instant at) {
         if (!at.isAfter(time())) {
             return entry.nowMillis();
@@ -138,7 +138,7 @@ public final class CommandTransaction implements Transaction {
         call.execute(() -> entry.timers().cancel(id));
     }
 
-    /** The sequence number of the last record that was appended; 0 if there is none. */
+    /** Returns the sequence number of the last record that was appended, or 0 if there is none. */
     long lastSequence() {
         return lastSequence;
     }
@@ -152,17 +152,17 @@ public final class CommandTransaction implements Transaction {
         return false;
     }
 
-    /** The last change of each shared key, in key order. */
+    /** Returns the last change of each shared key, in key order. */
     Iterable<Overlay.Change> sharedChanges() {
         return shared.changes.newest();
     }
 
-    /** The names of the logs that were appended to, in order. */
+    /** Returns the names of the logs that were appended to, in order. */
     SortedSet<String> logs() {
         return logs;
     }
 
-    /** Makes the changes of shared keys part of the entry. */
+    /** Applies the buffered changes of shared keys to the entry's overlay. */
     void commit() {
         Overlay state = entry.state();
         for (Overlay.Change change : shared.changes.newest()) {
@@ -186,7 +186,7 @@ public final class CommandTransaction implements Transaction {
         call.execute(() -> entry.budget().accept(bytes));
     }
 
-    /** Writes straight to the entry's overlay, which undoes a failed command. */
+    /** The state machine's own keys. Writes go directly to the entry's overlay, which rolls back a failed command. */
     private final class Own implements MutableKeys {
         private final TableOverlay table;
 

@@ -12,7 +12,10 @@ import java.util.List;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
-/** Records what the state machine does in one entry, so that peers can compare it and fence off what differs. */
+/**
+ * Records the effects of the state machine in one entry, so that peers can compare them and fence the keys and logs
+ * that may differ.
+ */
 final class EffectRecorder {
     private static final int ABSENT = -1;
 
@@ -41,7 +44,7 @@ final class EffectRecorder {
     /**
      * Records a call that has returned.
      *
-     * @param decides whether other changes depend on its success, as those of an enclosing transaction do
+     * @param decides whether other changes depend on the call's success, as the changes of an enclosing transaction do
      */
     void returned(Bytes result, TableOverlay.Step own, CommandTransaction transaction, boolean decides) {
         add(results, result.unsafeArray());
@@ -89,7 +92,7 @@ final class EffectRecorder {
         }
     }
 
-    /** Call at the end of the entry. */
+    /** Passes the recorded effects to the attempt. Call at the end of the entry. */
     void reportTo(EntryAttempt<?> attempt) {
         if (first != null) {
             attempt.record(new EntryAttempt.Effects(first, before, rows.checksum(), (int) results.getValue()));

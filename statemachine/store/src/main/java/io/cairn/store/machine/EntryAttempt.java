@@ -17,12 +17,16 @@ import org.jspecify.annotations.Nullable;
  * it can be abandoned and repeated. One thread runs it, and any other may observe or abandon it.
  */
 public final class EntryAttempt<T> {
-    /** Enough to recognize a command in a message. */
+    /** The number of bytes of a command that a message shows, which is enough to recognize the command. */
     private static final int BYTES_SHOWN = 100;
 
     private static final int ABANDONED = Integer.MIN_VALUE;
 
-    /** @param subject the command, the ID of the timer, or the name of the code */
+    /**
+     * One call into the state machine.
+     *
+     * @param subject the command, the ID of the timer, or the name of the code
+     */
     public record Call(Kind kind, Bytes subject) {
         public enum Kind {
             COMMAND,
@@ -39,12 +43,12 @@ public final class EntryAttempt<T> {
     }
 
     /**
-     * What the state machine did in the entry.
+     * The effects of the state machine in the entry.
      *
-     * @param first its first call
+     * @param first the first call of the state machine
      * @param before the {@link MachineRows#checksum} before the entry
      * @param after that checksum after the entry
-     * @param results a CRC-32C over what the calls returned and changed, which does not cover the text of exceptions
+     * @param results a CRC-32C over the results and changes of the calls. It does not cover the text of exceptions.
      */
     public record Effects(Call first, int before, int after, int results) {}
 
@@ -58,20 +62,28 @@ public final class EntryAttempt<T> {
     private volatile @Nullable Throwable stall;
 
     /**
-     * The number of readers, plus {@link #ABANDONED}. The executing thread counts as a reader, except while it is in
-     * the state machine's code.
+     * The number of threads that are reading the store, with the {@link #ABANDONED} bit. The executing thread counts as
+     * a reader, except while it runs the state machine's code.
      */
     private final AtomicInteger access = new AtomicInteger(1);
 
     private final AtomicBoolean released = new AtomicBoolean();
 
-    /** @param release lets go of the state that the execution reads; called once */
+    /**
+     * Creates an attempt that has not run yet.
+     *
+     * @param release releases the state that the execution reads. It is called once.
+     */
     public EntryAttempt(Function<EntryAttempt<T>, T> execution, Runnable release) {
         this.execution = execution;
         this.release = release;
     }
 
-    /** @throws FaultException if the store failed, or if the attempt has stalled or was abandoned */
+    /**
+     * Executes the entry on the calling thread.
+     *
+     * @throws FaultException if the store failed, or if the attempt has stalled or was abandoned
+     */
     public void run() {
         try {
             result = execution.apply(this);
@@ -97,17 +109,20 @@ public final class EntryAttempt<T> {
         return Objects.requireNonNull(result, "the attempt has not ended");
     }
 
-    /** Null if the state machine was not called. Call after {@link #run}. */
+    /** Returns the effects of the state machine, or null if it was not called. Call after {@link #run}. */
     public @Nullable Effects effects() {
         return effects;
     }
 
-    /** The call in progress, or the one that stalled; null between calls. Each call is a new object. */
+    /** Returns the call that is in progress or has stalled, or null between calls. Each call is a new object. */
     public @Nullable Call running() {
         return running;
     }
 
-    /** What ended a call on this peer and need not have done so on others, such as a stack overflow; otherwise null. */
+    /**
+     * Returns the error that ended a call on this peer but may not occur on other peers, such as a stack overflow.
+     * Returns null if there was no such error.
+     */
     public @Nullable Throwable stall() {
         return stall;
     }

@@ -42,9 +42,9 @@ final class MachineCall {
     }
 
     /**
-     * Returns the machine's result.
+     * Calls the state machine and returns its result.
      *
-     * @throws AbortException if the machine threw
+     * @throws AbortException if the state machine threw
      * @throws CommandRefusedException if the state machine exceeded the entry's memory budget
      * @throws FaultException if the store or the JVM failed, which other peers may not see
      */
@@ -54,7 +54,7 @@ final class MachineCall {
             result = Objects.requireNonNull(attempt.call(call, machine), "apply returned null");
             reads.check();
         } catch (Throwable thrown) {
-            // The state machine may have caught the exception that tells an abandoned attempt to end.
+            // The state machine may have caught the exception that terminates an abandoned attempt.
             attempt.checkAbandoned();
             checkJvm(thrown);
             attempt.returned();
@@ -70,8 +70,8 @@ final class MachineCall {
     }
 
     /**
-     * The submitter receives the cause. An exception may be the command's fault, but an Error indicates a defect, so
-     * only an Error is logged at error level.
+     * Logs a failure of the state machine. An exception may be caused by the command and is returned to its submitter,
+     * so it is logged at debug level. An {@link Error} indicates a bug and is logged at error level.
      */
     private static void log(Throwable thrown) {
         BiConsumer<String, Throwable> log = thrown instanceof Error ? LOG::error : LOG::debug;
@@ -122,7 +122,7 @@ final class MachineCall {
         }
     }
 
-    /** Like {@link #get}. */
+    /** Runs a store operation that has no result. See {@link #get}. */
     void execute(Runnable step) {
         get(() -> {
             step.run();
@@ -130,13 +130,15 @@ final class MachineCall {
         });
     }
 
-    /** Like {@link #get}, for a read that counts against the budget. */
+    /** Reads a key through {@link #get}, and charges the read to the budget. */
     @Nullable
     Bytes read(Keys keys, Bytes key) {
         return reads.charge(key, get(() -> keys.get(key)));
     }
 
-    /** Like {@link #get}, for a scan, which calls back into the machine. */
+    /**
+     * Scans a range through {@link #get}, and charges each key to the budget. The visitor is code of the state machine.
+     */
     void scan(Keys keys, KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
         execute(() -> keys.scan(range, (key, value) -> {
             try {

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads what the store knows about the state machine. The notes are {@link io.cairn.store.row.LocalRows}.
+ * Reads the state machine's metadata and data from the store. The note rows are {@link io.cairn.store.row.LocalRows}.
  *
  * <pre>
  * state "state"       see {@link MachineState}
@@ -33,7 +33,7 @@ public record MachineRows(RowTable table) {
     private static final Bytes COPY = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("copy"));
     private static final Bytes DROPPED = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("dropped"));
 
-    /** How many timers have failed in the life of the cluster, and the last of them. */
+    /** The total number of timers that have failed in this cluster, and the details of the last failure. */
     public record DroppedTimers(long count, Bytes id, long timeMillis, String failure) {
         public static final DroppedTimers NONE = new DroppedTimers(0, Bytes.EMPTY, 0, "");
     }
@@ -43,8 +43,8 @@ public record MachineRows(RowTable table) {
     }
 
     /**
-     * A CRC-32C over everything that the state machine has ever changed. If peers differ in this checksum too, then the
-     * state machine made their data differ.
+     * Returns a CRC-32C over all changes that the state machine has ever made. If peers with different data also differ
+     * in this checksum, the state machine caused the difference.
      */
     public int checksum() {
         return read(CHECKSUM, in -> (int) in.readVarint(), 0);
@@ -54,12 +54,15 @@ public record MachineRows(RowTable table) {
         return read(FOOTPRINT, WriteSet::read, WriteSet.NONE);
     }
 
-    /** Why the state machine was last suspended. */
+    /** Returns why the state machine was last suspended. */
     public String reason() {
         return read(REASON, ByteReader::readText, "");
     }
 
-    /** This store's data when the state machine was last suspended because the data differed. */
+    /**
+     * Returns the identity that this store's data had when the state machine was last suspended because the peers
+     * diverged.
+     */
     public Suspension.Copy copy() {
         return read(
                 COPY,
@@ -74,12 +77,12 @@ public record MachineRows(RowTable table) {
                 DroppedTimers.NONE);
     }
 
-    /** The state machine's own keys. */
+    /** Returns the state machine's own keys. */
     public Keys keys() {
         return new PrivateKeyReader(table);
     }
 
-    /** The pending timers that are due first, or the failed ones that were. */
+    /** Returns up to {@code limit} pending or failed timers, the earliest due time first. */
     public List<Timers.Timer> timers(boolean failed, int limit) {
         return new Timers(
                         new TableOverlay(table),

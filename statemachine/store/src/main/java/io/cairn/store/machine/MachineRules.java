@@ -36,7 +36,11 @@ public final class MachineRules {
     private MachineState state;
     private boolean skipsEntry;
 
-    /** @param entry the metadata before the entry, but with the entry's ID and time */
+    /**
+     * Creates the rules for one entry.
+     *
+     * @param entry the metadata before the entry, but with the entry's ID and time
+     */
     public MachineRules(Overlay overlay, StoreMetadata entry, MachineState state, MachineDriver driver) {
         this.overlay = overlay;
         this.table = overlay.userData();
@@ -54,19 +58,24 @@ public final class MachineRules {
         return state;
     }
 
-    /** Why the state machine must not be called now; null if it may be. */
+    /** Returns why the state machine must not be called now, or null if it may be called. */
     public @Nullable Reason obstacle() {
         return skipsEntry ? Reason.MACHINE_SUSPENDED : state.obstacle();
     }
 
-    /** Suspends the state machine before the entry, in which a call has stalled on every peer. */
+    /**
+     * Suspends the state machine from the start of this entry, because a call in the entry has stalled on every peer.
+     */
     void skip(String reason) {
         skipsEntry = true;
         MachineRows.putReason(table, reason);
         set(state.skipping(index(), entry.timeMillis()));
     }
 
-    /** Raises the versions. An embedded state machine never replaces kept code, except after a restore. */
+    /**
+     * Raises the versions. An embedded state machine never replaces code that is stored in the cluster, except after a
+     * restore.
+     */
     public void upgrade(Command.Upgrade upgrade) {
         Versions.Machine embedded = state.source() == Source.KEPT ? null : upgrade.machine();
         versions = versions.raisedTo(upgrade.clusterVersion(), embedded);
@@ -75,7 +84,11 @@ public final class MachineRules {
         }
     }
 
-    /** @throws CommandRefusedException if the command no longer fits the state */
+    /**
+     * Applies a control command.
+     *
+     * @throws CommandRefusedException if the state has changed so that the command no longer applies
+     */
     public void run(MachineControl command, EntryBudget budget) {
         if (command instanceof StoreCode store) {
             budget.take(store.content().length());
@@ -113,7 +126,8 @@ public final class MachineRules {
                     old.index(), old.timeMillis(), true, old.fence().with(command.fence()), old.chosen())));
             return;
         }
-        // The running checksum does not cover this entry yet, in which the state machine may already have run.
+        // The fingerprint includes the state machine's checksum, because the state machine may already have run in this
+        // entry, which the running checksum does not cover yet.
         long fingerprint =
                 (long) entry.checksum() << Integer.SIZE | Integer.toUnsignedLong(new MachineRows(table).checksum());
         MachineRows.put(table, new Suspension.Copy(fingerprint, overlay.revision(), Sequences.last(table)));

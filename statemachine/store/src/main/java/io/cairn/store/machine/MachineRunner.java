@@ -31,11 +31,11 @@ public final class MachineRunner {
     private @Nullable MachineState resolvedFor;
 
     /**
-     * Who calls the state machine, and under which conditions.
+     * The caller of the state machine, and the conditions of the call.
      *
-     * @param user empty if unauthenticated
-     * @param mayGrow false to reject the call if it needs space
-     * @param inTransaction whether other operations fail with the call
+     * @param user the name of the user, or empty if unauthenticated
+     * @param mayGrow false to reject the call if it needs more space
+     * @param inTransaction whether the call is part of a transaction, whose other operations fail if the call fails
      */
     public record Origin(String user, boolean mayGrow, boolean inTransaction) {}
 
@@ -50,7 +50,7 @@ public final class MachineRunner {
         this.effects = new EffectRecorder(table);
     }
 
-    /** Call before anything else in the entry. */
+    /** Suspends the state machine if this attempt skips its calls. Call before anything else in the entry. */
     public void begin() {
         String reason = attempt.skipReason();
         if (reason != null) {
@@ -58,7 +58,7 @@ public final class MachineRunner {
         }
     }
 
-    /** Call after everything else in the entry. */
+    /** Reports the state machine's effects to the attempt. Call after everything else in the entry. */
     public void end() {
         effects.reportTo(attempt);
     }
@@ -95,7 +95,12 @@ public final class MachineRunner {
         return failure;
     }
 
-    /** @param withResult makes further changes that belong to the call */
+    /**
+     * Runs a command or timer in its own transaction.
+     *
+     * @param withResult a callback that receives the result, and may make further changes that count as part of the
+     *     call
+     */
     private Outcome run(Call call, Origin origin, Consumer<Outcome.MachineResult> withResult) {
         StateMachine own = machine();
         effects.begins(call);
@@ -107,7 +112,7 @@ public final class MachineRunner {
             budget.take(result.length());
             long sequence = rules.versions().hasV11() ? transaction.lastSequence() : Outcome.NO_SEQUENCE;
             withResult.accept(new Outcome.MachineResult(0, result, sequence));
-            // Replacing or deleting the machine's own data needs no space, since it has no history.
+            // Replacing or deleting the state machine's own data needs no space, since it has no history.
             long freed = call.kind() == Call.Kind.TIMER ? Timers.sizeOf(call.subject()) : 0;
             if (!origin.mayGrow() && (transaction.putsSharedKey() || changes.growth() > freed)) {
                 throw new CommandRefusedException(Outcome.Reason.NO_SPACE);
@@ -126,7 +131,10 @@ public final class MachineRunner {
         return Bytes.EMPTY;
     }
 
-    /** The code may change between two commands of one entry. */
+    /**
+     * Returns the instance to call, which is resolved again if necessary, because the code may change between two
+     * commands of one entry.
+     */
     @SuppressWarnings("ReferenceEquality") // An unchanged state is the same object.
     private StateMachine machine() {
         if (machine == null || resolvedFor != rules.state() || rules.state().active() == null) {

@@ -10,12 +10,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which code of the state machine runs, and whether it does. Immutable, and equal on all peers.
+ * The active code of the state machine, and whether it is suspended. Immutable, and equal on all peers.
  *
- * @param kept the code that the cluster keeps, the most recently activated first
- * @param skipped the indexes of the latest entries in which a call stalled, and whose calls no peer runs; oldest first
- * @param agreedIndex the entry at which the peers last continued from one copy of the data; 0 if they never had to
- * @param suspension null unless the state machine is suspended
+ * @param kept the code that is stored in the cluster, the most recently activated first
+ * @param skipped the indexes of the latest entries in which a call stalled, oldest first. No peer runs the calls of
+ *     these entries.
+ * @param agreedIndex the index of the entry at which the peers last agreed on one copy of the data, or 0 if they never
+ *     diverged
+ * @param suspension the current suspension, or null if the state machine is not suspended
  */
 public record MachineState(
         Source source,
@@ -25,23 +27,33 @@ public record MachineState(
         @Nullable Suspension suspension) {
     public static final MachineState NONE = new MachineState(Source.PEERS, List.of(), List.of(), 0, null);
 
-    /** Enough to go back past several bad builds. Jars do not count against the quota, so that a fix always fits. */
+    /**
+     * The maximum number of stored jars, which is enough to roll back past several bad builds. Jars do not count
+     * against the quota, so that a fix can always be stored.
+     */
     static final int KEPT_MAX = 8;
 
-    /** Each skip needs an operator to resume, so no Raft log has more entries that were skipped. */
+    /**
+     * The maximum number of skipped entries that are recorded. An operator has to resume the state machine after each
+     * skip, so in practice no Raft log contains more skipped entries.
+     */
     public static final int SKIPPED_MAX = 256;
 
     /** Where the code comes from. Ordinals serve as codes, so only append new constants. */
     public enum Source {
-        /** Each peer runs the instance of its embedding program, if there is a state machine at all. */
+        /** Each peer runs the instance of its embedding application, if there is a state machine at all. */
         PEERS,
-        /** All peers run the first of the kept jars. */
+        /** All peers run the first of the stored jars. */
         KEPT,
-        /** The first of the kept jars ran in the cluster that this one was restored from. No code runs yet. */
+        /** No code runs yet. The first of the stored jars ran in the cluster that this cluster was restored from. */
         RESTORED
     }
 
-    /** @param index the entry that last activated the code */
+    /**
+     * Code that is stored in the cluster.
+     *
+     * @param index the entry that last activated the code
+     */
     public record Kept(MachineCode code, long index, long timeMillis) {}
 
     public MachineState {
@@ -49,20 +61,20 @@ public record MachineState(
         skipped = List.copyOf(skipped);
     }
 
-    /** The kept code that runs; null unless the source is {@link Source#KEPT}. */
+    /** Returns the stored code that is active, or null unless the source is {@link Source#KEPT}. */
     public @Nullable MachineCode active() {
         return source == Source.KEPT ? kept.get(0).code() : null;
     }
 
     /**
-     * The last entry at which an operator changed the code or chose a copy, which closes the case of earlier faults; or
-     * 0.
+     * Returns the index of the last entry at which an operator changed the code or chose a copy of the data, or 0 if
+     * there is none. Faults before that entry count as resolved.
      */
     public long lastChangeIndex() {
         return Math.max(agreedIndex, kept.isEmpty() ? 0 : kept.get(0).index());
     }
 
-    /** Why the state machine runs no commands or timers, although the cluster has one; null if it runs them. */
+    /** Returns why the cluster's state machine does not run commands or timers, or null if it runs them. */
     public @Nullable Reason obstacle() {
         if (suspension != null) {
             return Reason.MACHINE_SUSPENDED;
@@ -70,17 +82,17 @@ public record MachineState(
         return source == Source.RESTORED ? Reason.NO_STATE_MACHINE : null;
     }
 
-    /** Whether peers are known to have different data. */
+    /** Returns whether peers are known to have different data. */
     public boolean isDiverged() {
         return suspension != null && suspension.diverged();
     }
 
-    /** Whether a difference between peers after this entry is known and needs no further action. */
+    /** Returns whether a difference between peers after this entry is known and needs no further action. */
     public boolean explainsDifferenceAfter(long index) {
         return isDiverged() || index < agreedIndex;
     }
 
-    /** Whether the operation touches keys or logs that may differ between peers. */
+    /** Returns whether the operation touches keys or logs that may differ between peers. */
     public boolean fences(Operation operation) {
         return suspension != null && suspension.fence().isTouchedBy(operation);
     }
@@ -111,9 +123,9 @@ public record MachineState(
     }
 
     /**
-     * The state for a new cluster, all of whose members have the same copy of the data.
+     * Returns the state for a new cluster, all of whose members have the same copy of the data.
      *
-     * @param runsCode whether the operator allows the kept code to run
+     * @param runsCode whether the operator allows the stored code to run
      */
     public MachineState restored(boolean runsCode) {
         List<Kept> relabelled = kept.stream()

@@ -6,7 +6,7 @@ import io.cairn.store.model.ByteWriter;
 import java.util.OptionalLong;
 
 /**
- * Why the state machine runs neither commands nor timers.
+ * A suspension of the state machine, during which it runs neither commands nor timers.
  *
  * @param index the entry at which the suspension began
  * @param diverged true if the peers' data differs, false if a call stalled and the data is equal
@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  */
 public record Suspension(long index, long timeMillis, boolean diverged, WriteSet fence, OptionalLong chosen) {
     /**
-     * One peer's data when the suspension began. Peers that had the same data then still have, since nothing
-     * nondeterministic runs meanwhile.
+     * Identifies one peer's data at the start of the suspension. Peers that had the same data then keep the same data,
+     * because nothing nondeterministic runs during a suspension.
      */
     public record Copy(long fingerprint, long revision, long sequence) {}
 
@@ -24,7 +24,7 @@ public record Suspension(long index, long timeMillis, boolean diverged, WriteSet
         return new Suspension(index, timeMillis, false, WriteSet.NONE, OptionalLong.empty());
     }
 
-    /** Whether another copy was chosen, so that a peer with this one must fetch it. */
+    /** Returns whether a different copy was chosen, so that a peer with the given copy must fetch the chosen one. */
     public boolean discards(Copy copy) {
         return chosen.isPresent() && chosen.getAsLong() != copy.fingerprint();
     }
@@ -34,7 +34,7 @@ public record Suspension(long index, long timeMillis, boolean diverged, WriteSet
         chosen.ifPresent(out::writeFixed64);
     }
 
-    /** Reads to the end of the row. */
+    /** Reads a suspension, which must be the last field of its row. */
     static Suspension read(ByteReader in) {
         return new Suspension(
                 in.readVarint(),

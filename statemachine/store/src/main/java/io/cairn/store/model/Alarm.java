@@ -3,11 +3,11 @@ package io.cairn.store.model;
 /**
  * A condition that makes a member, and thus the cluster, reject certain commands.
  *
- * @param member id of the member that raised it; not validated, as in etcd
+ * @param member ID of the member that raised it; not validated, as in etcd
  * @param automatic raised and cleared by a peer's own monitoring rather than by an operator
  */
 public record Alarm(long member, Type type, boolean automatic) {
-    /** Ordinals serve as codes, so only append new constants. */
+    /** The kinds of alarms. The ordinals are persisted, so only append new constants. */
     public enum Type {
         /** Out of space: only commands that grow the store are rejected. */
         NOSPACE,

@@ -8,41 +8,50 @@ import java.util.stream.Stream;
 /**
  * The last report of one backup schedule to the cluster. Times come from the schedule's clock, not a peer's.
  *
- * @param schedule tells schedules apart by the location that they save to
- * @param verifiedMillis creation time of the newest verified backup, in epoch milliseconds; 0 if none
- * @param intervalMillis the backup interval; 0 if no backups are expected
+ * @param schedule the ID of the schedule, which is derived from the location that it saves to
+ * @param verifiedMillis creation time of the newest verified backup, in epoch milliseconds, or 0 if none
+ * @param intervalMillis the backup interval, or 0 if no backups are expected
  * @param continuous whether the Raft log is archived too
- * @param name what the operator calls the schedule; empty if it was last reported before cluster version 7
+ * @param name the name that the operator gave the schedule, or empty if it was last reported before cluster version 7
  */
 public record BackupStatus(long schedule, long verifiedMillis, long intervalMillis, boolean continuous, String name) {
-    /** As the schedule of a report without an interval, ends all schedules. */
+    /** The schedule ID that stands for all schedules. A report with this ID and no interval ends all schedules. */
     public static final long ALL = 0;
 
     public static final BackupStatus NONE = new BackupStatus(ALL, 0, 0, false);
 
-    /** Each is part of the cluster's metadata. Peers refuse a further schedule; one that is applied nevertheless replaces the one that is most overdue. */
+    /**
+     * The maximum number of schedules, which are stored in the cluster metadata. Peers reject a further schedule. If
+     * one is applied nevertheless, it replaces the most overdue schedule.
+     */
     public static final int SCHEDULES_MAX = 16;
 
     private static final int CONTINUOUS = 1;
     private static final int NAMED = 2;
 
-    /** Schedules that have ended come last, the newest backup first. */
+    /**
+     * Sorts active schedules by when they become overdue. Schedules that have ended come last, the newest backup first.
+     */
     private static final Comparator<BackupStatus> MOST_URGENT_FIRST =
             Comparator.comparing(BackupStatus::hasEnded).thenComparingLong(BackupStatus::urgency);
 
-    /** @throws IllegalArgumentException if the time or the interval is negative */
+    /**
+     * Validates the times.
+     *
+     * @throws IllegalArgumentException if the time or the interval is negative
+     */
     public BackupStatus {
         if (verifiedMillis < 0 || intervalMillis < 0) {
             throw new IllegalArgumentException("negative time");
         }
     }
 
-    /** A report without a name. */
+    /** Creates a report without a name. */
     public BackupStatus(long schedule, long verifiedMillis, long intervalMillis, boolean continuous) {
         this(schedule, verifiedMillis, intervalMillis, continuous, "");
     }
 
-    /** The name, or a stand-in that the client accepts as well. */
+    /** Returns the name of the schedule or, if it has none, a placeholder that the client also accepts as its name. */
     public String label() {
         return name.isEmpty() ? "unnamed-" + Long.toHexString(schedule) : name;
     }
@@ -51,12 +60,15 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
         return intervalMillis == 0;
     }
 
-    /** A backup is reported once it is two intervals old. */
+    /** Returns the sort key. An active schedule becomes overdue when its newest backup is two intervals old. */
     private long urgency() {
         return hasEnded() || verifiedMillis == 0 ? -verifiedMillis : verifiedMillis + 2 * intervalMillis;
     }
 
-    /** Returns the schedules after this report. A report without a verified backup keeps the schedule's previous one. */
+    /**
+     * Returns the schedules after this report. A report without a verified backup keeps the time of the schedule's
+     * previous backup.
+     */
     public List<BackupStatus> applyTo(List<BackupStatus> before) {
         Predicate<BackupStatus> concerned = old -> old.schedule == schedule || schedule == ALL && hasEnded();
         long previous = before.stream()
@@ -75,7 +87,10 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
                 .toList();
     }
 
-    /** The schedule that is overdue first, so that no other one hides it. It counts as continuous if any is. */
+    /**
+     * Returns the schedule that becomes overdue first, so that a healthy schedule cannot hide it. The result is marked
+     * as continuous if any schedule is continuous.
+     */
     public static BackupStatus mostUrgent(List<BackupStatus> schedules) {
         BackupStatus first = schedules.stream().min(MOST_URGENT_FIRST).orElse(NONE);
         return new BackupStatus(
@@ -85,7 +100,7 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
                 schedules.stream().anyMatch(BackupStatus::continuous));
     }
 
-    /** Age of the newest verified backup; -1 if there is none. */
+    /** Returns the age of the newest verified backup in milliseconds, or -1 if there is none. */
     public long ageMillis(long nowMillis) {
         return verifiedMillis == 0 ? -1 : Math.max(0, nowMillis - verifiedMillis);
     }

@@ -1,13 +1,16 @@
 package io.cairn.store.model;
 
 /**
- * How far a reader has come.
+ * The progress of a reader.
  *
- * @param after the reader needs no record whose sequence number is at most this
- * @param checked the reader accepts the trims and deletions that happened up to this sequence number
+ * @param after the sequence number up to which the reader needs no more records
+ * @param checked the sequence number up to which trims and deletions have been checked or accepted
  */
 public record Bookmark(long after, long checked) {
-    /** Returns this bookmark once it is known that nothing concerned its reader up to the given sequence number. */
+    /**
+     * Returns this bookmark advanced to a sequence number. Call only if no record or removal up to that number affects
+     * the reader.
+     */
     public Bookmark advancedTo(long sequence) {
         return new Bookmark(Math.max(after, sequence), Math.max(checked, sequence));
     }

@@ -8,7 +8,7 @@ import java.util.List;
 
 /** A growable buffer for the primitives of Cairn's formats; see {@link ByteReader}. Not thread-safe. */
 public final class ByteWriter {
-    /** A small put with its key fits without growing. */
+    /** The default capacity, which is enough for a small put and its key. */
     private static final int INITIAL_CAPACITY = 256;
 
     private byte[] buffer;
@@ -18,12 +18,16 @@ public final class ByteWriter {
         this(INITIAL_CAPACITY);
     }
 
-    /** @param capacity initial size in bytes; output that fills the buffer exactly is returned without a copy */
+    /**
+     * Creates an empty buffer.
+     *
+     * @param capacity initial size in bytes; output that fills the buffer exactly is returned without a copy
+     */
     public ByteWriter(int capacity) {
         buffer = new byte[capacity];
     }
 
-    /** The size that {@link #writeBytes} produces for a value of the given length. */
+    /** Returns the size that {@link #writeBytes} produces for a value of the given length. */
     public static int sizeOf(int bytes) {
         int size = 1 + bytes;
         for (int rest = bytes >>> 7; rest != 0; rest >>>= 7) {
@@ -38,7 +42,7 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Base 128, least significant group first; a negative number takes 10 bytes. */
+    /** Writes a number in base 128, least significant group first. A negative number takes 10 bytes. */
     public ByteWriter writeVarint(long value) {
         long rest = value;
         while ((rest & ~0x7FL) != 0) {
@@ -48,7 +52,7 @@ public final class ByteWriter {
         return writeByte((int) rest);
     }
 
-    /** Eight bytes, most significant first. */
+    /** Writes eight bytes, most significant first. */
     public ByteWriter writeFixed64(long value) {
         reserve(Long.BYTES);
         for (int shift = 56; shift >= 0; shift -= 8) {
@@ -57,12 +61,12 @@ public final class ByteWriter {
         return this;
     }
 
-    /** Length as a varint, then the bytes. */
+    /** Writes the length as a varint, followed by the bytes. */
     public ByteWriter writeBytes(Bytes bytes) {
         return writeArray(bytes.unsafeArray());
     }
 
-    /** The buffer's remaining bytes, without their length. Does not move its position. */
+    /** Writes the buffer's remaining bytes without a length prefix. Does not change the buffer's position. */
     public ByteWriter writeRaw(ByteBuffer bytes) {
         reserve(bytes.remaining());
         bytes.get(bytes.position(), buffer, length, bytes.remaining());
@@ -74,7 +78,7 @@ public final class ByteWriter {
         return writeArray(text.getBytes(StandardCharsets.UTF_8));
     }
 
-    /** The count as a varint, then each text. */
+    /** Writes the count as a varint, followed by each text. */
     public ByteWriter writeTexts(List<String> texts) {
         writeVarint(texts.size());
         texts.forEach(this::writeText);

@@ -20,7 +20,10 @@ import java.util.stream.Collectors;
 public record CheckStatus(long index, long begunMillis, List<Report> reports, int incomplete, long completeMillis) {
     public static final CheckStatus NONE = new CheckStatus(0, 0, List.of(), 0, 0);
 
-    /** Raised when hashes differ and no majority agrees. 0 is etcd's member id for the whole cluster. */
+    /**
+     * The alarm that is raised when hashes differ and no majority agrees. In etcd, the member ID 0 stands for the whole
+     * cluster.
+     */
     public static final Alarm DISPUTE = new Alarm(0, Alarm.Type.CORRUPT, true);
 
     public CheckStatus {
@@ -47,7 +50,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
             out.writeVarint(Integer.toUnsignedLong(hash)).writeText(note);
         }
 
-        /** The inverse of {@link #write}. */
+        /** Reads a report that {@link #write} wrote. */
         public static Report read(ByteReader in) {
             return new Report(in.readFixed64(), in.readByte() != 0, (int) in.readVarint(), in.readText());
         }
@@ -59,7 +62,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
     }
 
     /**
-     * The status with one more report.
+     * Returns the status with one more report.
      *
      * @param members the IDs of the members that must report for the check to be complete
      */
@@ -73,24 +76,24 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
         return complete ? new CheckStatus(index, begunMillis, all, 0, begunMillis) : next;
     }
 
-    /** Empty if the member has not reported on the newest check. */
+    /** Returns a member's report for the newest check, or empty if the member has not reported. */
     public Optional<Report> report(long member) {
         return reports.stream().filter(report -> report.member() == member).findFirst();
     }
 
-    /** The hashes of the newest check, by member id. */
+    /** Returns the hashes of the newest check, by member ID. */
     public Map<Long, Integer> hashes() {
         return reports.stream()
                 .filter(report -> !report.damaged())
                 .collect(Collectors.toMap(Report::member, Report::hash));
     }
 
-    /** Whether a check has been started and the newest check is complete. */
+    /** Returns whether a check has been started and the newest check is complete. */
     public boolean isComplete() {
         return index > 0 && incomplete == 0;
     }
 
-    /** Age of the last complete check; -1 if there is none. */
+    /** Returns the age of the last complete check in milliseconds, or -1 if there is none. */
     public long ageMillis(long nowMillis) {
         return completeMillis == 0 ? -1 : Math.max(0, nowMillis - completeMillis);
     }

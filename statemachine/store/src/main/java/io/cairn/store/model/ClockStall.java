@@ -4,18 +4,23 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * A period in which the cluster's time stood still, because its clocks were behind the time of an earlier entry. Either
- * that entry's time was wrong or the clocks were, so no moment of the period tells which writes came before it.
+ * A period in which the cluster time did not advance, because the peers' clocks were behind the time of an earlier
+ * entry. Either that entry's time or the clocks were wrong, so it is unknown which writes precede a given time in the
+ * period.
  *
- * @param stoppedMillis the time that all entries of the period got
- * @param earliestMillis the earliest time that the clocks showed in it
- * @param latestMillis the time of the first entry after it; {@link Long#MAX_VALUE} while there is none
- * @param firstRevision the revision before it
- * @param lastRevision the last revision in it
+ * @param stoppedMillis the time that was assigned to all entries of the period
+ * @param earliestMillis the earliest time that the clocks showed during the period
+ * @param latestMillis the time of the first entry after the period, or {@link Long#MAX_VALUE} while the stall is
+ *     ongoing
+ * @param firstRevision the revision before the period
+ * @param lastRevision the last revision in the period
  */
 public record ClockStall(
         long stoppedMillis, long earliestMillis, long latestMillis, long firstRevision, long lastRevision) {
-    /** The cluster's time is sampled with a timeout of one second, so a new leader's may be behind by less than this. */
+    /**
+     * How far the clocks may be behind before a stall is recorded. The cluster time is sampled with a timeout of one
+     * second, so a new leader's time may be behind by less than this tolerance.
+     */
     public static final Duration TOLERANCE = Duration.ofSeconds(2);
 
     public boolean isOver() {
@@ -26,9 +31,9 @@ public record ClockStall(
         return earliestMillis <= time.toEpochMilli() && time.toEpochMilli() < latestMillis;
     }
 
-    /** Explains to an operator why a time is ambiguous, and between which revisions. */
+    /** Returns a message for an operator that explains why a time is ambiguous, and names the candidate revisions. */
     public String explain(Instant time, long low, long high) {
-        return time + " is ambiguous, because a wrong clock made the cluster's time stand still at "
+        return time + " is ambiguous, because a wrong clock stalled the cluster time at "
                 + Instant.ofEpochMilli(stoppedMillis) + "; the candidates are the revisions " + low + " to " + high;
     }
 }

@@ -16,7 +16,9 @@ public record Configuration(List<Participant> current, List<Participant> previou
     public static final Configuration EMPTY = new Configuration(List.of(), List.of());
 
     /**
-     * @param id Raft id, never 0
+     * A voter or listener in the Raft configuration.
+     *
+     * @param id Raft ID, never 0
      * @param address host:port of the peer port
      */
     public record Participant(long id, String address, boolean voter) {}
@@ -30,12 +32,12 @@ public record Configuration(List<Participant> current, List<Participant> previou
         return previous.isEmpty();
     }
 
-    /** The ids of the current voters and listeners. */
+    /** Returns the IDs of the current voters and listeners. */
     public List<Long> memberIds() {
         return current.stream().map(Participant::id).toList();
     }
 
-    /** The ids of the voters, during joint consensus of both configurations. */
+    /** Returns the IDs of the voters. During joint consensus, these are the voters of both configurations. */
     public List<Long> voterIds() {
         return Stream.concat(current.stream(), previous.stream())
                 .filter(Participant::voter)
@@ -44,17 +46,17 @@ public record Configuration(List<Participant> current, List<Participant> previou
                 .toList();
     }
 
-    /** Whether the peer is in the current or the previous configuration. */
+    /** Returns whether the peer is in the current or the previous configuration. */
     public boolean includes(long id) {
         return current.stream().anyMatch(p -> p.id() == id) || previous.stream().anyMatch(p -> p.id() == id);
     }
 
-    /** Whether the peer is a voter in the current or the previous configuration. */
+    /** Returns whether the peer is a voter in the current or the previous configuration. */
     public boolean hasVoter(long id) {
         return Stream.concat(current.stream(), previous.stream()).anyMatch(p -> p.id() == id && p.voter());
     }
 
-    /** The host:port of a peer in the current or the previous configuration; empty if it is in neither. */
+    /** Returns the host:port of a peer in the current or the previous configuration, or empty if it is in neither. */
     public Optional<String> address(long id) {
         return Stream.concat(current.stream(), previous.stream())
                 .filter(p -> p.id() == id)
@@ -62,7 +64,10 @@ public record Configuration(List<Participant> current, List<Participant> previou
                 .findFirst();
     }
 
-    /** Whether these peers include a majority of the voters; during joint consensus, of both sets of voters. */
+    /**
+     * Returns whether these peers include a majority of the voters. During joint consensus, they must include a
+     * majority of both sets of voters.
+     */
     public boolean isMajority(Set<Long> peers) {
         return isMajority(current, peers) && (isStable() || isMajority(previous, peers));
     }

@@ -12,7 +12,7 @@ public enum CrashPoint {
     /** The new identity is on disk under a temporary name. */
     IDENTITY_WRITTEN,
     IDENTITY_RENAMED,
-    /** The founding members are fixed on this peer; there is no Raft log yet. */
+    /** The initial members are fixed on this peer, but there is no Raft log yet. */
     FOUNDERS_ADOPTED,
     /** The Raft log exists; the identity does not record that yet. */
     LOG_FORMED,

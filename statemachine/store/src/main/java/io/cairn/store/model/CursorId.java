@@ -3,10 +3,14 @@ package io.cairn.store.model;
 /**
  * Identifies a named cursor. Cursors with the same name on different logs are independent.
  *
- * @param name follows the rules for the name of a log
+ * @param name the name of the cursor, which follows the rules for the name of a log
  */
 public record CursorId(LogSelector logs, String name) {
-    /** @throws IllegalArgumentException if the name is invalid */
+    /**
+     * Validates the name.
+     *
+     * @throws IllegalArgumentException if the name is invalid
+     */
     public CursorId {
         LogInfo.checkName(name);
     }

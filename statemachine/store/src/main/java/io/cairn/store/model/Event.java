@@ -16,12 +16,12 @@ public record Event(KeyValue kv, boolean deleted) {
         return kv.key();
     }
 
-    /** The revision of the change; events of one revision belong together. */
+    /** Returns the revision of the change; events of one revision belong together. */
     public long revision() {
         return kv.modRevision();
     }
 
-    /** Whether this change created the key, so that there is no previous value. */
+    /** Returns whether this change created the key, so that there is no previous value. */
     public boolean isCreation() {
         return !deleted && kv.createRevision() == kv.modRevision();
     }

@@ -32,6 +32,10 @@ public sealed interface Events {
      */
     record Large(long revision) implements Events {}
 
-    /** @param revision the oldest revision still available */
+    /**
+     * The requested revisions have been compacted.
+     *
+     * @param revision the oldest revision still available
+     */
     record Compacted(long revision) implements Events {}
 }

@@ -2,7 +2,9 @@ package io.cairn.store.model;
 
 import org.jspecify.annotations.Nullable;
 
-/** A bug or corruption has left the state unknown; the process must stop with this one-line message. */
+/**
+ * Signals that a bug or corruption has left the state unknown. The process must stop and report the one-line message.
+ */
 public final class FaultException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -28,7 +30,7 @@ public final class FaultException extends RuntimeException {
         return new FaultException(message, cause, true);
     }
 
-    /** Whether the cause is the store's files or the underlying disk. */
+    /** Returns whether the cause is the store's files or the underlying disk. */
     public boolean isDamage() {
         return damage;
     }

@@ -6,10 +6,10 @@ import java.util.List;
  * A slot in the cluster for a peer that an operator added. It is kept after the join, to identify the data directory
  * that claimed it, and removed with the member.
  *
- * @param id the id that the peer will have, never 0
- * @param name what the operator called it; may be empty. The peer publishes its own name when it joins
+ * @param id the ID that the peer will have, never 0
+ * @param name the name that the operator gave the member; may be empty. The peer publishes its own name when it joins
  * @param learner whether it was added as a learner, which does not vote until promoted
- * @param claim random id of the data directory that claimed the slot; 0 if unclaimed
+ * @param claim random ID of the data directory that claimed the slot, or 0 if unclaimed
  */
 public record Invitation(long id, String name, List<String> peerUrls, boolean learner, long claim) {
     public Invitation {

@@ -8,7 +8,7 @@ import io.cairn.common.Bytes;
  * @param createRevision revision of the put that last created the key
  * @param modRevision revision of this change
  * @param version number of puts since creation, starting at 1
- * @param lease id of the attached lease; 0 if none
+ * @param lease ID of the attached lease; 0 if none
  */
 public record KeyValue(Bytes key, long createRevision, long modRevision, long version, Bytes value, long lease) {
     public KeyValue withoutValue() {

@@ -6,14 +6,14 @@ package io.cairn.store.model;
  * @param id any number but 0
  * @param ttlSeconds the granted TTL, at least 1
  * @param granted the index of the Raft log entry that granted the lease; distinguishes it from an earlier lease with
- *     the same id
+ *     the same ID
  */
 public record Lease(long id, long ttlSeconds, long granted) {
     /**
      * The lease that marks a migration in progress. While a cluster has this lease, no other lease expires, because an
-     * expiry would be a local write, after which the cluster could no longer follow the cluster that it was imported
-     * from. Only an import creates this lease: no client's grant has the index 0. {@code cairn migrate} renews the
-     * lease and revokes it when the migration ends; the TTL of one hour leaves time to start that command by hand.
+     * expiry would be a local write, after which the cluster could no longer replicate the cluster that it was imported
+     * from. Only an import creates this lease, because no client's grant has the index 0. {@code cairn migrate} renews
+     * the lease and revokes it when the migration ends. The TTL of one hour leaves time to start that command manually.
      */
     public static final Lease MIGRATION = new Lease(0x6d696772617465L, 3600, 0);
 }

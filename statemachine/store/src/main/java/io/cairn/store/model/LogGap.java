@@ -1,23 +1,29 @@
 package io.cairn.store.model;
 
 /**
- * Why a reader cannot go on without missing records.
+ * The reason why a reader cannot continue without missing records.
  *
- * @param log the name of the log; empty if the kind concerns no particular log
+ * @param log the name of the log, or empty if the kind concerns no particular log
  * @param number see {@link Kind}
  */
 public record LogGap(Kind kind, String log, long number) {
-    /** Ordinals serve as codes, so only append new constants. */
+    /** The kinds of gaps. The ordinals are persisted, so only append new constants. */
     public enum Kind {
         /** Unread records were trimmed. The number is the first position that was kept. */
         TRIMMED,
         /** The log was deleted. */
         DELETED,
-        /** Logs were deleted, and too many to remember which. */
+        /** So many logs were deleted that the store no longer knows whether the reader is affected. */
         FORGOTTEN,
-        /** The reader has come to records that a restore has lost. The number is the last sequence number before them. */
+        /**
+         * The reader has read records that were lost in a restore. The number is the last sequence number before those
+         * records.
+         */
         RESTORED,
-        /** The reader is beyond the end, so its place is in another cluster. The number is the last sequence number. */
+        /**
+         * The reader is beyond the last sequence number, so its bookmark comes from another cluster. The number is the
+         * last sequence number.
+         */
         BEYOND_END,
         /** The reader starts beyond the end of a log. The number is the log's next position. */
         WRONG_POSITION

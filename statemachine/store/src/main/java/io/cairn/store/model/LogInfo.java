@@ -27,7 +27,7 @@ public record LogInfo(String name, long first, long next, long bytes, Retention 
         return name;
     }
 
-    /** Whether {@link #checkName} accepts the name. */
+    /** Returns whether {@link #checkName} accepts the name. */
     public static boolean isName(String name) {
         for (int i = 0; i < name.length(); i++) {
             if (Character.isISOControl(name.charAt(i))) {

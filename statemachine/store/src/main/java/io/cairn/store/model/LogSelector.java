@@ -9,7 +9,11 @@ import io.cairn.statemachine.KeyRange;
  * @param text the name of the log, or the prefix, which may be empty
  */
 public record LogSelector(String text, boolean isPrefix) {
-    /** @throws IllegalArgumentException unless {@link #isValid} */
+    /**
+     * Validates the name or prefix.
+     *
+     * @throws IllegalArgumentException unless {@link #isValid}
+     */
     public LogSelector {
         if (!isPrefix || !text.isEmpty()) {
             LogInfo.checkName(text);
@@ -32,12 +36,12 @@ public record LogSelector(String text, boolean isPrefix) {
         return isPrefix ? log.startsWith(text) : log.equals(text);
     }
 
-    /** Whether a log can match both selectors. */
+    /** Returns whether a log can match both selectors. */
     public boolean overlaps(LogSelector other) {
         return matches(other.text) || other.matches(text);
     }
 
-    /** The keys whose permissions apply to these logs. */
+    /** Returns the keys whose permissions apply to these logs. */
     public KeyRange range() {
         return isPrefix ? KeyRange.prefix(Bytes.utf8(text)) : KeyRange.single(Bytes.utf8(text));
     }

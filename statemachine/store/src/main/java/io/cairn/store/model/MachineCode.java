@@ -4,18 +4,21 @@ import io.cairn.common.Bytes;
 import java.util.HexFormat;
 
 /**
- * Identifies the code of a state machine that the cluster keeps.
+ * Identifies state machine code that is stored in the cluster.
  *
- * @param checksum the SHA-256 of the file that the code was read from, in hexadecimal; operators refer to it by this. After a restore it is the digest, since nothing proves that the jar in a backup was made from that file
- * @param digest the SHA-256 of the jar that is kept, which was compiled or repacked from that file
- * @param bytes the size of that jar
- * @param claimedChecksum after a restore, the checksum that the backup gave; otherwise empty. It must never be shown, or decide that the jar runs
+ * @param checksum the SHA-256 of the file that the code was read from, in hexadecimal. Operators refer to the code by
+ *     this value. After a restore it equals the digest, because nothing proves that the jar in a backup was built from
+ *     that file.
+ * @param digest the SHA-256 of the stored jar, which was compiled or repackaged from that file
+ * @param bytes the size of the stored jar
+ * @param claimedChecksum the checksum that the backup recorded if the code was restored, and otherwise empty. It is
+ *     unverified, so it must never be shown or used to decide that the jar may run.
  */
 public record MachineCode(String name, int version, String checksum, Bytes digest, int bytes, String claimedChecksum) {
-    /** The jar is stored in chunks of this size, so that none of them holds up other writes. */
+    /** The jar is stored in chunks of this size, so that no single write delays other writes. */
     public static final int CHUNK_BYTES = 256 << 10;
 
-    /** Enough digits to tell the builds of one state machine apart. */
+    /** The length of an abbreviated checksum, which is enough to distinguish the builds of one state machine. */
     private static final int CHECKSUM_DIGITS_SHOWN = 12;
 
     /** Describes code that this cluster has read from a file. */
@@ -23,7 +26,7 @@ public record MachineCode(String name, int version, String checksum, Bytes diges
         this(name, version, checksum, digest, bytes, "");
     }
 
-    /** The same code in a restored cluster. Idempotent. */
+    /** Returns the description of this code in a restored cluster. Idempotent. */
     public MachineCode restored() {
         return new MachineCode(
                 name,
@@ -34,12 +37,18 @@ public record MachineCode(String name, int version, String checksum, Bytes diges
                 claimedChecksum.isEmpty() ? checksum : claimedChecksum);
     }
 
-    /** Compares what is stored as the checksum, as Cairn 1.0 does. */
+    /**
+     * Returns whether the checksum and the claimed checksum are both equal. Cairn 1.0 compares them as one stored
+     * string.
+     */
     public boolean hasChecksumsOf(MachineCode other) {
         return checksum.equals(other.checksum) && claimedChecksum.equals(other.claimedChecksum);
     }
 
-    /** Whether the code is said to come from the file with this checksum. That is enough to run the file in its place. */
+    /**
+     * Returns whether the code claims to come from the file with this checksum. The claim is enough to run that file
+     * instead of the stored jar.
+     */
     public boolean claimsToBeFrom(String fileChecksum) {
         return fileChecksum.equals(claimedChecksum.isEmpty() ? checksum : claimedChecksum);
     }
@@ -53,7 +62,10 @@ public record MachineCode(String name, int version, String checksum, Bytes diges
         return checksum.substring(0, Math.min(checksum.length(), CHECKSUM_DIGITS_SHOWN));
     }
 
-    /** A claimed checksum follows the checksum after a space, so that the format of cluster version 6 can hold it. */
+    /**
+     * Writes this description. A claimed checksum is appended to the checksum after a space, so that it fits into the
+     * format of cluster version 6.
+     */
     public void write(ByteWriter out) {
         out.writeText(name)
                 .writeVarint(version)

@@ -4,19 +4,29 @@ import io.cairn.statemachine.Rejection;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** A call of the state machine exceeded a limit, or failed earlier with an exception of which only the text is left. */
+/**
+ * Signals that a call of the state machine exceeded a limit, or stands for an earlier exception of which only the text
+ * was stored.
+ */
 public final class MachineFailure extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    /** The packages whose frames say nothing about where the application's code went wrong. */
+    /** The packages whose stack frames do not show where the application's code failed. */
     private static final Pattern LIBRARY =
             Pattern.compile("(java|jdk|sun|com\\.sun|kotlin|(com\\.fasterxml|tools)\\.jackson|org\\.rocksdb"
                     + "|io\\.cairn\\.(common|json|junit|server|shaded|statemachine|store))\\..*");
 
-    /** Leaves room for the line of code within the length of a {@link Rejection}'s reason. */
+    /**
+     * The maximum length of a message, which leaves room for the source location within the length of a
+     * {@link Rejection}'s reason.
+     */
     private static final int MESSAGE_LENGTH_MAX = 350;
 
-    /** @param stack where the state machine was; may be empty */
+    /**
+     * Creates a failure with the given stack trace.
+     *
+     * @param stack the stack trace of the state machine, which may be empty
+     */
     public MachineFailure(String message, StackTraceElement... stack) {
         super(message);
         setStackTrace(stack);
@@ -29,7 +39,7 @@ public final class MachineFailure extends RuntimeException {
         try {
             return describeUnguarded(thrown);
         } catch (RuntimeException | Error faultyMethod) {
-            // The methods of the exception are the state machine's code too.
+            // The state machine may have overridden the exception's methods, so they can throw too.
             return thrown.getClass().getName();
         }
     }

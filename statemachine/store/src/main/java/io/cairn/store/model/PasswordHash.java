@@ -12,7 +12,7 @@ import java.nio.ByteBuffer;
 public record PasswordHash(Bytes bytes) {
     public static final PasswordHash NONE = new PasswordHash(Bytes.EMPTY);
 
-    /** Identifies this hash; salting makes ids differ even for the same password. 0 if there is no password. */
+    /** Identifies this hash; salting makes IDs differ even for the same password. 0 if there is no password. */
     public long id() {
         int length = bytes.length();
         return length < Long.BYTES

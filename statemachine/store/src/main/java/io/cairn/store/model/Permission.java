@@ -15,7 +15,7 @@ public record Permission(Type type, Bytes key, Bytes end) {
         READWRITE
     }
 
-    /** Whether this permission has exactly the given range, regardless of its type. */
+    /** Returns whether this permission has exactly the given range, regardless of its type. */
     public boolean hasRange(Bytes otherKey, Bytes otherEnd) {
         return key.equals(otherKey) && end.equals(otherEnd);
     }

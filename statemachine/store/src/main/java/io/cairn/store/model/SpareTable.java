@@ -8,22 +8,30 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Which learners are spares, and which voters they may replace. A spare takes over in two configuration changes: the voter is removed,
- * and then the spare is promoted. The {@link #vacancy} is recorded before the first, so that any leader can finish the second. Immutable.
+ * Records which learners are spares, and which voters they may replace. A spare takes over in two configuration
+ * changes: the voter is removed, and then the spare is promoted. The {@link #vacancy} is recorded before the first
+ * change, so that any leader can complete the second. Immutable.
  *
  * @param spares the spares, in the order in which they were marked
- * @param maintenance the ids of the members that no spare may replace
- * @param vacancy the id of the voter that a spare is replacing; 0 if there is none
- * @param voters the number of voters before that takeover, which it restores; 0 if there is none
- * @param replaced the ids of the voters that were replaced most recently, oldest first
+ * @param maintenance the IDs of the members that no spare may replace
+ * @param vacancy the ID of the voter that a spare is replacing, or 0 if there is none
+ * @param voters the number of voters before the takeover, which the takeover restores, or 0 if there is none
+ * @param replaced the IDs of the voters that were replaced most recently, oldest first
  */
 public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacancy, int voters, List<Long> replaced) {
     public static final SpareTable NONE = new SpareTable(List.of(), List.of(), 0, 0, List.of());
 
-    /** A voter that returns after this many later takeovers is told only that it was removed. */
+    /**
+     * The maximum number of replaced voters that are recorded. A voter that restarts after this many later takeovers
+     * learns only that it was removed.
+     */
     private static final int REPLACED_MAX = 16;
 
-    /** @param afterMillis how long a voter must be down before this spare replaces it; positive */
+    /**
+     * A learner that may replace a voter.
+     *
+     * @param afterMillis how long a voter must be down before this spare replaces it; positive
+     */
     public record Spare(long id, long afterMillis) {}
 
     public SpareTable {
@@ -36,7 +44,12 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
         return spares.stream().filter(spare -> spare.id() == id).findFirst();
     }
 
-    /** @param afterMillis 0 to make the member an ordinary learner */
+    /**
+     * Returns the table with a member marked as a spare.
+     *
+     * @param afterMillis how long a voter must be down before the spare replaces it, or 0 to make the member an
+     *     ordinary learner
+     */
     public SpareTable withSpare(long id, long afterMillis) {
         List<Spare> next = new ArrayList<>(spares);
         next.removeIf(spare -> spare.id() == id);
@@ -55,7 +68,11 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
         return new SpareTable(spares, next, vacancy, voters, replaced);
     }
 
-    /** @param voter 0 to close the vacancy */
+    /**
+     * Returns the table with a takeover in progress.
+     *
+     * @param voter the voter to replace, or 0 to close the vacancy
+     */
     public SpareTable withVacancy(long voter, Configuration now) {
         return new SpareTable(
                 spares, maintenance, voter, voter == 0 ? 0 : now.voterIds().size(), replaced);
@@ -77,8 +94,8 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
     }
 
     /**
-     * Follows a takeover through the configurations. Once the voter has left, the vacancy closes when the cluster has as many voters as before,
-     * or no spare is left to fill it.
+     * Returns the table after a configuration change, which may advance a takeover. Once the voter has left, the
+     * vacancy closes when the cluster has as many voters as before, or no spare is left to fill it.
      */
     public SpareTable after(Configuration before, Configuration next) {
         if (vacancy == 0 || next.includes(vacancy)) {

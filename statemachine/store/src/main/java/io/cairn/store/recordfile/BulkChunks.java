@@ -8,13 +8,16 @@ import java.util.Optional;
 
 /** Chooses the chunks of an entry that go to a record file. All other chunks are cheaper or smaller in RocksDB. */
 final class BulkChunks {
-    /** Each read of a chunk opens its file, which is worth it only for a chunk of some size. */
+    /**
+     * The minimum size of a chunk in a record file. Each read of a chunk opens its file, which is too expensive for
+     * smaller chunks.
+     */
     static final int CHUNK_BYTES_MIN = 4 << 10;
 
     /** An append to a record file costs an fsync, which takes about as long as RocksDB needs for this many bytes. */
     static final int ENTRY_BYTES_MIN = 128 << 10;
 
-    /** A chunk is judged by this many samples, at even distances. */
+    /** The number of evenly spaced samples that are used to estimate whether a chunk is compressible. */
     private static final int SAMPLES = 4;
 
     private static final int SAMPLE_BYTES = 64;
@@ -47,7 +50,10 @@ final class BulkChunks {
         return chunks;
     }
 
-    /** Record files are not compressed, so whatever RocksDB could compress stays there. */
+    /**
+     * Returns whether the samples of a chunk look incompressible. Record files are not compressed, so compressible
+     * chunks stay in RocksDB.
+     */
     private static boolean seemsIncompressible(byte[] chunk) {
         boolean[] seen = new boolean[1 << Byte.SIZE];
         int distinct = 0;

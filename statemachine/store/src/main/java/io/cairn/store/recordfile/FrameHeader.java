@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param key the key of the chunk's row
  */
 record FrameHeader(Bytes key, int length, int checksum) {
-    /** A prefix, the id of a log and a position. */
+    /** The length of a chunk's key, which consists of a prefix byte, the ID of the log and a position. */
     private static final int KEY_BYTES = 1 + 2 * Long.BYTES;
 
     static final int BYTES = KEY_BYTES + 3 * Integer.BYTES;
@@ -42,7 +42,7 @@ record FrameHeader(Bytes key, int length, int checksum) {
         return out.putInt(checksum(out.array(), out.position())).array();
     }
 
-    /** Returns null if the header is corrupt. */
+    /** Decodes a header, or returns null if it is corrupt. */
     static @Nullable FrameHeader decode(byte[] bytes) {
         ByteBuffer in = ByteBuffer.wrap(bytes);
         byte[] key = new byte[KEY_BYTES];

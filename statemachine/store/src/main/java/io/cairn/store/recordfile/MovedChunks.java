@@ -16,9 +16,9 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * The chunks that were still live when their record file was deleted. They are local rows of the records family, which RocksDB keeps in
- * its blob files. Their pointers stay as they are, because only the apply thread may write the row of a chunk. The first of the two rows
- * lets the moved chunks be listed without being read.
+ * The chunks that were still live when their record file was deleted. They are local rows of the records family, which
+ * RocksDB keeps in its blob files. Their pointers stay as they are, because only the apply thread may write the row of
+ * a chunk. Each chunk has two rows, so that the moved chunks can be listed without reading their contents.
  *
  * <pre>
  * 'q' pointer    the key of the chunk's own row
@@ -29,7 +29,10 @@ public record MovedChunks(RocksDB rocks, ColumnFamilyHandle records) {
     private static final byte INDEX_PREFIX = 'q';
     private static final byte CHUNK_PREFIX = 'r';
 
-    /** Reads the newest state, because the chunk may have been moved after the caller's view was taken. */
+    /**
+     * Reads a moved chunk from the newest state, because the chunk may have been moved after the caller's view was
+     * taken.
+     */
     byte[] read(RecordPointer pointer) {
         try {
             byte[] chunk = rocks.get(records, key(CHUNK_PREFIX, pointer));

@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to the newest record file until it is full or another thread seals it. The apply thread never waits for that other thread,
- * which in turn waits for the append in progress, but not for its fsync.
+ * Appends to the newest record file until it is full or another thread seals it. The apply thread never waits for the
+ * sealing thread. The sealing thread waits for the append in progress, but not for its fsync.
  */
 final class RecordAppender {
     /** A file is deleted as a whole, so its size is the granularity at which a log with a retention frees disk space. */
@@ -27,19 +27,24 @@ final class RecordAppender {
     /** Large enough to amortize system calls, and small enough to stay in the CPU cache. */
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** A write that takes this long is on a disk that hangs. */
+    /** If a write takes this long, the disk is assumed to hang. */
     private static final Duration APPEND_TIMEOUT = Duration.ofMinutes(10);
 
     private sealed interface State {}
 
     private record Open(RecordFileWriter file) implements State {}
 
-    /** Each instance is a state of its own, so that a thread that seals notices any append in between. */
+    /**
+     * No file is open. Instances are compared by identity, so that a sealing thread detects any append that happened in
+     * the meantime.
+     */
     private static final class Sealed implements State {}
 
     private record Appending(CountDownLatch done) implements State {}
 
-    /** The newest file may end with a part of a frame, so it must never be linked. */
+    /**
+     * An append has failed. The newest file may end with a partial frame, so it must never be linked into a snapshot.
+     */
     private record Failed() implements State {}
 
     private final Path directory;
@@ -47,17 +52,21 @@ final class RecordAppender {
     private final Map<Long, Integer> checksums = new ConcurrentHashMap<>();
     private final AtomicReference<State> state = new AtomicReference<>(new Sealed());
 
-    /** Allocated by the first append, which most stores never have. */
+    /** The write buffer. It is allocated by the first append, because most stores never write a record file. */
     private @Nullable ByteBuffer buffer;
 
-    /** @param sizes the sizes of the files by number, which are all sealed; updated by each append */
+    /**
+     * Creates an appender for a directory whose existing files are all sealed.
+     *
+     * @param sizes the sizes of the files by number, which each append updates
+     */
     RecordAppender(Path directory, Map<Long, Long> sizes) {
         this.directory = directory;
         this.sizes = sizes;
     }
 
     /**
-     * Appends the chunks to one file, and syncs it. Apply thread.
+     * Appends the chunks to one file, and syncs it. Runs on the apply thread.
      *
      * @param index the index of the entry, which is higher than the number of any file
      */
@@ -89,7 +98,10 @@ final class RecordAppender {
                 : new RecordFileWriter(directory, index);
     }
 
-    /** Makes later appends begin a new file. Returns a number up to which no file will change any more. Thread-safe. */
+    /**
+     * Makes later appends begin a new file. Returns a file number such that no file up to that number will change any
+     * more. Thread-safe.
+     */
     long seal() throws IOException {
         while (true) {
             State current = Objects.requireNonNull(state.get());
@@ -110,7 +122,7 @@ final class RecordAppender {
         try {
             if (!appending.done().await(APPEND_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new IOException(
-                        "a write to a record file has not ended within " + APPEND_TIMEOUT.toMinutes() + " minutes");
+                        "a write to a record file has not completed within " + APPEND_TIMEOUT.toMinutes() + " minutes");
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
@@ -124,7 +136,7 @@ final class RecordAppender {
         }
     }
 
-    /** The CRC-32C of a sealed file, if this process has written it. */
+    /** Returns the CRC-32C of a sealed file, if this process has written it. */
     @Nullable
     Integer checksum(long number) {
         return checksums.get(number);

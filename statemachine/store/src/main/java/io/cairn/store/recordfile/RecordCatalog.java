@@ -28,7 +28,10 @@ import org.rocksdb.WriteBatch;
 public record RecordCatalog(RocksDB rocks, ColumnFamilyHandle meta) {
     private static final byte[] PREFIX = (LocalRows.META_PREFIX + "record-file.").getBytes(StandardCharsets.UTF_8);
 
-    /** The size of each file, by number. A file may be longer than this, because entries that were lost in a crash appended to it. */
+    /**
+     * Returns the size of each file, by number. A file may be longer than its recorded size if entries that were lost
+     * in a crash appended to it.
+     */
     Map<Long, Long> sizes(ReadOptions options) throws RocksDBException {
         Map<Long, Long> sizes = new TreeMap<>();
         try (RocksIterator rows = rocks.newIterator(meta, options)) {
@@ -50,7 +53,7 @@ public record RecordCatalog(RocksDB rocks, ColumnFamilyHandle meta) {
     /**
      * Checks that no file is missing from the database's directory or too short, and returns the sizes by number.
      *
-     * @throws FaultException otherwise
+     * @throws FaultException if a file is missing or too short
      */
     public Map<Long, Long> verify(Path directory) throws RocksDBException {
         try (ReadOptions newest = new ReadOptions()) {
@@ -65,7 +68,10 @@ public record RecordCatalog(RocksDB rocks, ColumnFamilyHandle meta) {
         }
     }
 
-    /** Like {@link #verify}, and verifies the checksum of every chunk that the database may point to. */
+    /**
+     * Checks the files like {@link #verify}, and also verifies the checksum of every chunk that the database may point
+     * to.
+     */
     public void verifyChunks(Path directory) throws IOException, RocksDBException {
         for (Map.Entry<Long, Long> file : verify(directory).entrySet()) {
             RecordFileFormat.verify(RecordFileFormat.path(directory, file.getKey()), file.getValue(), bytes -> {});

@@ -20,17 +20,18 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * One pass that frees the space of trimmed chunks. It runs concurrently with the apply thread, but not with another pass. It spares
- * whatever an older view could still read, which for a long read such as a corruption check is only the files that existed when it began.
+ * One pass that frees the space of trimmed chunks. It runs concurrently with the apply thread, but not with another
+ * pass. It keeps all data that an older view could still read. A long read, such as a corruption check, therefore
+ * retains only the files that existed when the read began.
  */
 public final class RecordFileCollector {
     /** Which files a pass deletes. The live chunks of a deleted file are copied to RocksDB first. */
     public enum Scope {
         /** The files without live chunks. Costs about one lookup for each other file. */
         UNUSED_FILES,
-        /** Also the files that are less than half live, and the small ones if there are too many. */
+        /** The unused files, the files that are less than half live, and the small files if there are too many. */
         SPARSE_FILES,
-        /** Every file that has a trimmed chunk, and the small ones if there are too many. */
+        /** Every file that has a trimmed chunk, and the small files if there are too many. */
         ALL_GARBAGE
     }
 
@@ -41,7 +42,9 @@ public final class RecordFileCollector {
     }
 
     /**
-     * @param complete false if an older view has kept something from being looked at
+     * The result of a pass.
+     *
+     * @param complete false if an older view was open, so that some data may have been skipped
      * @param deletedRows whether moved chunks were deleted, whose space only a compaction frees
      */
     public record Result(boolean complete, boolean deletedRows) {}
@@ -58,8 +61,10 @@ public final class RecordFileCollector {
     private final boolean fragmented;
 
     /**
+     * Creates a pass.
+     *
      * @param view the options for reading the state that decides which chunks are live
-     * @param olderView RocksDB's sequence number of the newest view before that one that is still open
+     * @param olderView the RocksDB sequence number of the newest open view that is older than that state
      */
     public RecordFileCollector(RecordFiles files, ReadOptions view, OptionalLong olderView, Scope scope) {
         this.olderView = olderView;
@@ -71,7 +76,7 @@ public final class RecordFileCollector {
         this.fragmented = files.isFragmented();
     }
 
-    /** Call once. */
+    /** Runs the pass. Call this method only once. */
     public Result run(Flush flush) throws IOException, RocksDBException {
         Set<Long> obsolete = new HashSet<>();
         boolean deletedMoved;
@@ -108,7 +113,10 @@ public final class RecordFileCollector {
         return !trimmed.isEmpty();
     }
 
-    /** Moves the live chunks out of a file and returns true, unless the file is to be kept. */
+    /**
+     * Moves the live chunks out of a file and returns true, or returns false if the file has too much live data to be
+     * deleted.
+     */
     private boolean vacate(long number, long size, WriteBatch batch, WriteOptions options)
             throws IOException, RocksDBException {
         long liveBytesMax = liveBytesMax(size);
@@ -133,7 +141,7 @@ public final class RecordFileCollector {
         return true;
     }
 
-    /** The most live bytes with which a file of this size is deleted. */
+    /** Returns the maximum number of live bytes that a file of this size may have and still be deleted. */
     private long liveBytesMax(long size) {
         if (scope == Scope.UNUSED_FILES) {
             return 0;

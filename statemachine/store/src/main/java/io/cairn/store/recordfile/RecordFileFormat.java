@@ -23,7 +23,7 @@ public final class RecordFileFormat {
 
     private RecordFileFormat() {}
 
-    /** Whether this name or path is that of a record file. */
+    /** Returns whether this name or path is that of a record file. */
     public static boolean isRecordFile(String name) {
         return name.endsWith(Generations.RECORD_FILE_SUFFIX);
     }
@@ -32,7 +32,11 @@ public final class RecordFileFormat {
         return directory.resolve(String.format(Locale.ROOT, "%012d", number) + Generations.RECORD_FILE_SUFFIX);
     }
 
-    /** @throws FaultException if the chunk does not match the pointer's checksum */
+    /**
+     * Reads the chunk that a pointer refers to.
+     *
+     * @throws FaultException if the chunk does not match the pointer's checksum
+     */
     static byte[] read(Path directory, RecordPointer pointer) throws IOException {
         Path path = path(directory, pointer.file());
         byte[] chunk = new byte[pointer.length()];
@@ -55,7 +59,11 @@ public final class RecordFileFormat {
         verify(file, file.toFile().length(), bytes -> {});
     }
 
-    /** @param throttle a callback that receives the size of each frame */
+    /**
+     * Verifies the checksums of the frames in the first {@code size} bytes of a file.
+     *
+     * @param throttle a callback that receives the size of each frame
+     */
     static void verify(Path file, long size, LongConsumer throttle) throws IOException {
         long end = endOfIntactFrames(file, 0, size, throttle);
         if (end != size) {
@@ -81,7 +89,10 @@ public final class RecordFileFormat {
         }
     }
 
-    /** Returns null unless an intact header is at the offset, and its frame ends within the limit. */
+    /**
+     * Reads the header at an offset. Returns null if the header is incomplete or corrupt, or if its frame extends
+     * beyond the limit.
+     */
     private static @Nullable FrameHeader readHeader(RandomAccessFile file, long offset, long limit) throws IOException {
         if (limit - offset < FrameHeader.BYTES) {
             return null;

@@ -40,10 +40,16 @@ public final class RecordFiles {
 
     private final RecordAppender appender;
 
-    /** RocksDB's sequence number just before each file of this process was created. No snapshot up to it can point into that file. */
+    /**
+     * The RocksDB sequence number at which this process created each file, by file number. No snapshot up to that
+     * sequence number can point into the file.
+     */
     private final Map<Long, Long> createdAfter = new ConcurrentHashMap<>();
 
-    /** The files that the flushed database no longer needs. A checkpoint that began earlier may, so they outlive all running ones. */
+    /**
+     * The files that the flushed database no longer needs. A checkpoint that began earlier may still need them, so they
+     * are deleted only when no checkpoint is running.
+     */
     private final Set<Long> obsolete = ConcurrentHashMap.newKeySet();
 
     private final AtomicInteger checkpoints = new AtomicInteger();
@@ -75,8 +81,8 @@ public final class RecordFiles {
     }
 
     /**
-     * Returns the new size of the file. Intact frames that no pointer refers to are kept, because the file may have been sealed with them, and
-     * linked by a snapshot.
+     * Truncates a torn write at the end of a file, and returns the new size. Intact frames that no pointer refers to
+     * are kept, because the file may already have been sealed with them and linked into a snapshot.
      */
     private static long truncateTornTail(Path file, long needed) throws IOException {
         long size = Files.size(file);
@@ -88,7 +94,7 @@ public final class RecordFiles {
     }
 
     /**
-     * Appends the {@linkplain BulkChunks bulk chunks} of an entry durably. Apply thread.
+     * Appends the {@linkplain BulkChunks bulk chunks} of an entry durably. Runs on the apply thread.
      *
      * @param index the index of the entry
      * @param changes the entry's changes to the rows of logs and of the state machine
@@ -110,7 +116,10 @@ public final class RecordFiles {
         return chunks;
     }
 
-    /** A state machine may have left the thread interrupted, which would close the file's channel. */
+    /**
+     * Appends the chunks with the thread's interrupt flag cleared. A state machine may have left the flag set, which
+     * would close the file's channel.
+     */
     private List<RecordPointer> appendUninterruptibly(long index, Map<Bytes, byte[]> chunks) {
         boolean interrupted = Thread.interrupted();
         try {
@@ -124,7 +133,7 @@ public final class RecordFiles {
         }
     }
 
-    /** Returns the chunk that a value of the records family points to, or the value itself if it is no pointer. */
+    /** Returns the chunk that a value of the records family points to, or the value itself if it is not a pointer. */
     public byte[] resolve(byte[] value) {
         RecordPointer pointer = RecordPointer.decode(value);
         return pointer == null ? value : read(pointer);
@@ -139,14 +148,17 @@ public final class RecordFiles {
         }
     }
 
-    /** A file may be deleted at any time, but is removed from {@link #sizes} first. Any other failure to read it is a fault. */
+    /**
+     * Throws unless a file is unreadable because it was deleted. A file may be deleted at any time, but it is removed
+     * from {@link #sizes} first.
+     */
     private void requireDeleted(long number, IOException failure) {
         boolean exists = Files.isReadable(RecordFileFormat.path(directory, number));
         if (!sizes.containsKey(number)) {
             return;
         }
         if (exists && failure instanceof FileNotFoundException) {
-            // The process is out of file descriptors, which says nothing about the store.
+            // The process is out of file descriptors, which does not mean that the store is corrupt.
             throw new UncheckedIOException(failure);
         }
         throw FaultException.damage("cannot read the store: " + failure, failure);
@@ -180,7 +192,10 @@ public final class RecordFiles {
         }
     }
 
-    /** The CRC-32C of each file that this process has written, by name. It is final for the files that a checkpoint has linked. */
+    /**
+     * Returns the CRC-32C of each file that this process has written, by name. It is final for the files that a
+     * checkpoint has linked.
+     */
     public Map<String, Integer> checksums() {
         Map<String, Integer> checksums = new HashMap<>();
         for (long number : sizes.keySet()) {
@@ -193,7 +208,7 @@ public final class RecordFiles {
         return checksums;
     }
 
-    /** Verifies the checksum of every chunk. The throttle receives the size of each. */
+    /** Verifies the checksum of every chunk. The throttle receives the size of each frame. */
     public void verify(LongConsumer throttle) {
         new HashMap<>(sizes).forEach((number, size) -> {
             try {
@@ -204,12 +219,14 @@ public final class RecordFiles {
         });
     }
 
-    /** Whether there are so many small files that their chunks should be moved to RocksDB, which merges them. */
+    /**
+     * Returns whether there are so many small files that their chunks should be moved to RocksDB, which merges them.
+     */
     public boolean isFragmented() {
         return new BlobFiles(sizes.size(), bytes(), 0).isFragmented();
     }
 
-    /** Whether there are neither files nor chunks that were moved out of files. */
+    /** Returns whether there are neither files nor chunks that were moved out of files. */
     public boolean isUnused() throws RocksDBException {
         AtomicLong chunks = new AtomicLong();
         if (sizes.isEmpty()) {
@@ -218,15 +235,16 @@ public final class RecordFiles {
         return sizes.isEmpty() && chunks.get() == 0;
     }
 
-    /** The total size of the files, including the chunks that have been trimmed. */
+    /** Returns the total size of the files, including the chunks that have been trimmed. */
     public long bytes() {
         return sizes.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /**
-     * Returns the sizes of the files that will get no more pointers than the view has, by number.
+     * Returns the sizes, by number, of the files that are complete in the view, which means that no later entry adds a
+     * pointer into them.
      *
-     * @param seal whether to seal the newest file, which is left out otherwise
+     * @param seal whether to seal the newest file, which is otherwise left out
      */
     Map<Long, Long> completeIn(ReadOptions view, boolean seal) throws IOException, RocksDBException {
         long newest = seal ? appender.seal() : Objects.requireNonNullElse(sizes.floorKey(Long.MAX_VALUE), 0L) - 1;
@@ -234,7 +252,8 @@ public final class RecordFiles {
         Map<Long, Long> complete = new TreeMap<>();
         sizes.headMap(newest, true).forEach(complete::put);
         complete.keySet().removeAll(obsolete);
-        // A file of an earlier process may be longer than the catalog says.
+        // Only the files of this process are compared, because a file of an earlier process may be longer than its size
+        // in the catalog.
         complete.entrySet()
                 .removeIf(file -> appender.checksum(file.getKey()) != null
                         && !file.getValue().equals(listed.get(file.getKey())));
@@ -245,10 +264,13 @@ public final class RecordFiles {
         return directory;
     }
 
-    /** Deletes the files, now or after the running checkpoints. Call once the database has been flushed without them, and no view needs them. */
+    /**
+     * Deletes the files immediately, or after the running checkpoints. Call once the database has been flushed without
+     * references to the files and no view needs them.
+     */
     void delete(Set<Long> numbers) throws IOException {
         obsolete.addAll(numbers);
-        // The copy comes first, so that a checkpoint which begins after the test below has none of these files.
+        // The set is copied first, so that a checkpoint that begins after the check below includes none of these files.
         Set<Long> due = Set.copyOf(obsolete);
         if (checkpoints.get() > 0) {
             return;
@@ -262,7 +284,7 @@ public final class RecordFiles {
         }
     }
 
-    /** Whether a snapshot with this sequence number of RocksDB may have pointers into the file. */
+    /** Returns whether a snapshot with this RocksDB sequence number may have pointers into the file. */
     boolean isVisibleAt(long number, long sequence) {
         return sequence > createdAfter.getOrDefault(number, Long.MIN_VALUE);
     }

@@ -16,7 +16,7 @@ record RecordPointer(long file, long offset, int length, int checksum) {
     private static final byte MARKER = 0;
     private static final int BYTES = 1 + 2 * Long.BYTES + 2 * Integer.BYTES;
 
-    /** Returns null if the value is a chunk. */
+    /** Decodes a pointer, or returns null if the value is a chunk. */
     static @Nullable RecordPointer decode(byte[] value) {
         if (value.length != BYTES || value[0] != MARKER) {
             return null;

@@ -14,8 +14,9 @@ import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 
 /**
- * Verifies a blob file: a header, records with checksums, and a footer. RocksDB has no call for that. It checks the header and the footer
- * only when it opens the file, and a record only when it is read. The format is that of RocksDB's {@code db/blob/blob_log_format.h}.
+ * Verifies a blob file: a header, records with checksums, and a footer. RocksDB has no API for this verification. It
+ * checks the header and the footer only when it opens the file, and a record only when it is read. The format is that
+ * of RocksDB's {@code db/blob/blob_log_format.h}.
  */
 final class BlobFileFormat {
     private static final int MAGIC = 0x248f37;
@@ -26,7 +27,10 @@ final class BlobFileFormat {
 
     static final int FRAME_BYTES = HEADER_BYTES + FOOTER_BYTES;
 
-    /** A record begins with the lengths of its key and its value and an expiration, the checksum of those, and the checksum of the rest. */
+    /**
+     * The size of a record's fields, which are the key length, the value length and an expiration. They are followed by
+     * their own checksum and by the checksum of the key and value.
+     */
     private static final int RECORD_FIELDS_BYTES = 3 * Long.BYTES;
 
     private static final int RECORD_HEADER_BYTES = RECORD_FIELDS_BYTES + 2 * Integer.BYTES;
@@ -37,7 +41,7 @@ final class BlobFileFormat {
     private BlobFileFormat() {}
 
     static boolean isFrameIntact(Path path, int familyId) throws IOException {
-        // A channel would report an interrupt as an I/O error, which counts as damage.
+        // A channel would report an interrupt as an I/O error, which would count as corruption.
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "r")) {
             return file.length() >= FRAME_BYTES
                     && Arrays.equals(read(file, 0, HEADER_BYTES), header(familyId))
@@ -45,7 +49,11 @@ final class BlobFileFormat {
         }
     }
 
-    /** @param throttle a callback that receives the size of each record */
+    /**
+     * Returns whether all records of a blob file match their checksums.
+     *
+     * @param throttle a callback that receives the size of each record
+     */
     static boolean areRecordsIntact(Path path, LongConsumer throttle) throws IOException {
         long left = Files.size(path) - FRAME_BYTES;
         ByteBuffer header = ByteBuffer.allocate(RECORD_HEADER_BYTES).order(ByteOrder.LITTLE_ENDIAN);
@@ -85,7 +93,10 @@ final class BlobFileFormat {
         return bytes;
     }
 
-    /** The header has no checksum, but is the same in all files of a family. It ends with an empty expiration range. */
+    /**
+     * Returns the expected header. The header has no checksum, but is the same in all files of a family. It ends with
+     * an empty expiration range.
+     */
     private static byte[] header(int familyId) {
         return ByteBuffer.allocate(HEADER_BYTES)
                 .order(ByteOrder.LITTLE_ENDIAN)

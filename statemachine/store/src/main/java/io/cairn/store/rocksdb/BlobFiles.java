@@ -6,20 +6,29 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The files in which RocksDB keeps large chunks of records. A flush writes one, and it is deleted when a compaction has
- * dropped the last reference to it. Nothing rewrites it unless it is asked to.
+ * The files in which RocksDB keeps large chunks of records. Each flush writes a file, which is deleted when a
+ * compaction has dropped the last reference to it. RocksDB rewrites these files only on request.
  *
  * @param bytes the size of all files
- * @param garbageBytes how much of that is no longer referred to
+ * @param garbageBytes the part of that size that is no longer referenced
  */
 public record BlobFiles(long count, long bytes, long garbageBytes) {
-    /** Every snapshot links and lists each file, so a trickle of records must not leave a file for each flush forever. */
+    /**
+     * The number of small files above which they are merged. Every snapshot links and lists each file, so a low rate of
+     * appends must not leave one file per flush forever.
+     */
     private static final long SMALL_FILES_MAX = 256;
 
-    /** Half of the smallest memtable. Each merge leaves far larger files, so merges become rarer as the records grow. */
+    /**
+     * The size below which a file counts as small, which is half of the smallest memtable. A merge creates far larger
+     * files, so merges become rarer as the logs grow.
+     */
     public static final long SMALL_FILE_BYTES = 2 << 20;
 
-    /** A rewrite copies all records, which is not worth it for a smaller share of garbage. */
+    /**
+     * The files are rewritten if the garbage exceeds their size divided by this number. A rewrite copies all records,
+     * which is too expensive for less garbage.
+     */
     private static final int GARBAGE_DIVISOR = 10;
 
     public static BlobFiles of(RocksDB rocks, ColumnFamilyHandle family) throws RocksDBException {
@@ -29,7 +38,7 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
                 rocks.getLongProperty(family, "rocksdb.live-blob-file-garbage-size"));
     }
 
-    /** Whether there are so many small files that they should be merged. */
+    /** Returns whether there are so many small files that they should be merged. */
     public boolean isFragmented() {
         return count > SMALL_FILES_MAX + bytes / SMALL_FILE_BYTES;
     }

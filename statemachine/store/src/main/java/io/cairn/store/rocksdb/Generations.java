@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class Generations {
     private static final Logger LOG = LoggerFactory.getLogger(Generations.class);
-    /** Ends the names of the files that Cairn keeps in a database's directory, for the records of bulk appends. */
+    /** The suffix of the files in a database's directory that hold the records of bulk appends. */
     public static final String RECORD_FILE_SUFFIX = ".records";
 
     private static final String POINTER = "GENERATION";
@@ -64,8 +64,8 @@ public final class Generations {
     }
 
     /**
-     * Without the GENERATION file the live generation is unknown, and starting an empty generation would delete all
-     * others.
+     * Throws if any generation has data. Without the GENERATION file the live generation is unknown, and starting an
+     * empty generation would delete all others.
      */
     private static void requireNoData(Path directory) throws IOException {
         for (Path entry : DurableFiles.list(directory)) {
@@ -149,7 +149,7 @@ public final class Generations {
         DurableFiles.sync(to);
     }
 
-    /** Whether a file with this name never changes once a checkpoint has it, or its database is closed. */
+    /** Returns whether a file with this name never changes once it is in a checkpoint or its database is closed. */
     public static boolean isImmutable(String name) {
         return name.endsWith(".sst") || name.endsWith(".blob") || name.endsWith(RECORD_FILE_SUFFIX);
     }

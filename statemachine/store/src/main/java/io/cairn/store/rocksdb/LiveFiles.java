@@ -11,8 +11,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The files that a checkpoint links or copies. An open database can go on working after it has lost one of them, but
- * every checkpoint fails from then on, and RocksDB's error does not say whether the source or the target is at fault.
+ * The files that a checkpoint links or copies. An open database can continue to work after it has lost one of them, but
+ * every checkpoint fails from then on, and RocksDB's error does not show whether the source or the target is at fault.
  */
 public final class LiveFiles {
     private LiveFiles() {}
@@ -41,7 +41,7 @@ public final class LiveFiles {
         if (!String.valueOf(file.getFileName()).startsWith("MANIFEST-")) {
             return Optional.empty();
         }
-        // A failure to open the file is not damage: the process may be out of descriptors.
+        // A failure to open the file does not indicate corruption, because the process may be out of file descriptors.
         InputStream in = Files.newInputStream(file);
         try (in) {
             long bytes = in.transferTo(OutputStream.nullOutputStream());

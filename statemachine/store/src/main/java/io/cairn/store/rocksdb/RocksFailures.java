@@ -14,7 +14,10 @@ import org.rocksdb.Status;
 public final class RocksFailures {
     private RocksFailures() {}
 
-    /** For a failed open: corruption is fatal; anything else (locked, unreadable) may be transient. */
+    /**
+     * Translates the error of a failed open. Corruption is fatal and is thrown as a fault. Any other error, such as a
+     * locked or unreadable file, may be transient and is returned.
+     */
     public static IOException opening(Path directory, RocksDBException e) {
         if (isCorrupt(e) || namesNoManifest(directory)) {
             throw FaultException.damage("store in " + directory + " is corrupt: " + e.getMessage(), e);
@@ -22,14 +25,20 @@ public final class RocksFailures {
         return new IOException("cannot open the store in " + directory + ": " + e.getMessage(), e);
     }
 
-    /** For a failed open that may have been the first. It can fail before it has written CURRENT, as on a full disk. */
+    /**
+     * Translates the error of a failed open that may have been creating the database. Such an open can fail before it
+     * has written CURRENT, for example on a full disk.
+     */
     public static IOException creating(Path directory, RocksDBException e) {
         return isCorrupt(e) || Files.exists(directory.resolve("CURRENT"))
                 ? opening(directory, e)
                 : new IOException("cannot create the store in " + directory + ": " + e.getMessage(), e);
     }
 
-    /** RocksDB's CURRENT file has no checksum, so a flipped digit in it is reported as a missing file. */
+    /**
+     * Returns whether RocksDB's CURRENT file is missing or names a MANIFEST that does not exist. The file has no
+     * checksum, so RocksDB reports a flipped digit in it as a missing file.
+     */
     private static boolean namesNoManifest(Path directory) {
         try {
             String manifest = Files.readString(directory.resolve("CURRENT"), StandardCharsets.ISO_8859_1)
@@ -46,7 +55,10 @@ public final class RocksFailures {
         return fault("cannot read the store: " + e.getMessage(), e, isCorrupt(e) || is(e, Status.Code.IOError));
     }
 
-    /** A failed disk write does not mean that the store is damaged; corruption found by a compaction does. */
+    /**
+     * Translates the error of a failed write. A failed disk write does not mean that the store is corrupt, but
+     * corruption that a compaction has found does.
+     */
     public static FaultException writing(RocksDBException e) {
         return fault("cannot write the store: " + e.getMessage(), e, isCorrupt(e));
     }

@@ -9,16 +9,20 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * RocksDB's MANIFEST, the list of a database's files. An open database never reads it, but each checkpoint copies it, so
- * damage there would spread to all snapshots. The format is that of RocksDB's {@code db/log_format.h}.
+ * RocksDB's MANIFEST, the list of a database's files. An open database never reads it, but each checkpoint copies it,
+ * so corruption there would spread to all snapshots. The format is that of RocksDB's {@code db/log_format.h}.
  *
- * <p>RocksDB's own reader takes a damaged length for a torn write and ignores the rest of the file. Opening the checkpoint
- * would also fail for a bad table, with which the only member of a cluster has to keep serving.
+ * <p>RocksDB's own reader mistakes a corrupt length for a torn write and ignores the rest of the file. Opening the
+ * checkpoint is not an alternative either, because that also fails for a corrupt table, and the only member of a
+ * cluster has to keep serving with such a table.
  */
 public final class RocksManifest {
     private static final int BLOCK_BYTES = 32 << 10;
 
-    /** A checksum, a length and a type. If less than this is left in a block, it is padding. */
+    /**
+     * The size of a record header, which holds a checksum, a length and a type. If fewer bytes are left in a block,
+     * they are padding.
+     */
     private static final int HEADER_BYTES = Integer.BYTES + Short.BYTES + Byte.BYTES;
 
     private RocksManifest() {}
@@ -26,7 +30,7 @@ public final class RocksManifest {
     /**
      * Verifies each record in the MANIFEST of a checkpoint, which never ends in a torn write.
      *
-     * @throws FaultException if a record is damaged
+     * @throws FaultException if a record is corrupt
      */
     public static void verify(Path checkpoint) throws IOException {
         String name = Files.readString(checkpoint.resolve("CURRENT")).strip();

@@ -29,8 +29,8 @@ public final class RocksTuning implements AutoCloseable {
     private static final int BACKGROUND_JOBS = 3;
 
     /**
-     * Ten million keys can take 700 tables, and records one blob file for each flush. The JVM raises its file descriptor limit to the hard limit, usually 4096 or
-     * more.
+     * The maximum number of files that RocksDB keeps open. Ten million keys can take 700 tables, and logs add one blob
+     * file per flush. The JVM raises its file descriptor limit to the hard limit, usually 4096 or more.
      */
     public static final int MAX_OPEN_FILES = 1024;
 
@@ -85,13 +85,19 @@ public final class RocksTuning implements AutoCloseable {
      */
     private static final long BLOB_BYTES_MIN = 1 << 10;
 
-    /** Part of the format: {@link BlobFileFormat} takes a file with any other compression for damaged. */
+    /**
+     * The compression of blob files. It is part of the format, because {@link BlobFileFormat} treats a file with any
+     * other compression as corrupt.
+     */
     static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
 
     /** Trimming frees a blob file once all its records are gone. Only a rewrite makes files larger than a memtable. */
     private static final long BLOB_FILE_BYTES = 64L << 20;
 
-    /** The tables of records hold mostly references, and pile up while blob files are rewritten: one for each flush of several minutes. */
+    /**
+     * The number of level-0 tables of the records family at which writes slow down. These tables hold mostly
+     * references. They accumulate, one per flush, during a rewrite of blob files, which can take several minutes.
+     */
     private static final int RECORD_TABLES_BEFORE_STALL = 512;
 
     private final Cache cache;

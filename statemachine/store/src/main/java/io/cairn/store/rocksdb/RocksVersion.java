@@ -10,8 +10,8 @@ import org.rocksdb.CompactRangeOptions.BottommostLevelCompaction;
 import org.rocksdb.RocksDB;
 
 /**
- * A version of RocksDB. Its native code binds to class names, so it cannot be shaded, and a program that embeds a peer
- * may bring a different version than Cairn's.
+ * A version of RocksDB. Its native code binds to class names, so it cannot be shaded, and an application that embeds a
+ * peer may bring a different version than Cairn's.
  */
 public record RocksVersion(int major, int minor) {
     /** The version that Cairn is built with. */
@@ -29,28 +29,39 @@ public record RocksVersion(int major, int minor) {
     /** A table ends with its format (4 bytes, little-endian) and a magic number (8). */
     private static final int FORMAT_FROM_END = 12;
 
-    /** The version that this process has loaded. */
+    /** Returns the version that this process has loaded. */
     public static RocksVersion loaded() {
         NativeLibrary.load();
         RocksDB.Version version = RocksDB.rocksdbVersion();
         return new RocksVersion(version.getMajor(), version.getMinor());
     }
 
-    /** @throws UnsupportedRocksDbException if Cairn does not run on this version; the message says what to do */
+    /**
+     * Checks that Cairn runs on this version.
+     *
+     * @throws UnsupportedRocksDbException if it does not, with advice in the message
+     */
     public void requireSupported() throws UnsupportedRocksDbException {
         if (isBefore(OLDEST) || major > OWN.major) {
             throw new UnsupportedRocksDbException("Cairn needs RocksDB " + OLDEST + " to " + OWN.major
-                    + ".x, but the class path has " + this + ". Use another version of the library that brings it,"
-                    + " or run the peer as a process of its own and use cairn-client");
+                    + ".x, but the class path has " + this
+                    + ". Use another version of the library that depends on RocksDB,"
+                    + " or run the peer as a separate process and use cairn-client");
         }
     }
 
-    /** The format of new tables. Not RocksDB's default, so that peers with different versions can share snapshots. */
+    /**
+     * Returns the format of new tables. It is pinned instead of using RocksDB's default, so that peers with different
+     * versions can share snapshots.
+     */
     int tableFormat() {
         return isBefore(FORMAT_6) ? 5 : 6;
     }
 
-    /** The Java API of 7.9 lacks the mode that avoids rewriting a table twice. */
+    /**
+     * Returns the mode for a full compaction. The Java API of RocksDB 7.9 lacks the mode that avoids rewriting a table
+     * twice.
+     */
     public BottommostLevelCompaction fullCompaction() {
         return BottommostLevelCompaction.valueOf(isBefore(FORMAT_6) ? "kForce" : "kForceOptimized");
     }

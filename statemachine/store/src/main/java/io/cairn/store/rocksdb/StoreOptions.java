@@ -22,7 +22,8 @@ public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableB
             throw new IllegalArgumentException("sizes must be above 0: " + cacheBytes + ", " + memtableBytes);
         }
         if (rangeCacheBytes < 0 || rangeCacheBytes >= cacheBytes) {
-            throw new IllegalArgumentException("not a part of a cache of " + cacheBytes + ": " + rangeCacheBytes);
+            throw new IllegalArgumentException("the range cache must be at least 0 and less than " + cacheBytes
+                    + " bytes, but is " + rangeCacheBytes);
         }
     }
 
@@ -44,9 +45,9 @@ public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableB
     }
 
     /**
-     * Whether new tables get partitioned indexes and filters, which are read through the block cache. Otherwise indexes
-     * and filters stay in memory outside the cache and take about 1% of the files' size, which is too much for a peer
-     * that cannot even afford the default cache.
+     * Returns whether new tables get partitioned indexes and filters, which are read through the block cache. Otherwise
+     * indexes and filters stay in memory outside the cache and take about 1% of the files' size, which is too much for
+     * a peer that cannot even afford the default cache.
      */
     boolean partitionsIndexes() {
         return cacheBytes < DEFAULT_CACHE_BYTES;

@@ -16,14 +16,18 @@ import org.rocksdb.SstFileReader;
 import org.rocksdb.Status;
 
 /**
- * Verifies the checksums of an open database's tables and blob files, a part at a time. RocksDB's own verification cannot be
- * paced, skips blob files, and trusts the indexes and filters that it has in memory.
+ * Verifies the checksums of an open database's tables and blob files, a part at a time. RocksDB's own verification
+ * cannot be throttled, skips blob files, and trusts the indexes and filters that it has in memory.
  */
 public final class TableScrub {
 
     private TableScrub() {}
 
-    /** @param records the family that has blob files; null if the database has no such family */
+    /**
+     * Verifies all tables and blob files.
+     *
+     * @param records the family that has blob files, or null if the database has no such family
+     */
     public static void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, LongConsumer throttle)
             throws RocksDBException {
         verifyTables(rocks, throttle);
@@ -48,7 +52,10 @@ public final class TableScrub {
         }
     }
 
-    /** Verifies a table or the records of a blob file by itself, through the page cache. Other files are ignored. */
+    /**
+     * Verifies a single table or the records of a single blob file, reading through the page cache. Ignores other
+     * files.
+     */
     public static void verifyFile(Path file) throws RocksDBException {
         if (Generations.isTable(file)) {
             try (RocksTuning tuning = new RocksTuning(StoreOptions.DEFAULTS, false);
@@ -80,7 +87,7 @@ public final class TableScrub {
     private static void verifyFrame(Path file, int familyId) throws RocksDBException {
         try {
             if (!BlobFileFormat.isFrameIntact(file, familyId)) {
-                throw failure(Status.Code.Corruption, "the header or the footer of " + file + " is damaged");
+                throw failure(Status.Code.Corruption, "the header or the footer of " + file + " is corrupt");
             }
         } catch (IOException e) {
             throw unreadable(file, e);

@@ -3,12 +3,12 @@ package io.cairn.store.row;
 import io.cairn.common.Bytes;
 
 /**
- * The rows that no comparison of peers covers, although entries write them. They hold the state machine's results and
- * messages, which may differ between peers that have the same data, for example in the order of a map. No command's
- * effect may depend on their contents. The rows that describe a peer's record files are local too.
+ * The rows that entries write, but that are excluded when peers compare their data. They hold the state machine's
+ * results and messages, which may differ between peers that have the same data, for example in the order of a map. No
+ * command's effect may depend on their contents. The rows that describe a peer's record files are local too.
  */
 public final class LocalRows {
-    /** Begins the keys of such rows in the meta family. */
+    /** The key prefix of local rows in the meta family. */
     public static final String META_PREFIX = "local.";
 
     private static final Bytes META = Bytes.utf8(META_PREFIX);
@@ -25,7 +25,10 @@ public final class LocalRows {
         return family == Family.USER_DATA && isLocalUserData(Bytes.unsafeWrap(row));
     }
 
-    /** The usage is local because it counts the size of results. */
+    /**
+     * Returns whether a row of the user data family is local. The usage row is local because it includes the size of
+     * results.
+     */
     private static boolean isLocalUserData(Bytes key) {
         return UserDataRows.MACHINE_NOTE.includes(key)
                 || UserDataRows.IDEMPOTENT_RESULT.includes(key)

@@ -53,17 +53,20 @@ public final class RowKeys {
         return row;
     }
 
-    /** The inclusive lower bound of the key's index rows. */
+    /** Returns the inclusive lower bound of the key's index rows. */
     public static byte[] indexStart(Bytes key) {
         return indexRow(key, 0);
     }
 
-    /** The newest possible change of the key at or before a revision: a seek there finds the key as it was then. */
+    /**
+     * Returns the row key of the newest possible change of the key at or before a revision. A seek to it finds the key
+     * as it was at that revision.
+     */
     public static byte[] indexAt(Bytes key, long revision) {
         return index(key, revision, Long.MAX_VALUE);
     }
 
-    /** The exclusive upper bound of the key's index rows. */
+    /** Returns the exclusive upper bound of the key's index rows. */
     public static byte[] indexAfter(Bytes key) {
         byte[] row = indexRow(key, 0);
         row[row.length - 1] = 1;

@@ -27,7 +27,7 @@ public interface RowTable {
         });
     }
 
-    /** The first rows of a range, at most {@code limit}, which is at least 1. */
+    /** Returns the first rows of a range, up to {@code limit} rows. The limit must be at least 1. */
     default List<Map.Entry<Bytes, byte[]>> first(KeyRange range, int limit) {
         List<Map.Entry<Bytes, byte[]>> rows = new ArrayList<>();
         scan(range, (key, row) -> rows.add(Map.entry(key, row)) && rows.size() < limit);

@@ -53,13 +53,13 @@ public final class TableOverlay implements RowTable {
         discarded.add(range);
     }
 
-    /** The rows that the entry changed, with their current values. An empty value marks a deleted row. */
+    /** Returns the rows that the entry changed, with their current values. An empty value marks a deleted row. */
     public Map<Bytes, Optional<byte[]>> changes() {
         begin();
         return done.changes;
     }
 
-    /** The ranges to delete after the {@link #changes} are written. */
+    /** Returns the ranges to delete after the {@link #changes} are written. */
     public List<KeyRange> discarded() {
         return discarded;
     }
@@ -89,12 +89,12 @@ public final class TableOverlay implements RowTable {
             top = new Layer(before);
         }
 
-        /** The rows that this step has changed. An empty value marks a deleted row. */
+        /** Returns the rows that this step has changed. An empty value marks a deleted row. */
         public Map<Bytes, Optional<byte[]>> changes() {
             return top.changes;
         }
 
-        /** The bytes that this step added, minus the bytes that it removed. Costs one lookup per change. */
+        /** Returns the bytes that this step added, minus the bytes that it removed. Costs one lookup per change. */
         public long growth() {
             long bytes = 0;
             for (Map.Entry<Bytes, Optional<byte[]>> change : top.changes.entrySet()) {
@@ -122,7 +122,7 @@ public final class TableOverlay implements RowTable {
     private static final class Layer implements RowTable {
         private final RowTable below;
 
-        /** An empty value is a deletion. */
+        /** The changed rows. An empty value marks a deleted row. */
         private final NavigableMap<Bytes, Optional<byte[]>> changes = new TreeMap<>();
 
         Layer(RowTable below) {
@@ -172,7 +172,11 @@ public final class TableOverlay implements RowTable {
             return wanted;
         }
 
-        /** @param end the exclusive upper bound; null to visit all remaining changes */
+        /**
+         * Visits the changes that precede a key.
+         *
+         * @param end the exclusive upper bound, or null to visit all remaining changes
+         */
         void visitChangesBefore(@Nullable Bytes end) {
             while (wanted && next != null && (end == null || next.getKey().compareTo(end) < 0)) {
                 Bytes key = next.getKey();

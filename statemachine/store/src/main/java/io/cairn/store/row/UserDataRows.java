@@ -34,7 +34,7 @@ public enum UserDataRows {
     LOG_EXPIRY('e'),
     /** The timers that delete the index rows of large trims; see {@link Timers}. */
     LOG_SWEEP('w'),
-    /** A single row; see {@code Hold}. */
+    /** A single row; see {@code RestorePause}. */
     HOLD('z'),
     /** The state machine's own keys, with their plain values. */
     MACHINE_KEY('k'),
@@ -46,13 +46,13 @@ public enum UserDataRows {
     MACHINE_CODE('c'),
     /** Which code runs, whether it is suspended, and what it has written; see {@code MachineRows}. */
     MACHINE_STATE('m'),
-    /** What a peer notes about the state machine in its own words; see {@code MachineRows}. */
+    /** A peer's local notes about the state machine, such as failure messages; see {@code MachineRows}. */
     MACHINE_NOTE('n'),
     /** The idempotency keys of recent commands and appends; see {@code IdempotencyKeys}. */
     IDEMPOTENCY_KEY('i'),
-    /** The results of the keys that were used before cluster version 7. */
+    /** The results for the idempotency keys that were used before cluster version 7. */
     IDEMPOTENT_RESULT('o'),
-    /** The results of later keys, with their sequence numbers. */
+    /** The results and sequence numbers for the idempotency keys that were used from cluster version 7 on. */
     IDEMPOTENT_OUTCOME('p'),
     /** The timers that remove idempotency keys; see {@link Timers}. */
     IDEMPOTENCY_EXPIRY('x');
@@ -88,27 +88,30 @@ public enum UserDataRows {
         return key.unsafeArray()[0] == prefix;
     }
 
-    /** The kind of a key that {@link #key} returned. */
+    /** Returns the kind of a key that {@link #key} returned. */
     public static UserDataRows of(Bytes key) {
         return BY_PREFIX[key.unsafeArray()[0]];
     }
 
-    /** The family that stores this row. Records never change, so they are not compacted together with rows that do. */
+    /**
+     * Returns the family that stores this row. Records never change, so they have their own family and are not
+     * compacted together with rows that change.
+     */
     public static Family family(Bytes key) {
         return LOG_CHUNK.includes(key) ? Family.RECORDS : Family.USER_DATA;
     }
 
-    /** Eight bytes that sort like the number, which must not be negative. */
+    /** Returns encodes a number, which must not be negative, as eight bytes that sort in numeric order. */
     public static Bytes sortable(long number) {
         return Bytes.unsafeWrap(new ByteWriter(Long.BYTES).writeFixed64(number).toArray());
     }
 
-    /** The inverse of {@link #key}. */
+    /** Returns the name of a row, which is its key without the prefix. This is the inverse of {@link #key}. */
     public static Bytes name(Bytes key) {
         return Bytes.unsafeWrap(Arrays.copyOfRange(key.unsafeArray(), 1, key.length()));
     }
 
-    /** The rows whose names are in the range. */
+    /** Returns the range of the rows whose names are in the given range. */
     public KeyRange range(KeyRange names) {
         Bytes end = names.end();
         return new KeyRange(key(names.start()), end == null ? Bytes.copyOf((byte) (prefix + 1)) : key(end));

@@ -24,8 +24,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers the outcomes of commands and appends that have an idempotency key. Each user has keys of their own, for the state machine and
- * for each log. A write that fails leaves nothing behind, so it may be repeated with the same key.
+ * Remembers the outcomes of commands and appends that have an idempotency key. Keys are scoped to a user, and to either
+ * the state machine or one log. A write that fails is not recorded, so it may be retried with the same key.
  *
  * <pre>
  * key        user key log?   digest deletion:varint     digest: the first 16 bytes of the SHA-256 of the command or the records
@@ -37,13 +37,19 @@ import org.jspecify.annotations.Nullable;
  * Before cluster version 7, the key's row is the CRC-32C as a varint, and a result row takes the place of the outcome.
  */
 public final class IdempotencyKeys {
-    /** Enough for a UUID with a prefix, or a hash in hexadecimal. */
+    /** The maximum length of a key, which is enough for a UUID with a prefix, or a hash in hexadecimal. */
     public static final int KEY_BYTES_MAX = 128;
 
-    /** The default and longest retention: long enough for a client to come back after an outage or a night. */
+    /**
+     * The default and maximum retention. It is long enough for a client to retry after an outage or on the next
+     * morning.
+     */
     public static final Duration RETENTION = Duration.ofHours(24);
 
-    /** Expiries are rounded up to this, so that an idle cluster does not write an entry for each key. */
+    /**
+     * Expiry times are rounded up to a multiple of this step, so that an idle cluster does not write an entry for each
+     * key.
+     */
     private static final long EXPIRY_STEP_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private static final int DIGEST_BYTES = 16;
@@ -52,7 +58,7 @@ public final class IdempotencyKeys {
     /**
      * A write with an idempotency key.
      *
-     * @param noun what the write is called in an error
+     * @param noun the phrase that describes a conflicting write in an error message
      */
     private record Use(String user, Bytes name, ByteBuffer content, String noun) {
         static Use of(String user, Operation.Submit command) {
@@ -86,10 +92,10 @@ public final class IdempotencyKeys {
     }
 
     /**
-     * What a successful write has returned.
+     * The recorded outcome of the first write with a key.
      *
      * @param result the result of a command, or the position of an append as eight bytes
-     * @param sequence as in its outcome
+     * @param sequence the sequence number from the write's outcome
      */
     private record First(Bytes result, long sequence) {}
 
@@ -97,7 +103,11 @@ public final class IdempotencyKeys {
     private final Timers expiries;
     private final LongConsumer budget;
 
-    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
+    /**
+     * Creates an instance for one entry.
+     *
+     * @param budget a callback that is charged with the heap bytes that a row is about to use. It may throw to abort.
+     */
     public IdempotencyKeys(TableOverlay table, LongConsumer budget) {
         this.table = table;
         this.expiries = new Timers(table, UserDataRows.IDEMPOTENCY_EXPIRY, budget);
@@ -105,16 +115,20 @@ public final class IdempotencyKeys {
     }
 
     /**
-     * Returns the outcome of the first command with this key; null if there was none.
+     * Returns the outcome of the first command with this key, or null if there was none.
      *
-     * @throws AbortException if that was another command
+     * @throws AbortException if the key was used for a different command
      */
     public Outcome.@Nullable MachineResult firstOutcome(String user, Operation.Submit command, long revision) {
         First first = command.key().isEmpty() ? null : first(Use.of(user, command));
         return first == null ? null : new Outcome.MachineResult(revision, first.result, first.sequence);
     }
 
-    /** The same for an append. */
+    /**
+     * Returns the outcome of the first append with this key, or null if there was none.
+     *
+     * @throws AbortException if the key was used for different records
+     */
     public Outcome.@Nullable Appended firstOutcome(String user, Operation.Append append, long revision) {
         First first = append.key().isEmpty() ? null : first(Use.of(user, append));
         return first == null
@@ -154,14 +168,14 @@ public final class IdempotencyKeys {
                 : UserDataRows.IDEMPOTENT_RESULT;
     }
 
-    /** Does nothing unless the command has a key. */
+    /** Records the outcome of a command. Does nothing if the command has no key. */
     public void remember(String user, Operation.Submit command, Outcome.MachineResult outcome, long nowMillis) {
         if (!command.key().isEmpty()) {
             remember(Use.of(user, command), new First(outcome.result(), outcome.sequence()), nowMillis);
         }
     }
 
-    /** Does nothing unless the append has a key. */
+    /** Records the outcome of an append. Does nothing if the append has no key. */
     public void remember(String user, Operation.Append append, Outcome.Appended outcome, long nowMillis) {
         if (!append.key().isEmpty()) {
             remember(
@@ -171,7 +185,10 @@ public final class IdempotencyKeys {
         }
     }
 
-    /** An outcome has a sequence number exactly if the cluster version allows the newer rows. */
+    /**
+     * Writes the rows of a key. The outcome has a sequence number if and only if the cluster version allows the newer
+     * row format.
+     */
     private void remember(Use use, First first, long nowMillis) {
         Bytes name = use.name;
         budget.accept(2 * EntryBudget.changeOf(name));
@@ -200,7 +217,10 @@ public final class IdempotencyKeys {
         scheduleExpiry(name, nowMillis);
     }
 
-    /** The timers are always set for the longest retention; a shorter one makes them due earlier. */
+    /**
+     * Schedules the removal of a key. Timers are always set for the maximum retention, and a shorter retention makes
+     * them fire earlier.
+     */
     private void scheduleExpiry(Bytes name, long nowMillis) {
         expiries.schedule(name, ((nowMillis + RETENTION.toMillis()) / EXPIRY_STEP_MILLIS + 1) * EXPIRY_STEP_MILLIS);
     }
@@ -212,7 +232,7 @@ public final class IdempotencyKeys {
         table.put(
                 UserDataRows.IDEMPOTENCY_KEY.key(name),
                 new ByteWriter().writeVarint(deletion).toArray());
-        // One step later, so that it outlives all of these keys.
+        // The marker expires one step later, so that it outlives all keys of the deleted user.
         scheduleExpiry(name, nowMillis + EXPIRY_STEP_MILLIS);
     }
 
@@ -225,34 +245,43 @@ public final class IdempotencyKeys {
         return Bytes.unsafeWrap(new ByteWriter().writeText(user).writeText(key).toArray());
     }
 
-    /** The approximate bytes of the four rows of a key, given the lengths of its name and of its outcome's row. */
+    /**
+     * Returns the approximate bytes of the four rows of a key, given the lengths of its name and of its outcome's row.
+     */
     public static long sizeOf(int nameBytes, int outcomeBytes) {
         return 4L * nameBytes + outcomeBytes + DIGEST_BYTES + 2 * (2 + Long.BYTES);
     }
 
-    /** How long keys are remembered at least, in milliseconds. */
+    /** Returns the minimum time for which keys are remembered, in milliseconds. */
     public static long retentionMillis(RowTable table) {
         byte[] row = table.row(RETENTION_KEY);
         return row == null ? RETENTION.toMillis() : MetaRows.parse(row, ByteReader::readVarint);
     }
 
-    /** @param millis at most {@link #RETENTION} */
+    /**
+     * Sets the retention of all keys.
+     *
+     * @param millis the retention, at most {@link #RETENTION}
+     */
     public void retain(long millis) {
         table.put(RETENTION_KEY, new ByteWriter().writeVarint(millis).toArray());
     }
 
-    /** No key expires before this time; {@link Timers#NEVER} if there is none. */
+    /** Returns a time before which no key expires, or {@link Timers#NEVER} if there are no keys. */
     public static long nextExpiry(RowTable table) {
         long due = Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY);
         return due == Timers.NEVER ? due : due - shorteningMillis(table);
     }
 
-    /** The age of the oldest key in milliseconds, up to a minute too low; 0 if there is none. */
+    /**
+     * Returns the age of the oldest key in milliseconds, or 0 if there is none. The result may be up to a minute too
+     * low.
+     */
     public static long oldestAgeMillis(RowTable table, long nowMillis) {
         return Math.max(0, nowMillis + RETENTION.toMillis() - Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY));
     }
 
-    /** The timers of {@link #expiries} are due this much earlier than they say. */
+    /** Returns how many milliseconds before their stored due time the timers of {@link #expiries} fire. */
     public static long shorteningMillis(RowTable table) {
         return RETENTION.toMillis() - retentionMillis(table);
     }

@@ -23,7 +23,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Client sessions, as in section 6.3 of the Raft dissertation: each records its last write and that write's outcome.
- * Slots are allocated round-robin, evicting the oldest session, so no clock is needed. A user who has its share of the slots evicts only its own sessions.
+ * Slots are allocated round-robin, evicting the oldest session, so no clock is needed. A user who has used up their
+ * share of the slots evicts only their own sessions.
  *
  * <pre>
  * session.next     varint: the slot that is taken next
@@ -38,7 +39,10 @@ public final class Sessions {
      */
     static final int SLOTS = 16_384;
 
-    /** Enough for a transaction that returns a few small keys; all slots together stay within 64 MiB. */
+    /**
+     * The maximum size of a stored outcome. It is enough for a transaction that returns a few small keys, and keeps all
+     * slots together within 64 MiB.
+     */
     static final int OUTCOME_BYTES_MAX = 4096;
 
     private static final Bytes NEXT = Bytes.utf8("session.next");
@@ -56,13 +60,21 @@ public final class Sessions {
     private final Overlay state;
     private final LongConsumer budget;
 
-    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
+    /**
+     * Creates an instance for one entry.
+     *
+     * @param budget a callback that is charged with the heap bytes that a row is about to use. It may throw to abort.
+     */
     public Sessions(Overlay state, LongConsumer budget) {
         this.state = state;
         this.budget = budget;
     }
 
-    /** @param user empty if unauthenticated */
+    /**
+     * Opens a session in the next slot, and evicts the session that had that slot.
+     *
+     * @param user the name of the user, or empty if unauthenticated
+     */
     public Outcome open(OpenSession open, String user, Tenant tenant) {
         byte[] next = state.meta().row(NEXT);
         long slot = slotFor(tenant, next == null ? 0 : MetaRows.parse(next, ByteReader::readVarint));
@@ -117,8 +129,9 @@ public final class Sessions {
     }
 
     /**
-     * Keeps the outcome in one of the {@link LocalRows}, whose size must not count against the budget. The budget is
-     * charged first, because the commands of a {@link Operation.SubmitAll} cannot be undone together.
+     * Applies a write that calls the state machine. The outcome is stored in one of the {@link LocalRows}, whose size
+     * may differ between peers and therefore must not count against the budget. The budget is charged first, because
+     * the commands of a {@link Operation.SubmitAll} cannot be rolled back together.
      */
     private Outcome submit(SessionWrite write, String user, Supplier<Outcome> apply) {
         RequestId id = write.id();
@@ -130,14 +143,20 @@ public final class Sessions {
         return outcome;
     }
 
-    /** Any write can fail, so only the outcome of a success tells what kind of write it was. */
+    /**
+     * Returns whether an outcome can belong to this kind of write. Any write can fail, so only a successful outcome
+     * identifies the kind.
+     */
     private static boolean isOutcomeOf(Command write, Outcome outcome) {
         Class<?> kind = WRITE_KINDS.get(outcome.getClass());
         return kind == null
                 || kind.isInstance(write) && !(outcome instanceof Outcome.Trimmed && write instanceof Operation.Append);
     }
 
-    /** Leaves out each result that is too large, but never how a command ended. */
+    /**
+     * Returns the outcome to store. A result that is too large is omitted, but the outcome still shows whether each
+     * command succeeded.
+     */
     private static Outcome kept(Outcome outcome) {
         if (outcome instanceof Outcome.Submitted batch) {
             return new Outcome.Submitted(

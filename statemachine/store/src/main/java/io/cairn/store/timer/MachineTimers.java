@@ -15,7 +15,10 @@ import java.util.function.LongConsumer;
  * which of the two is in progress. No timer fires meanwhile, so retried timers run in their original order, and none is retried twice.
  */
 public final class MachineTimers {
-    /** These rows are not charged to the entry's budget, so the number keeps them below a megabyte even with the longest IDs. */
+    /**
+     * The maximum number of failed timers that one entry retries or discards. Their rows are not charged to the entry's
+     * budget, so this limit keeps them below a megabyte even with the longest IDs.
+     */
     private static final int RESOLVED_PER_ENTRY_MAX = 200;
 
     private static final Bytes RESOLVING = UserDataRows.FAILED_TIMER.key(Bytes.utf8("r"));
@@ -26,7 +29,11 @@ public final class MachineTimers {
     private final Timers pending;
     private final Timers failed;
 
-    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
+    /**
+     * Creates an instance for one entry.
+     *
+     * @param budget a callback that is charged with the heap bytes that a row is about to use. It may throw to abort.
+     */
     public MachineTimers(TableOverlay table, LongConsumer budget) {
         this.table = table;
         this.pending = new Timers(table, UserDataRows.MACHINE_TIMER, budget);
@@ -37,7 +44,7 @@ public final class MachineTimers {
         return pending;
     }
 
-    /** Replaces a pending or failed timer with the same ID. */
+    /** Schedules a timer, and replaces any pending or failed timer with the same ID. */
     public void schedule(Bytes id, long dueMillis) {
         failed.cancel(id);
         pending.schedule(id, dueMillis);
@@ -48,7 +55,7 @@ public final class MachineTimers {
         pending.cancel(id);
     }
 
-    /** Keeps a timer that was taken from the pending ones and has failed. */
+    /** Stores a timer as failed. It must already have been removed from the pending timers. */
     public void keepFailed(Timers.Timer timer) {
         uncharged(UserDataRows.FAILED_TIMER).schedule(timer.id(), timer.dueMillis());
     }
@@ -60,7 +67,7 @@ public final class MachineTimers {
         }
     }
 
-    /** Whether {@link #resolveNext} has work to do. */
+    /** Returns whether {@link #resolveNext} has work to do. */
     public static boolean isResolving(RowTable table) {
         return table.row(RESOLVING) != null;
     }

@@ -8,12 +8,12 @@ import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 
 /**
- * What a restored cluster does not do until an operator agrees. A backup is older than the moment at which it is needed,
- * so its records would otherwise expire before anyone can read them, and its timers would act on a past that was undone.
- * All timers wait, not only the overdue ones, so that they keep their order.
+ * Pauses retention and timers in a restored cluster until an operator releases them. Time has passed since the backup
+ * was taken, so its records would otherwise expire before anyone can read them, and its timers would act on an outdated
+ * state. All timers are paused, not only the overdue ones, so that they keep their order.
  *
- * @param expiry whether records are kept beyond the age of their log's retention
- * @param timers whether the state machine's timers wait
+ * @param expiry whether records are kept beyond the age limit of their log's retention
+ * @param timers whether the state machine's timers are paused
  */
 public record RestorePause(boolean expiry, boolean timers) {
     public static final RestorePause NONE = new RestorePause(false, false);

@@ -18,8 +18,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Timers, each an ID that is due at a time by the clock of the Raft log, in milliseconds since the epoch. After the
- * prefix of the timer kind, the rows are:
+ * A queue of timers. Each timer has an ID and a due time, which is a cluster time in milliseconds since the epoch.
+ * After the prefix of the timer kind, the rows are:
  *
  * <pre>
  * 'i' id                   due:fixed64
@@ -48,7 +48,11 @@ public final class Timers {
     private final UserDataRows kind;
     private final LongConsumer budget;
 
-    /** @param budget a callback that is charged with the heap bytes that a row is about to use; may throw */
+    /**
+     * Creates a queue over the rows of one kind of timer.
+     *
+     * @param budget a callback that is charged with the heap bytes that a row is about to use. It may throw to abort.
+     */
     public Timers(TableOverlay table, UserDataRows kind, LongConsumer budget) {
         this.table = table;
         this.kind = kind;
@@ -57,7 +61,10 @@ public final class Timers {
 
     public record Timer(Bytes id, long dueMillis) {}
 
-    /** No timer of that kind is due before this time; {@link #NEVER} if there is none. Costs one lookup. */
+    /**
+     * Returns a time before which no timer of this kind is due, or {@link #NEVER} if there are no timers. Costs one
+     * lookup.
+     */
     public static long nextDue(RowTable table, UserDataRows kind) {
         return time(table.row(kind.key(NEXT)));
     }
@@ -76,7 +83,7 @@ public final class Timers {
                 (key, row) -> visitor.test(ofQueueKey(key)));
     }
 
-    /** Whether the entry may have changed when the next timer of any kind is due. */
+    /** Returns whether the entry may have changed when the next timer of any kind is due. */
     public static boolean isNextDueChangedBy(TableOverlay entry) {
         for (Bytes key : entry.changes().keySet()) {
             if (SCHEDULING.contains(UserDataRows.of(key))) {
@@ -90,7 +97,7 @@ public final class Timers {
         return row == null ? NEVER : MetaRows.parse(row, ByteReader::readFixed64);
     }
 
-    /** Replaces a timer with the same id. The time must not be negative. */
+    /** Schedules a timer, and replaces any timer with the same ID. The time must not be negative. */
     public void schedule(Bytes id, long dueMillis) {
         cancel(id);
         if (dueMillis != NEVER) {
@@ -108,17 +115,17 @@ public final class Timers {
         }
     }
 
-    /** {@link #NEVER} if there is no such timer. */
+    /** Returns the due time of a timer, or {@link #NEVER} if there is no such timer. */
     public long dueMillis(Bytes id) {
         return time(table.row(idKey(id)));
     }
 
-    /** Whether a timer may be due at the given time. Costs one lookup. */
+    /** Returns whether a timer may be due at the given time. Costs one lookup. */
     public boolean mayBeDue(long nowMillis) {
         return nextDue(table, kind) <= nowMillis;
     }
 
-    /** The timers that are due, by time and then by id. */
+    /** Returns up to {@code limit} timers that are due, ordered by time and then by ID. */
     public List<Timer> due(long nowMillis, int limit) {
         return first(nowMillis + 1, limit);
     }
@@ -131,7 +138,10 @@ public final class Timers {
         return first(after.compareTo(start) > 0 ? after : start, nowMillis + 1, limit);
     }
 
-    /** Puts back a timer that needs space. It is not tried again until {@link #stopWaiting}. */
+    /**
+     * Requeues a timer that was rejected because the store is full. The timer is not retried until {@link #stopWaiting}
+     * is called.
+     */
     public void waitForSpace(Timer timer) {
         restore(timer);
         table.put(kind.key(WAITING), queueKey(timer.dueMillis(), timer.id()).unsafeArray());
@@ -143,7 +153,7 @@ public final class Timers {
         }
     }
 
-    /** The bytes of a timer's two rows. */
+    /** Returns the size of a timer's two rows, in bytes. */
     public static long sizeOf(Bytes id) {
         return 2L * (QUEUE_PREFIX_BYTES + id.length());
     }
@@ -157,7 +167,7 @@ public final class Timers {
         return pending;
     }
 
-    /** The inverse of {@link #take}. */
+    /** Puts back a timer that {@link #take} removed. */
     public void restore(Timer timer) {
         putTime(idKey(timer.id()), timer.dueMillis());
         table.put(queueKey(timer.dueMillis(), timer.id()), new byte[0]);
@@ -196,7 +206,7 @@ public final class Timers {
         table.put(key, UserDataRows.sortable(millis).unsafeArray());
     }
 
-    /** Whether this is the key of a timer's ID row, of which each timer has exactly one. */
+    /** Returns whether this is the key of a timer's ID row, of which each timer has exactly one. */
     public static boolean isIdKey(Bytes key) {
         return key.unsafeArray()[1] == 'i';
     }
