@@ -118,7 +118,7 @@ class LifecycleTest {
     }
 
     @Test
-    void shouldRefuseToStartEmptyOverLostFiles() throws Exception {
+    void shouldNotStartEmptyOverLostFiles() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.apply(put("k", "v"));
         }
@@ -135,7 +135,7 @@ class LifecycleTest {
 
     /** A flip that yields a non-ASCII byte must also count as damage, not as a disk error, which is never repaired. */
     @Test
-    void shouldCallEveryWrongBitOfThePointerDamage() throws Exception {
+    void shouldTreatEveryFlippedBitOfThePointerAsCorruption() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.apply(put("k", "v"));
         }

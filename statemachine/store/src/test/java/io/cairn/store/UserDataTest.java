@@ -214,12 +214,12 @@ class UserDataTest {
 
             assertEquals(1, wakeUps.size());
             follower.index = fixture.index;
-            assertGoesOn(follower);
+            assertContinues(follower);
         }
     }
 
     @Test
-    void shouldGoOnInANewCluster() throws IOException {
+    void shouldContinueInANewCluster() throws IOException {
         Path restored = directory.resolve("restored");
         StoreSeeder.copy(checkpoint(), restored);
         StoreSeeder.initialize(
@@ -227,7 +227,7 @@ class UserDataTest {
                 new StoreSeeder.NewCluster(
                         List.of(), Fixture.configuration(Fixture.ORIGIN), new Restore(1, 1, 99, 0), true));
         try (Fixture initialMember = new Fixture(restored)) {
-            assertGoesOn(initialMember);
+            assertContinues(initialMember);
         }
     }
 
@@ -238,7 +238,7 @@ class UserDataTest {
         return files;
     }
 
-    private void assertGoesOn(Fixture copy) {
+    private void assertContinues(Fixture copy) {
         copy.store.use(MACHINE);
         assertEquals(stored(fixture), stored(copy));
         assertEquals(fixture.store.status().versions(), copy.store.status().versions());

@@ -179,7 +179,7 @@ public final class AuthRules {
         state.delete(AuthTable.roleKey(delete.name()));
         table.holders(
                 delete.name(),
-                (key, user) -> keep(key, user.without(delete.name()).encode()));
+                (key, user) -> putCharged(key, user.without(delete.name()).encode()));
         return changed();
     }
 
@@ -193,12 +193,12 @@ public final class AuthRules {
     }
 
     private @Nullable Reason put(String name, UserRow user) {
-        keep(AuthTable.userKey(name), user.encode());
+        putCharged(AuthTable.userKey(name), user.encode());
         return changed();
     }
 
     private @Nullable Reason put(String name, RoleRow role) {
-        keep(AuthTable.roleKey(name), role.encode());
+        putCharged(AuthTable.roleKey(name), role.encode());
         return changed();
     }
 
@@ -206,7 +206,7 @@ public final class AuthRules {
      * Writes a row and charges it to the entry's memory budget, because rows grow with every grant and nothing else
      * bounds their size.
      */
-    private void keep(Bytes key, byte[] row) {
+    private void putCharged(Bytes key, byte[] row) {
         budget.accept(ROW_COPIES * (key.length() + row.length));
         state.put(key, row);
     }

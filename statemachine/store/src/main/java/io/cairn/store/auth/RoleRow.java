@@ -24,12 +24,12 @@ public record RoleRow(List<Permission> permissions) {
 
     RoleRow with(Permission granted) {
         List<Permission> next = new ArrayList<>(permissions);
-        int place = place(granted);
-        if (place < 0) {
+        int index = indexOf(granted);
+        if (index < 0) {
             next.add(granted);
             next.sort(Comparator.comparing(Permission::key));
         } else {
-            next.set(place, granted);
+            next.set(index, granted);
         }
         return new RoleRow(next);
     }
@@ -38,7 +38,7 @@ public record RoleRow(List<Permission> permissions) {
      * Returns the index of the permission with the same range, or -1. As in etcd, only the first permission with that
      * key is checked.
      */
-    private int place(Permission granted) {
+    private int indexOf(Permission granted) {
         for (int i = 0; i < permissions.size(); i++) {
             Permission known = permissions.get(i);
             if (known.key().compareTo(granted.key()) >= 0) {

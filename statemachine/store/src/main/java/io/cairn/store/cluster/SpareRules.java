@@ -23,13 +23,18 @@ final class SpareRules {
         if (command instanceof SetSpare spare) {
             return spare.afterMillis() > 0
                     ? check(before, spare.id(), Member::voter, Reason.MEMBER_VOTES)
-                    : check(before, spare.id(), member -> isCountedOn(table, member.id()), Reason.TAKEOVER_CONFLICT);
+                    : check(
+                            before,
+                            spare.id(),
+                            member -> isTakeoverCandidate(table, member.id()),
+                            Reason.TAKEOVER_CONFLICT);
         }
         if (command instanceof SetMaintenance mark) {
             return check(
                     before,
                     mark.id(),
-                    member -> mark.active() && (member.id() == table.vacancy() || isCountedOn(table, member.id())),
+                    member -> mark.active()
+                            && (member.id() == table.vacancy() || isTakeoverCandidate(table, member.id())),
                     Reason.TAKEOVER_CONFLICT);
         }
         long voter = ((SetVacancy) command).voter();
@@ -38,7 +43,7 @@ final class SpareRules {
     }
 
     /** Returns whether the takeover in progress may promote this member. */
-    private static boolean isCountedOn(SpareTable table, long id) {
+    private static boolean isTakeoverCandidate(SpareTable table, long id) {
         return table.vacancy() != 0
                 && table.spare(id).isPresent()
                 && !table.maintenance().contains(id);

@@ -52,13 +52,13 @@ final class RangeCounter {
         Bytes reached = range.start();
         for (Span span : known.spans().overlapping(range)) {
             if (reached != null) {
-                count += survey(new KeyRange(reached, span.start()));
+                count += scanIntoSpans(new KeyRange(reached, span.start()));
             }
             count += countPart(span, range);
             reached = span.end();
         }
         if (reached != null) {
-            count += survey(new KeyRange(reached, range.end()));
+            count += scanIntoSpans(new KeyRange(reached, range.end()));
         }
         if (count >= STRIDE) {
             reportFound();
@@ -83,7 +83,7 @@ final class RangeCounter {
 
         if (count > 2 * STRIDE) {
             // The span has grown or was joined, so it is divided to speed up the count for the next page.
-            survey(span.range());
+            scanIntoSpans(span.range());
         }
         return count;
     }
@@ -99,7 +99,7 @@ final class RangeCounter {
     }
 
     /** Scans a range, divides it into spans, and returns its count. */
-    private long survey(KeyRange range) {
+    private long scanIntoSpans(KeyRange range) {
         if (range.isEmpty()) {
             return 0;
         }

@@ -66,7 +66,7 @@ public final class StateHash {
                     return key;
                 }
                 byte[] value = rows.value();
-                if (!LocalRows.includes(family, key) && counts(family, key, value, index)) {
+                if (!LocalRows.includes(family, key) && isHashed(family, key, value, index)) {
                     add(key);
                     add(value);
                 }
@@ -78,7 +78,7 @@ public final class StateHash {
         }
     }
 
-    private boolean counts(Family family, byte[] key, byte[] value, RowIterator index) {
+    private boolean isHashed(Family family, byte[] key, byte[] value, RowIterator index) {
         return switch (family) {
             case HISTORY -> RowKeys.historyMain(key) > compacted || isKeptInHistory(key, value, index);
             case INDEX -> RowKeys.indexMain(key) > compacted || isKeptInIndex(key, value);

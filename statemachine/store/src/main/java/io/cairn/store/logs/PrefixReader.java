@@ -146,9 +146,9 @@ final class PrefixReader extends LogReader {
         AtomicLong rows = new AtomicLong();
         ChunkIndex.scan(table, after, row -> {
             long reached = prefix.matches(row.name()) ? visitor.applyAsLong(row) : row.lastSequence();
-            boolean goesOn = reached == row.lastSequence() && rows.incrementAndGet() < rowsMax;
-            through.set(goesOn ? end() : reached);
-            return goesOn;
+            boolean continues = reached == row.lastSequence() && rows.incrementAndGet() < rowsMax;
+            through.set(continues ? end() : reached);
+            return continues;
         });
         return rows.get() < rowsMax ? through.get() : skip(through.get());
     }

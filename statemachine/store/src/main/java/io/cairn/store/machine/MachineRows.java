@@ -28,7 +28,7 @@ import java.util.function.Function;
 public record MachineRows(RowTable table) {
     private static final Bytes STATE = UserDataRows.MACHINE_STATE.key(Bytes.utf8("state"));
     private static final Bytes CHECKSUM = UserDataRows.MACHINE_STATE.key(Bytes.utf8("checksum"));
-    private static final Bytes FOOTPRINT = UserDataRows.MACHINE_STATE.key(Bytes.utf8("footprint"));
+    private static final Bytes WRITE_SET = UserDataRows.MACHINE_STATE.key(Bytes.utf8("footprint"));
     private static final Bytes REASON = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("reason"));
     private static final Bytes COPY = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("copy"));
     private static final Bytes DROPPED = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("dropped"));
@@ -51,7 +51,7 @@ public record MachineRows(RowTable table) {
     }
 
     public WriteSet writeSet() {
-        return read(FOOTPRINT, WriteSet::read, WriteSet.NONE);
+        return read(WRITE_SET, WriteSet::read, WriteSet.NONE);
     }
 
     /** Returns why the state machine was last suspended. */
@@ -113,7 +113,7 @@ public record MachineRows(RowTable table) {
     }
 
     static void put(TableOverlay table, WriteSet writeSet) {
-        table.put(FOOTPRINT, writeSet.write(new ByteWriter()).toArray());
+        table.put(WRITE_SET, writeSet.write(new ByteWriter()).toArray());
     }
 
     static void putReason(TableOverlay table, String reason) {

@@ -8,21 +8,21 @@ import org.jspecify.annotations.Nullable;
 public final class FaultException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
-    private final boolean damage;
+    private final boolean corrupt;
 
     public FaultException(String message) {
         super(message);
-        this.damage = false;
+        this.corrupt = false;
     }
 
     public FaultException(String message, Throwable cause) {
         super(message, cause);
-        this.damage = false;
+        this.corrupt = false;
     }
 
-    private FaultException(String message, @Nullable Throwable cause, boolean damage) {
+    private FaultException(String message, @Nullable Throwable cause, boolean corrupt) {
         super(message, cause);
-        this.damage = damage;
+        this.corrupt = corrupt;
     }
 
     /** Creates a fault for store files that are corrupt or unreadable. */
@@ -32,6 +32,6 @@ public final class FaultException extends RuntimeException {
 
     /** Returns whether the cause is the store's files or the underlying disk. */
     public boolean isDamage() {
-        return damage;
+        return corrupt;
     }
 }

@@ -85,8 +85,9 @@ public final class RecordFileCollector {
             deletedMoved = scope != Scope.UNUSED_FILES && olderView.isEmpty() && deleteMovedChunks(batch);
             for (Map.Entry<Long, Long> file :
                     files.completeIn(view, scope != Scope.UNUSED_FILES).entrySet()) {
-                boolean spared = olderView.isPresent() && files.isVisibleAt(file.getKey(), olderView.getAsLong());
-                if (!spared && vacate(file.getKey(), file.getValue(), batch, unlogged)) {
+                boolean stillReadable =
+                        olderView.isPresent() && files.isVisibleAt(file.getKey(), olderView.getAsLong());
+                if (!stillReadable && vacate(file.getKey(), file.getValue(), batch, unlogged)) {
                     files.catalog().delete(batch, file.getKey());
                     obsolete.add(file.getKey());
                 }

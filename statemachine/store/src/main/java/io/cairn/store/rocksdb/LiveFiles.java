@@ -26,15 +26,15 @@ public final class LiveFiles {
         RocksDB.LiveFiles live = rocks.getLiveFiles(false);
         for (String name : live.files) {
             Path file = Path.of(rocks.getName(), name);
-            Optional<String> damage = damage(file, live.manifestFileSize);
+            Optional<String> corruption = findCorruption(file, live.manifestFileSize);
             // A compaction may have deleted the file meanwhile.
-            if (damage.isPresent() && rocks.getLiveFiles(false).files.contains(name)) {
-                throw FaultException.damage("the store's " + file.getFileName() + " " + damage.get(), null);
+            if (corruption.isPresent() && rocks.getLiveFiles(false).files.contains(name)) {
+                throw FaultException.damage("the store's " + file.getFileName() + " " + corruption.get(), null);
             }
         }
     }
 
-    private static Optional<String> damage(Path file, long manifestBytes) throws IOException {
+    private static Optional<String> findCorruption(Path file, long manifestBytes) throws IOException {
         if (Files.notExists(file)) {
             return Optional.of("is missing");
         }

@@ -63,8 +63,8 @@ public final class RocksFailures {
         return fault("cannot write the store: " + e.getMessage(), e, isCorrupt(e));
     }
 
-    private static FaultException fault(String message, RocksDBException e, boolean damage) {
-        return damage ? FaultException.damage(message, e) : new FaultException(message, e);
+    private static FaultException fault(String message, RocksDBException e, boolean corrupt) {
+        return corrupt ? FaultException.damage(message, e) : new FaultException(message, e);
     }
 
     public static boolean isCorrupt(RocksDBException e) {

@@ -139,7 +139,10 @@ public final class Sessions {
         budget.accept(row.length);
         Outcome outcome = apply.get();
         state.meta().put(key(id.slot()), row);
-        state.meta().put(localKey(id.slot()), new Row(id.nonce(), user, id.sequence(), kept(outcome)).encode());
+        state.meta()
+                .put(
+                        localKey(id.slot()),
+                        new Row(id.nonce(), user, id.sequence(), withoutLargeResults(outcome)).encode());
         return outcome;
     }
 
@@ -157,11 +160,11 @@ public final class Sessions {
      * Returns the outcome to store. A result that is too large is omitted, but the outcome still shows whether each
      * command succeeded.
      */
-    private static Outcome kept(Outcome outcome) {
+    private static Outcome withoutLargeResults(Outcome outcome) {
         if (outcome instanceof Outcome.Submitted batch) {
             return new Outcome.Submitted(
                     batch.revision(),
-                    batch.outcomes().stream().map(Sessions::kept).toList());
+                    batch.outcomes().stream().map(Sessions::withoutLargeResults).toList());
         }
         return OutcomeCodec.size(outcome) <= OUTCOME_BYTES_MAX
                 ? outcome

@@ -79,19 +79,19 @@ class AuthRulesTest {
     void shouldRejectWhatEtcdRejects() {
         applies(new AddUser("u", true, PasswordHash.NONE));
         applies(new AddRole("r"));
-        refuses(Reason.USER_EXISTS, new AddUser("u", false, HASH));
-        refuses(Reason.USER_NOT_FOUND, new DeleteUser("x"));
-        refuses(Reason.USER_NOT_FOUND, new ChangePassword("x", HASH));
-        refuses(Reason.USER_NOT_FOUND, new GrantRole("x", "r"));
-        refuses(Reason.USER_NOT_FOUND, new RevokeRole("x", "r"));
-        refuses(Reason.ROLE_NOT_FOUND, new GrantRole("u", "x"));
-        refuses(Reason.ROLE_NOT_GRANTED, new RevokeRole("u", "r"));
-        refuses(Reason.ROLE_EXISTS, new AddRole("r"));
-        refuses(Reason.ROLE_NOT_FOUND, new DeleteRole("x"));
-        refuses(Reason.ROLE_NOT_FOUND, new GrantPermission("x", new Permission(Type.READ, A, B)));
-        refuses(Reason.ROLE_NOT_FOUND, new RevokePermission("x", A, B));
+        rejects(Reason.USER_EXISTS, new AddUser("u", false, HASH));
+        rejects(Reason.USER_NOT_FOUND, new DeleteUser("x"));
+        rejects(Reason.USER_NOT_FOUND, new ChangePassword("x", HASH));
+        rejects(Reason.USER_NOT_FOUND, new GrantRole("x", "r"));
+        rejects(Reason.USER_NOT_FOUND, new RevokeRole("x", "r"));
+        rejects(Reason.ROLE_NOT_FOUND, new GrantRole("u", "x"));
+        rejects(Reason.ROLE_NOT_GRANTED, new RevokeRole("u", "r"));
+        rejects(Reason.ROLE_EXISTS, new AddRole("r"));
+        rejects(Reason.ROLE_NOT_FOUND, new DeleteRole("x"));
+        rejects(Reason.ROLE_NOT_FOUND, new GrantPermission("x", new Permission(Type.READ, A, B)));
+        rejects(Reason.ROLE_NOT_FOUND, new RevokePermission("x", A, B));
         applies(new GrantPermission("r", new Permission(Type.READ, A, B)));
-        refuses(Reason.PERMISSION_NOT_GRANTED, new RevokePermission("r", A, Bytes.EMPTY));
+        rejects(Reason.PERMISSION_NOT_GRANTED, new RevokePermission("r", A, Bytes.EMPTY));
     }
 
     @Test
@@ -214,7 +214,7 @@ class AuthRulesTest {
         assertEquals(new Outcome.AuthChanged(1), fixture.applyOne(command), command.toString());
     }
 
-    private void refuses(Reason reason, Command command) {
+    private void rejects(Reason reason, Command command) {
         long before = revision();
         assertEquals(new Outcome.Rejected(1, reason), fixture.applyOne(command));
         assertEquals(before, revision());

@@ -62,7 +62,7 @@ class AlarmRulesTest {
     }
 
     @Test
-    void shouldRefuseToGrowWithoutSpace() {
+    void shouldNotGrowWithoutSpace() {
         raise(55, Type.NOSPACE, false);
         long revision = fixture.applyOne(READ_ONLY).revision();
         assertEquals(Reason.NO_SPACE, refusal(PUT));

@@ -55,7 +55,7 @@ class ClusterRulesTest {
         assertInstanceOf(Outcome.Published.class, fixture.applyOne(command));
     }
 
-    private void refuse(Reason reason, ClusterCommand command) {
+    private void reject(Reason reason, ClusterCommand command) {
         try (View before = fixture.store.view()) {
             Outcome outcome = fixture.applyOne(command);
             assertEquals(new Outcome.Rejected(before.revision(), reason), outcome);
@@ -104,11 +104,11 @@ class ClusterRulesTest {
     @Test
     void shouldRejectWhatIsInUse() {
         accept(add(NEW, true, "http://b:2380"));
-        refuse(Reason.MEMBER_ID_EXISTS, add(NEW, false, "http://x:1"));
-        refuse(Reason.MEMBER_ID_EXISTS, add(Fixture.ORIGIN, false, "http://x:1"));
-        refuse(Reason.PEER_URL_EXISTS, add(7, false, "http://x:1", "http://b:2380"));
-        refuse(Reason.PEER_URL_EXISTS, add(7, false, "http://host161:2380"));
-        refuse(Reason.TOO_MANY_LEARNERS, add(7, true, "http://x:1"));
+        reject(Reason.MEMBER_ID_EXISTS, add(NEW, false, "http://x:1"));
+        reject(Reason.MEMBER_ID_EXISTS, add(Fixture.ORIGIN, false, "http://x:1"));
+        reject(Reason.PEER_URL_EXISTS, add(7, false, "http://x:1", "http://b:2380"));
+        reject(Reason.PEER_URL_EXISTS, add(7, false, "http://host161:2380"));
+        reject(Reason.TOO_MANY_LEARNERS, add(7, true, "http://x:1"));
         accept(new AddMember(7, "", List.of("http://x:1"), true, 2));
         accept(add(8, false, "http://y:1"));
     }
@@ -117,36 +117,36 @@ class ClusterRulesTest {
     void shouldNotCountAPromotedLearner() {
         accept(add(NEW, true, "http://b:2380"));
         configure(OLD, new Participant(NEW, "b:2380", false));
-        refuse(Reason.TOO_MANY_LEARNERS, add(7, true, "http://x:1"));
+        reject(Reason.TOO_MANY_LEARNERS, add(7, true, "http://x:1"));
         configure(OLD, new Participant(NEW, "b:2380", true));
         accept(add(7, true, "http://x:1"));
     }
 
     @Test
     void shouldGiveAPlaceToOneDirectoryOnly() {
-        refuse(Reason.MEMBER_NOT_FOUND, new ClaimMember(NEW, 5));
+        reject(Reason.MEMBER_NOT_FOUND, new ClaimMember(NEW, 5));
         accept(add(NEW, false, "http://b:2380"));
         accept(new ClaimMember(NEW, 5));
         accept(new ClaimMember(NEW, 6));
         configure(OLD, new Participant(NEW, "b:2380", false));
-        refuse(Reason.MEMBER_JOINED, new ClaimMember(NEW, 5));
+        reject(Reason.MEMBER_JOINED, new ClaimMember(NEW, 5));
         accept(new ClaimMember(NEW, 6));
     }
 
     @Test
     void shouldWithdrawOnlyPendingInvitations() {
-        refuse(Reason.MEMBER_NOT_FOUND, new RemoveMember(NEW));
-        refuse(Reason.MEMBER_JOINED, new RemoveMember(Fixture.ORIGIN));
+        reject(Reason.MEMBER_NOT_FOUND, new RemoveMember(NEW));
+        reject(Reason.MEMBER_JOINED, new RemoveMember(Fixture.ORIGIN));
         accept(add(NEW, false, "http://b:2380"));
         accept(new RemoveMember(NEW));
-        refuse(Reason.MEMBER_NOT_FOUND, new RemoveMember(NEW));
+        reject(Reason.MEMBER_NOT_FOUND, new RemoveMember(NEW));
     }
 
     @Test
     void shouldUpdateAddresses() {
-        refuse(Reason.MEMBER_NOT_FOUND, new UpdateMember(NEW, URLS));
+        reject(Reason.MEMBER_NOT_FOUND, new UpdateMember(NEW, URLS));
         accept(add(NEW, true, "http://b:2380"));
-        refuse(Reason.PEER_URL_EXISTS, new UpdateMember(NEW, List.of("http://host161:2380")));
+        reject(Reason.PEER_URL_EXISTS, new UpdateMember(NEW, List.of("http://host161:2380")));
         accept(new UpdateMember(NEW, List.of("http://b:2380", "http://z:1")));
         assertEquals(List.of("http://b:2380", "http://z:1"), member(NEW).peerUrls());
         assertFalse(member(NEW).voter(), "an update promotes nobody");

@@ -43,7 +43,7 @@ class EntryCodecTest {
     }
 
     @Test
-    void shouldNoticeWhereverItIsCutShortOrGoesOn() {
+    void shouldDetectTruncationAndTrailingBytes() {
         byte[] entry = entry();
         for (int length = 0; length < entry.length; length++) {
             byte[] cut = Arrays.copyOf(entry, length);

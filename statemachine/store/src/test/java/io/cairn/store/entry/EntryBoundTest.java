@@ -80,7 +80,7 @@ class EntryBoundTest {
                 .toArray(Command[]::new));
     }
 
-    private static void assertRefused(Reason reason, Outcome outcome) {
+    private static void assertRejected(Reason reason, Outcome outcome) {
         assertEquals(reason, assertInstanceOf(Outcome.Rejected.class, outcome).reason());
     }
 
@@ -109,9 +109,9 @@ class EntryBoundTest {
                 txn(deletion(0, 10), deletion(10, KEYS)),
                 txn(deletion(0, 5), lost),
                 deletion(0, DELETIONS));
-        assertRefused(Reason.TOO_LARGE, outcomes.get(0));
-        assertRefused(Reason.TOO_LARGE, outcomes.get(1));
-        assertRefused(Reason.KEY_NOT_FOUND, outcomes.get(2));
+        assertRejected(Reason.TOO_LARGE, outcomes.get(0));
+        assertRejected(Reason.TOO_LARGE, outcomes.get(1));
+        assertRejected(Reason.KEY_NOT_FOUND, outcomes.get(2));
         assertEquals(
                 DELETIONS,
                 assertInstanceOf(Outcome.Deleted.class, outcomes.get(3)).deleted());
@@ -123,7 +123,7 @@ class EntryBoundTest {
         putKeys("v", 0);
         List<Outcome> outcomes = fixture.apply(deletion(0, 10), deletion(10, KEYS), delete(key(10)), put(key(11), "w"));
         assertInstanceOf(Outcome.Deleted.class, outcomes.get(0));
-        assertRefused(Reason.ENTRY_FULL, outcomes.get(1));
+        assertRejected(Reason.ENTRY_FULL, outcomes.get(1));
         assertEquals(1, assertInstanceOf(Outcome.Deleted.class, outcomes.get(2)).deleted(), "bounded by its own bytes");
         assertInstanceOf(Outcome.Put.class, outcomes.get(3));
         assertEquals(
@@ -135,7 +135,7 @@ class EntryBoundTest {
     @Test
     void shouldCountRequestedPreviousValues() {
         putKeys("v".repeat(1000), 0);
-        assertRefused(
+        assertRejected(
                 Reason.TOO_LARGE,
                 fixture.applyOne(new DeleteRange(deletion(0, 4).range(), true)));
         assertEquals(2, previous(new DeleteRange(deletion(0, 2).range(), true)));
@@ -145,8 +145,8 @@ class EntryBoundTest {
                         .deleted());
         fixture.apply(put("large", "v".repeat((int) BYTES_MAX)));
         KeyRange large = KeyRange.single(Bytes.utf8("large"));
-        assertRefused(Reason.TOO_LARGE, fixture.applyOne(new DeleteRange(large, true)));
-        assertRefused(
+        assertRejected(Reason.TOO_LARGE, fixture.applyOne(new DeleteRange(large, true)));
+        assertRejected(
                 Reason.TOO_LARGE, fixture.applyOne(new Put(large.start(), Bytes.utf8("new"), 0, true, false, false)));
         assertEquals(BYTES_MAX, fixture.all().get(KEYS - 5).value().length(), "nothing was changed");
         assertInstanceOf(Outcome.Deleted.class, fixture.applyOne(new DeleteRange(large, false)));
@@ -171,7 +171,7 @@ class EntryBoundTest {
     void shouldCountWhatATransactionReads() {
         putKeys("v".repeat(200), 0);
         List<Outcome> outcomes = fixture.apply(txn(put("a", "lost"), EVERYTHING), put("b", "kept"));
-        assertRefused(Reason.TOO_LARGE, outcomes.get(0));
+        assertRejected(Reason.TOO_LARGE, outcomes.get(0));
         assertInstanceOf(Outcome.Put.class, outcomes.get(1));
         assertEquals("b", fixture.all().get(0).key().toString());
         Range few = Range.of(deletion(0, 5).range());
@@ -207,8 +207,8 @@ class EntryBoundTest {
         fixture.apply(new AddRole("r"), new AddRole("s"));
         List<Outcome> outcomes = fixture.apply(permission("r", "a"), permission("s", "a"));
         assertInstanceOf(Outcome.AuthChanged.class, outcomes.get(0));
-        assertRefused(Reason.ENTRY_FULL, outcomes.get(1));
-        assertRefused(Reason.TOO_LARGE, fixture.applyOne(permission("r", "b")));
+        assertRejected(Reason.ENTRY_FULL, outcomes.get(1));
+        assertRejected(Reason.TOO_LARGE, fixture.applyOne(permission("r", "b")));
         assertInstanceOf(Outcome.AuthChanged.class, fixture.applyOne(permission("s", "a")));
     }
 
@@ -218,7 +218,7 @@ class EntryBoundTest {
         for (int n = 0; n < 100; n++) {
             fixture.apply(new AddUser("u" + n, true, PasswordHash.NONE), new GrantRole("u" + n, "r"));
         }
-        assertRefused(Reason.TOO_LARGE, fixture.applyOne(new DeleteRole("r")));
+        assertRejected(Reason.TOO_LARGE, fixture.applyOne(new DeleteRole("r")));
         try (View view = fixture.store.view()) {
             assertEquals(List.of("r"), view.auth().roles());
             assertEquals(List.of("r"), view.auth().rolesOf("u0"));
@@ -267,7 +267,7 @@ class EntryBoundTest {
             Txn fitting = txn(Collections.nCopies(fits, one).toArray(Operation[]::new));
             Txn larger = txn(Collections.nCopies(fits + 1, one).toArray(Operation[]::new));
             assertInstanceOf(Outcome.Txn.class, usual.applyOne(fitting));
-            assertRefused(Reason.TOO_LARGE, usual.applyOne(larger));
+            assertRejected(Reason.TOO_LARGE, usual.applyOne(larger));
         }
     }
 
@@ -283,18 +283,18 @@ class EntryBoundTest {
         fixture = new Fixture(directory.resolve("usual"));
         fixture.apply(put("k", "v".repeat(1 << 20)), new PublishEntryLimit(Fixture.ORIGIN, 32 << 20));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
-        assertRefused(Reason.TOO_LARGE, readMebibytes(32));
+        assertRejected(Reason.TOO_LARGE, readMebibytes(32));
 
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN, other));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(23));
-        assertRefused(Reason.TOO_LARGE, readMebibytes(24));
+        assertRejected(Reason.TOO_LARGE, readMebibytes(24));
 
         fixture.apply(new PublishEntryLimit(other, 28 << 20));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(27));
         fixture.close();
         fixture = new Fixture(directory.resolve("usual"));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(27));
-        assertRefused(Reason.TOO_LARGE, readMebibytes(28));
+        assertRejected(Reason.TOO_LARGE, readMebibytes(28));
 
         fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN));
         assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
@@ -313,14 +313,14 @@ class EntryBoundTest {
         }
 
         assertInstanceOf(Outcome.Txn.class, readMebibytes(31));
-        assertRefused(Reason.TOO_LARGE, readMebibytes(32));
+        assertRejected(Reason.TOO_LARGE, readMebibytes(32));
     }
 
     @Test
     void shouldChargeTheOperationsOfATransaction() {
         Txn many = txn(IntStream.range(0, KEYS).mapToObj(n -> put(key(n), "")).toArray(Operation[]::new));
 
-        assertRefused(Reason.TOO_LARGE, fixture.applyOne(many));
+        assertRejected(Reason.TOO_LARGE, fixture.applyOne(many));
     }
 
     @Test

@@ -143,7 +143,7 @@ class LogsTest {
     }
 
     @Test
-    void shouldRejectARecordThatItsRetentionWouldRemoveAtOnce() {
+    void shouldRejectARecordThatItsRetentionWouldRemoveImmediately() {
         fixture.apply(new Retain("a", new Retention(0, 4, 0)), Fixture.append("a", 0, "kept"));
 
         assertEquals(

@@ -120,7 +120,7 @@ class RestoredLogsTest {
     }
 
     @Test
-    void shouldGoOnUpwardsWhenTheClockIsBehindThatOfAnEarlierRestore() throws IOException {
+    void shouldContinueUpwardsWhenTheClockIsBehindThatOfAnEarlierRestore() throws IOException {
         restore(backUp(), BACKUP_MILLIS + 1000 * DAY_MILLIS);
         Path backup = backUp();
         long lost = append("lost");

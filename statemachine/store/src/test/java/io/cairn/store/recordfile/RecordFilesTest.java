@@ -108,7 +108,7 @@ class RecordFilesTest {
         return peer.store.tables().collectRecordFiles(scope, () -> false).deletedRows();
     }
 
-    private static void assertDamaged(Executable action) {
+    private static void assertCorrupt(Executable action) {
         FaultException found = assertThrows(FaultException.class, action);
         assertTrue(found.isDamage(), found.getMessage());
     }
@@ -302,11 +302,11 @@ class RecordFilesTest {
             byte[] bad = good.clone();
             bad[at] ^= 4;
             Files.write(file, bad);
-            assertDamaged(peer.store::verify);
-            assertDamaged(() -> Inspection.verifyFile(file));
-            assertDamaged(at < FrameHeader.BYTES ? () -> collect(Scope.ALL_GARBAGE) : () -> read(peer, "log"));
+            assertCorrupt(peer.store::verify);
+            assertCorrupt(() -> Inspection.verifyFile(file));
+            assertCorrupt(at < FrameHeader.BYTES ? () -> collect(Scope.ALL_GARBAGE) : () -> read(peer, "log"));
         }
-        assertDamaged(() -> Inspection.verify(checkpoint));
+        assertCorrupt(() -> Inspection.verify(checkpoint));
         Files.write(file, good);
         peer.store.verify();
         Inspection.verify(checkpoint);
@@ -318,13 +318,13 @@ class RecordFilesTest {
         Path checkpoint = checkpoint();
         Path file = files().get(0);
         DurableFiles.truncate(file, Files.size(file) - 1);
-        assertDamaged(() -> Inspection.verifyStructure(checkpoint));
-        assertDamaged(peer.store::verify);
+        assertCorrupt(() -> Inspection.verifyStructure(checkpoint));
+        assertCorrupt(peer.store::verify);
 
         Files.delete(file);
-        assertDamaged(() -> read(peer, "log"));
-        assertDamaged(this::checkpoint);
-        assertDamaged(this::crashAndReopen);
+        assertCorrupt(() -> read(peer, "log"));
+        assertCorrupt(this::checkpoint);
+        assertCorrupt(this::crashAndReopen);
     }
 
     @Test

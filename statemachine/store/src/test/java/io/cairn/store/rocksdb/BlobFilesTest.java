@@ -155,9 +155,9 @@ class BlobFilesTest {
                 byte[] bad = good.clone();
                 bad[at] ^= 4;
                 Files.write(file, bad);
-                assertDamaged(peer.store::verify);
+                assertCorrupt(peer.store::verify);
             }
-            assertDamaged(() -> Inspection.verify(checkpoint));
+            assertCorrupt(() -> Inspection.verify(checkpoint));
             Files.write(file, good);
             Inspection.verify(checkpoint);
         }
@@ -175,7 +175,7 @@ class BlobFilesTest {
                     byte[] bad = good.clone();
                     bad[at] ^= 2;
                     Files.write(file, bad);
-                    assertDamaged(peer.store::verify);
+                    assertCorrupt(peer.store::verify);
                 }
             }
             Files.write(file, good);
@@ -191,7 +191,7 @@ class BlobFilesTest {
 
             Files.delete(blobFiles().get(0));
 
-            assertDamaged(peer.store::verify);
+            assertCorrupt(peer.store::verify);
         }
     }
 
@@ -221,10 +221,10 @@ class BlobFilesTest {
             Path file = checkpoint.resolve(blobFiles().get(0).getFileName());
 
             DurableFiles.truncate(file, Files.size(file) / 2);
-            assertDamaged(() -> Inspection.verify(checkpoint));
+            assertCorrupt(() -> Inspection.verify(checkpoint));
 
             Files.delete(file);
-            assertDamaged(() -> Inspection.verify(checkpoint));
+            assertCorrupt(() -> Inspection.verify(checkpoint));
         }
     }
 
@@ -241,7 +241,7 @@ class BlobFilesTest {
         }
     }
 
-    private static void assertDamaged(Executable verification) {
+    private static void assertCorrupt(Executable verification) {
         FaultException found = assertThrows(FaultException.class, verification);
         assertTrue(found.isDamage(), found.getMessage());
     }

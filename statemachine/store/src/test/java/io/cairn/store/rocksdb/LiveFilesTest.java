@@ -41,20 +41,20 @@ class LiveFilesTest {
     void shouldFindADeletedFile(String kind) throws IOException {
         Path file = newest(kind);
         Files.delete(file);
-        assertDamaged(file.getFileName() + " is missing");
+        assertCorrupt(file.getFileName() + " is missing");
     }
 
     @Test
     void shouldFindADeletedDirectoryWhenTheFlushFails() throws IOException {
         peer.apply(Fixture.put("key", "unflushed"));
         DurableFiles.delete(directory.resolve("store"));
-        assertDamaged("is missing");
+        assertCorrupt("is missing");
     }
 
     @Test
     void shouldFindATruncatedManifest() throws IOException {
         Files.write(newest("MANIFEST-"), new byte[0]);
-        assertDamaged("is truncated");
+        assertCorrupt("is truncated");
     }
 
     /** A directory can be opened but not read, like a file on a bad sector. */
@@ -63,11 +63,11 @@ class LiveFilesTest {
         Path manifest = newest("MANIFEST-");
         Files.delete(manifest);
         Files.createDirectory(manifest);
-        assertDamaged("cannot be read");
+        assertCorrupt("cannot be read");
     }
 
     @Test
-    void shouldNotTakeAnUnusableTargetForDamage() {
+    void shouldNotTreatAnUnusableTargetAsCorruption() {
         assertThrows(IOException.class, () -> peer.store.writeCheckpoint(directory.resolve("missing/checkpoint")));
     }
 
@@ -78,7 +78,7 @@ class LiveFilesTest {
                 .orElseThrow();
     }
 
-    private void assertDamaged(String reason) {
+    private void assertCorrupt(String reason) {
         FaultException found =
                 assertThrows(FaultException.class, () -> peer.store.writeCheckpoint(directory.resolve("checkpoint")));
         assertTrue(found.isDamage() && found.getMessage().contains(reason), found.getMessage());

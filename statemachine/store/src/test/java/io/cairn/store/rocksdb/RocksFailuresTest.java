@@ -16,7 +16,7 @@ class RocksFailuresTest {
     private Path directory;
 
     @Test
-    void shouldTreatAWrongManifestNumberAsDamage() throws IOException {
+    void shouldTreatAWrongManifestNumberAsCorruption() throws IOException {
         Database.open(directory, StoreOptions.DEFAULTS, true).release();
         Path current = directory.resolve("CURRENT");
         Files.writeString(current, Files.readString(current).replace("MANIFEST-0", "MANIFEST-2"));
@@ -26,7 +26,7 @@ class RocksFailuresTest {
     }
 
     @Test
-    void shouldTreatADeletedCurrentFileAsDamage() throws IOException {
+    void shouldTreatADeletedCurrentFileAsCorruption() throws IOException {
         Database.open(directory, StoreOptions.DEFAULTS, true).release();
         Files.delete(directory.resolve("CURRENT"));
         FaultException fault =
@@ -35,14 +35,14 @@ class RocksFailuresTest {
     }
 
     @Test
-    void shouldNotTreatAStoreThatCannotBeCreatedAsDamaged() {
+    void shouldNotTreatAStoreThatCannotBeCreatedAsCorrupt() {
         assertThrows(
                 IOException.class,
                 () -> Database.open(directory.resolve("missing/store"), StoreOptions.DEFAULTS, true));
     }
 
     @Test
-    void shouldNotTreatALockedStoreAsDamaged() throws IOException {
+    void shouldNotTreatALockedStoreAsCorrupt() throws IOException {
         Database first = Database.open(directory, StoreOptions.DEFAULTS, true);
         assertThrows(IOException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));
         first.release();

@@ -36,26 +36,26 @@ class RocksManifestTest {
         Path manifest = manifest(files);
         for (long at = 0; at < Files.size(manifest); at++) {
             flip(manifest, at);
-            assertDamaged(() -> RocksManifest.verify(files));
+            assertCorrupt(() -> RocksManifest.verify(files));
             flip(manifest, at);
         }
         RocksManifest.verify(files);
     }
 
     @Test
-    void shouldRejectACheckpointOfAStoreWithADamagedManifest() throws IOException {
+    void shouldRejectACheckpointOfAStoreWithACorruptManifest() throws IOException {
         try (Fixture peer = withKey()) {
             Path files = directory.resolve("checkpoint");
             flip(manifest(live()), HEADER_BYTES);
 
-            assertDamaged(() -> peer.store.writeCheckpoint(files));
-            assertDamaged(() -> Inspection.verify(files));
+            assertCorrupt(() -> peer.store.writeCheckpoint(files));
+            assertCorrupt(() -> Inspection.verify(files));
         }
     }
 
     /** The only member of a cluster keeps serving with a bad table, and has to purge its Raft log meanwhile. */
     @Test
-    void shouldAcceptACheckpointOfAStoreWithDamagedTables() throws IOException {
+    void shouldAcceptACheckpointOfAStoreWithCorruptTables() throws IOException {
         try (Fixture peer = withKey()) {
             peer.store.tables().defragment();
             for (Path file : DurableFiles.list(live())) {
@@ -67,7 +67,7 @@ class RocksManifestTest {
 
             peer.store.writeCheckpoint(files);
 
-            assertDamaged(() -> Inspection.of(files));
+            assertCorrupt(() -> Inspection.of(files));
         }
     }
 
@@ -122,7 +122,7 @@ class RocksManifestTest {
         }
     }
 
-    private static void assertDamaged(Executable verification) {
+    private static void assertCorrupt(Executable verification) {
         FaultException found = assertThrows(FaultException.class, verification);
         assertTrue(found.isDamage(), found.getMessage());
     }

@@ -33,7 +33,7 @@ class RocksVersionTest {
     }
 
     @Test
-    void shouldRefuseVersionsOutsideTheTestedRange() throws IOException {
+    void shouldRejectVersionsOutsideTheTestedRange() throws IOException {
         OF_KAFKA_3.requireSupported();
         new RocksVersion(11, 99).requireSupported();
         assertThrows(UnsupportedRocksDbException.class, new RocksVersion(7, 8)::requireSupported);
@@ -48,11 +48,11 @@ class RocksVersionTest {
         database.release();
 
         OF_FLINK_2.requireReadable(directory);
-        assertRefuses(OF_KAFKA_3, "has table format 6");
+        assertRejects(OF_KAFKA_3, "has table format 6");
     }
 
     @Test
-    void shouldRefuseTablesOfEarlierBuildsUntilTheyAreDefragmented() throws Exception {
+    void shouldRejectTablesOfEarlierBuildsUntilTheyAreDefragmented() throws Exception {
         NativeLibrary.load();
         try (Options defaults = new Options().setCreateIfMissing(true);
                 RocksDB rocks = RocksDB.open(defaults, directory.toString());
@@ -61,7 +61,7 @@ class RocksVersionTest {
             rocks.flush(flush);
         }
         RocksVersion.OWN.requireReadable(directory);
-        assertRefuses(OF_FLINK_2, "has table format 7");
+        assertRejects(OF_FLINK_2, "has table format 7");
 
         Database database = Database.open(directory, StoreOptions.DEFAULTS, false);
         database.compact(EnumSet.allOf(Family.class));
@@ -72,14 +72,14 @@ class RocksVersionTest {
     }
 
     @Test
-    void shouldLeaveDamagedTablesToRocksDb() throws IOException {
+    void shouldLeaveCorruptTablesToRocksDb() throws IOException {
         Files.writeString(directory.resolve("1.sst"), "short");
         Files.writeString(directory.resolve("2.sst"), "not the footer of a table");
 
         OF_FLINK_2.requireReadable(directory);
     }
 
-    private void assertRefuses(RocksVersion version, String why) {
+    private void assertRejects(RocksVersion version, String why) {
         String message = assertThrows(UnsupportedRocksDbException.class, () -> version.requireReadable(directory))
                 .getMessage();
         assertTrue(message.contains(why), message);
