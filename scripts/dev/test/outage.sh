@@ -223,7 +223,7 @@ check_ends 20 '^n[23] +damaged'
 for name in n2 n3; do
   eventually is_repaired $name
   grep -q 'repairing this peer' $name.log || die "$name has not repaired itself"
-  diagnoses "^$name repaired damaged data" || die "the doctor does not mention the repair of $name"
+  diagnoses "^$name repaired corrupt data" || die "the doctor does not mention the repair of $name"
   rm -r "$root/$name/evidence"
 done
 expect "doctor" 'the last complete check of all data was [0-9ms]+ ago$' cairn doctor

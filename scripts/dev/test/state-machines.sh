@@ -233,7 +233,7 @@ differences() {
   step "a result that differs is reported"
   cairn submit say >/dev/null
   eventually shows "Not deterministic: .* the command 'say'"
-  expect_failure "doctor" 'got another result' cairn doctor
+  expect_failure "doctor" 'got a different result' cairn doctor
   expect "a command" '^one$' cairn submit add one
 
   step "data that differs suspends the state machine, and what it has not touched is served"

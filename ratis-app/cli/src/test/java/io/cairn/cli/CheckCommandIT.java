@@ -82,7 +82,7 @@ class CheckCommandIT {
         cluster.checks = Checks.newBuilder().setDamage("a bad block").build();
         assertTrue(run("doctor")
                 .out()
-                .contains("n1 has damaged data, and no other member to repair it from: a bad block"));
+                .contains("n1 has corrupt data, and no other member to repair it from: a bad block"));
     }
 
     private String doctor(long ageHours, long intervalHours, int incomplete) {
@@ -100,7 +100,7 @@ class CheckCommandIT {
         cluster.extraStatus = PeerStatusResponse.newBuilder()
                 .setRepairAgeMs(Duration.ofHours(23).toMillis())
                 .build();
-        assertTrue(run("doctor").out().contains("n1 repaired damaged data 23h0m0s ago"));
+        assertTrue(run("doctor").out().contains("n1 repaired corrupt data 23h0m0s ago"));
     }
 
     @Test

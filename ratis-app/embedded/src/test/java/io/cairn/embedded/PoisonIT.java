@@ -181,7 +181,7 @@ class PoisonIT {
             }
         }));
 
-        assertTrue(Await.result(reason).contains("has another effect than it had before"));
+        assertTrue(Await.result(reason).contains("has a different effect than it had before"));
         assertFalse(stricter.isReady());
         CairnPeer after = start(member.stateMachine(new Counter()));
         after.awaitReady(Await.LONG);

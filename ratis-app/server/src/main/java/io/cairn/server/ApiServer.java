@@ -22,8 +22,8 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Serves etcd's API from a {@link Consensus}. The node's startup sequence calls {@link #start} and {@link #serve}
- * as it reaches their phases.
+ * Serves etcd's API from a {@link Consensus}. During startup, the Raft node calls {@link #start} once it has joined its
+ * cluster, and then {@link #serve}.
  */
 public final class ApiServer implements AutoCloseable {
     /**
@@ -88,7 +88,7 @@ public final class ApiServer implements AutoCloseable {
         serves = true;
     }
 
-    /** Whether the client port is open. */
+    /** Returns whether the client port is open. */
     public boolean serves() {
         return serves;
     }
@@ -102,12 +102,12 @@ public final class ApiServer implements AutoCloseable {
         return backend.housekeeping().proposals();
     }
 
-    /** For tests. */
+    /** Returns the client connections. Used only by tests. */
     public ClientConnections connections() {
         return ports.client().connections();
     }
 
-    /** For tests. */
+    /** Returns this peer's leases. Used only by tests. */
     public PeerLeases leases() {
         return backend.leases();
     }

@@ -17,7 +17,11 @@ record Backend(
         WatchPump watches,
         SpaceMaintenance housekeeping,
         FullChecks checks) {
-    /** @param resources the stack that receives everything that has to be closed */
+    /**
+     * Creates the components.
+     *
+     * @param resources the stack that receives everything that has to be closed
+     */
     static Backend open(ReplicatedStore replicated, ApiOptions options, ApiServer.Host host, CloseStack resources) {
         FailStop failStop = host.failStop();
         PeerLeases leases = resources.push(new PeerLeases(replicated, host.consensus(), failStop));
@@ -42,14 +46,14 @@ record Backend(
         return new Backend(replicated, leases, watches, housekeeping, checks);
     }
 
-    /** Call once the peer has joined its cluster. */
+    /** Starts the background work. Call this method once the peer has joined its cluster. */
     void start() {
         housekeeping.start();
         leases.start();
         checks.start();
     }
 
-    /** Ends the work that calls in progress do not need. */
+    /** Stops the background work that calls in progress do not depend on. */
     void stop() {
         CloseStack.inOrder(housekeeping::stop, checks);
     }

@@ -10,9 +10,12 @@ import java.util.Deque;
 import java.util.List;
 
 /**
- * Returns the heap to the operating system when a load has ended. G1 resizes the heap only during a collection, and an idle peer has none.
- * The flags that would make it collect periodically and keep little free space are harmful under load, so they are set only for a few
- * seconds. The collections are concurrent, with only short pauses. Only for a peer that has its JVM to itself. Not thread-safe.
+ * Returns unused heap to the operating system after a period of load. G1 resizes the heap only during a collection, and
+ * an idle peer has no collections. The JVM flags that make G1 collect periodically and keep little free space are
+ * harmful under load, so this class sets them only for a few seconds. The collections are concurrent, with only short
+ * pauses.
+ *
+ * <p>Use this class only if the peer has its own JVM. Not thread-safe.
  */
 final class HeapShrinker {
     static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
@@ -20,16 +23,22 @@ final class HeapShrinker {
     /** A peer counts as idle after this many polls without a collection. A light load may count as idle too. */
     static final int IDLE_POLLS = 4;
 
-    /** Ten seconds, which is enough for several marking cycles of a heap of the default size. */
+    /**
+     * The number of polls for which the flags stay set. This is ten seconds, which is enough for several marking cycles
+     * on a heap of the default size.
+     */
     static final int SHRINKING_POLLS = 2;
 
-    /** A heap of up to this size, which is a little more than that of a new peer, is not worth the collections. */
+    /** Heaps up to this size are not worth shrinking. The size is slightly larger than the heap of a new peer. */
     private static final long COMMITTED_BYTES_MIN = 64L << 20;
 
     /** The heap must have grown by this factor since it was last shrunk, so that a large live heap is not marked over and over. */
     private static final double GROWTH_MIN = 1.25;
 
-    /** The JVM rejects a minimum above the maximum, so these are set in this order, and restored in the opposite order. */
+    /**
+     * The flags that make G1 shrink the heap. They are set in this order and restored in reverse order, because the JVM
+     * rejects a minimum that is above the maximum.
+     */
     private static final List<Flag> SHRINKING = List.of(
             new Flag("MinHeapFreeRatio", "0"),
             new Flag("MaxHeapFreeRatio", "20"),
@@ -50,7 +59,7 @@ final class HeapShrinker {
 
     private final Heap heap;
 
-    /** The values to restore, in that order; empty unless the heap is being shrunk. */
+    /** The original flag values, in the order in which they are restored. Empty unless the heap is being shrunk. */
     private final Deque<Flag> replaced = new ArrayDeque<>();
 
     private long collections;

@@ -9,7 +9,10 @@ import java.nio.file.Path;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** Opens a peer's store once consensus has checked its directory, and keeps it for the services. Not thread-safe. */
+/**
+ * Opens a peer's store after the consensus layer has checked its directory, and provides the store to the services. Not
+ * thread-safe.
+ */
 final class LiveStore implements ReplicatedState.Factory {
     private final StoreOptions options;
     private @Nullable Store store;

@@ -49,7 +49,10 @@ import org.slf4j.LoggerFactory;
 public final class Peer implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Peer.class);
 
-    /** Time for in-flight requests to finish at shutdown; after that, their outcome is unknown. */
+    /**
+     * The time that in-flight requests have to finish at shutdown. The outcome of a request that takes longer is
+     * unknown.
+     */
     private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(5);
 
     private final PeerConfig config;
@@ -63,14 +66,18 @@ public final class Peer implements AutoCloseable {
     private final AtomicBoolean stopped = new AtomicBoolean();
 
     /**
-     * Starts a peer whose owner starts it again after a {@link FailStop.RepairableException}, as {@link RepairLoop}
+     * Starts a peer that the caller will restart after a {@link FailStop.RepairableException}, as {@link RepairLoop}
      * does.
      */
     public static Peer start(PeerConfig config, FailStop failStop) throws StartRefusedException {
         return start(config, new StartupTimer(null, Clock.SYSTEM), failStop);
     }
 
-    /** @param timer the timer of this start, which may include the start of the JVM */
+    /**
+     * Starts a peer that the caller will restart for a repair.
+     *
+     * @param timer measures this startup, possibly including the startup of the JVM
+     */
     static Peer start(PeerConfig config, StartupTimer timer, FailStop failStop) throws StartRefusedException {
         return start(
                 config,
@@ -85,9 +92,9 @@ public final class Peer implements AutoCloseable {
      * Opens the data directory, the peer port and the HTTP port. The peer joins its cluster as soon as it can and opens
      * the client port once it has caught up.
      *
-     * @param machine the machine of an embedding program; null to use the one that the settings name, if any
+     * @param machine the state machine of an embedding application, or null to use the one in the settings, if any
      * @param failStop called on a fatal error; must not let the peer keep running
-     * @throws StartRefusedException with a one-line message for the operator; everything is released again
+     * @throws StartRefusedException with a one-line message for the operator, after all resources have been released
      */
     public static Peer start(
             PeerConfig config, @Nullable StateMachine machine, MetricRegistry metrics, FailStop failStop)
@@ -142,7 +149,7 @@ public final class Peer implements AutoCloseable {
         this.resources = resources;
         ConsensusOptions options = config.consensus();
 
-        // Lock the directory first: another peer that uses it also owns the certificate in it.
+        // Lock the directory first, because another peer that uses the directory also owns the certificate in it.
         DataDirectory directory = resources.push(DataDirectory.open(
                 options.dataDir().toAbsolutePath(),
                 options.name(),
@@ -190,7 +197,7 @@ public final class Peer implements AutoCloseable {
         api = resources.push(ApiServer.open(replicated, config.api(), etcdHost));
     }
 
-    /** Starts the services as the node's start proceeds. */
+    /** Starts the services as the node goes through the phases of its startup. */
     private final class PeerApplication implements Application {
         @Override
         public void joined() {
@@ -207,7 +214,7 @@ public final class Peer implements AutoCloseable {
             if (caughtUp) {
                 machineHost.start();
             } else if (!awaitsOperator()) {
-                LOG.warn("no majority reachable: serving this peer's own last state");
+                LOG.warn("no majority is reachable; serving this peer's local state, which may be stale");
             }
             api.serve();
             ClientAddresses clients = config.api().clients();
@@ -222,7 +229,7 @@ public final class Peer implements AutoCloseable {
         }
     }
 
-    /** Whether this peer's client port is open. */
+    /** Returns whether this peer's client port is open. */
     boolean serves() {
         return api.serves();
     }
@@ -231,7 +238,9 @@ public final class Peer implements AutoCloseable {
         return api.info();
     }
 
-    /** The term in which this peer leads, once it has applied the entries of earlier terms; otherwise 0. */
+    /**
+     * Returns the current term if this peer is the leader and has applied the entries of earlier terms, or 0 otherwise.
+     */
     public long leadingTerm() {
         RaftState raft = node.replica().raft();
         // Read the term first, so that a leader that has just learned of a newer term does not claim to lead in it.
@@ -243,20 +252,20 @@ public final class Peer implements AutoCloseable {
         return new PeerFaults(node, replicated, api, machineHost);
     }
 
-    /** See {@link MachineHost#submit}. */
+    /** Submits a command to the state machine. See {@link MachineHost#submit}. */
     public CompletableFuture<Outcome> submit(Bytes command) {
         return machineHost.submit(command, api.proposals());
     }
 
-    /** A linearizable query; see {@link MachineHost#query}. */
+    /** Runs a linearizable query. See {@link MachineHost#query}. */
     public CompletableFuture<Outcome> query(Bytes query) {
         return query(query, replicated.linearizable());
     }
 
     /**
-     * A query of this peer's local state.
+     * Runs a query on this peer's local state.
      *
-     * @param maxStaleness as in {@link Reads#fresh}; null for no bound
+     * @param maxStaleness the staleness bound as defined by {@link Reads#fresh}, or null for no bound
      */
     public CompletableFuture<Outcome> querySerializable(Bytes query, @Nullable Duration maxStaleness) {
         return query(query, maxStaleness == null ? local() : replicated.fresh(maxStaleness));
@@ -287,7 +296,8 @@ public final class Peer implements AutoCloseable {
     }
 
     /**
-     * Like {@link #close}, but as in a crash: no leadership transfer, no further responses, no final snapshot or flush.
+     * Stops the peer as if it had crashed, and releases its resources. Unlike {@link #close}, this method does not
+     * transfer leadership, send further responses, take a final snapshot or flush the store.
      */
     public void halt() {
         if (stopped.compareAndSet(false, true)) {
@@ -297,7 +307,7 @@ public final class Peer implements AutoCloseable {
         close();
     }
 
-    /** Whether the store's files are no longer in use. Call after {@link #close}. */
+    /** Returns whether the store's files are no longer in use. Call after {@link #close}. */
     boolean isReleased() {
         return replicated.store().isReleased();
     }

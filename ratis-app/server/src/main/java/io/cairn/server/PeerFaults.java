@@ -22,17 +22,20 @@ public final class PeerFaults {
         this.api = api;
     }
 
-    /** The peer's store and consensus, for tests that drive it without a client port. */
+    /** Returns the peer's store and consensus, for tests that drive it without a client port. */
     public ReplicatedStore replicated() {
         return replicated;
     }
 
-    /** Whether the peer responds to clients, or would if it had a client port. */
+    /** Returns whether the peer responds to clients, or would if it had a client port. */
     public boolean serves() {
         return api.serves();
     }
 
-    /** Rejects messages from these peers, by member id. The predicate runs on network threads for each message. */
+    /**
+     * Rejects messages from the peers whose member ID matches the predicate. The predicate runs on network threads for
+     * each message.
+     */
     public void refuse(LongPredicate peers) {
         node.refuse(peers);
     }
@@ -47,7 +50,7 @@ public final class PeerFaults {
         node.disk().simulateFull(full);
     }
 
-    /** Whether the peer has detected a full disk. */
+    /** Returns whether the peer has detected a full disk. */
     public boolean isDiskFull() {
         return node.disk().space().freeBytes() == 0;
     }

@@ -29,16 +29,16 @@ import org.slf4j.bridge.SLF4JBridgeHandler;
 public final class PeerMain {
     private static final Logger LOG = LoggerFactory.getLogger(PeerMain.class);
 
-    /** Startup was refused; retrying with the same setup will not help. */
+    /** The exit status when the peer refuses to start. Retrying with the same setup will not help. */
     private static final int EXIT_REFUSED = 2;
 
-    /** The peer stopped itself because its state can no longer be trusted. */
+    /** The exit status when the peer has stopped because its state can no longer be trusted. */
     private static final int EXIT_FAULT = 3;
 
-    /** The peer was removed from its cluster. Not an error; no action is needed. */
+    /** The exit status when the peer was removed from its cluster. This is not an error, and no action is needed. */
     private static final int EXIT_REMOVED = 4;
 
-    /** Out of disk space; a restart succeeds once space has been freed. */
+    /** The exit status when the disk is full. A restart succeeds once space has been freed. */
     private static final int EXIT_NO_SPACE = 5;
 
     /**
@@ -49,13 +49,14 @@ public final class PeerMain {
 
     private static final AtomicReference<@Nullable Peer> RUNNING = new AtomicReference<>();
 
-    /** A start after a repair runs in the same JVM. */
+    /** True until the peer has started once. The restart for a repair runs in the same JVM. */
     private static final AtomicBoolean FIRST_START = new AtomicBoolean(true);
 
     private PeerMain() {}
 
     public static void main(String[] args) throws InterruptedException {
-        // Ratis registers an MBean when it opens the Raft log, and creating the server for it takes a tenth of a start.
+        // Ratis registers an MBean when it opens the Raft log. Creating the MBean server takes a tenth of the startup
+        // time, so do it in the background.
         DaemonThreads.start("mbean-server", ManagementFactory::getPlatformMBeanServer);
         shortenNameCache();
         routeJavaLogging();
@@ -72,15 +73,18 @@ public final class PeerMain {
     }
 
     /**
-     * By default, the JVM caches a restarted peer's former address for 30 s, and a failed lookup for 10 s. It reads
-     * these settings at its first lookup.
+     * Shortens the JVM's DNS caching. By default, the JVM caches a restarted peer's former address for 30 s, and a
+     * failed lookup for 10 s. Call this method before the first lookup, which is when the JVM reads these settings.
      */
     private static void shortenNameCache() {
         Security.setProperty("networkaddress.cache.ttl", NAME_CACHE_SECONDS);
         Security.setProperty("networkaddress.cache.negative.ttl", NAME_CACHE_SECONDS);
     }
 
-    /** gRPC uses java.util.logging, which defaults to stderr. We reserve stderr for our own messages. */
+    /**
+     * Routes java.util.logging, which gRPC uses, to SLF4J. By default it writes to stderr, which is reserved for
+     * Cairn's own messages.
+     */
     static void routeJavaLogging() {
         SLF4JBridgeHandler.removeHandlersForRootLogger();
         SLF4JBridgeHandler.install();
@@ -101,13 +105,13 @@ public final class PeerMain {
                 .run();
     }
 
-    /** The JVM drops a class archive that was created with other options. */
+    /** Warns if the JVM ignores the class archive, which it does if the archive was created with different options. */
     private static void warnOfUnusedArchive() {
         boolean given = ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .anyMatch(argument -> argument.startsWith("-XX:AOTCache="));
         if (given && !System.getProperty("java.vm.info", "").contains("sharing")) {
             LOG.warn("the JVM cannot use the class archive with its current options, for example another garbage"
-                    + " collector or --add-opens, so this start takes about twice as long; run scripts/prepare.sh"
+                    + " collector or --add-opens, so startup takes about twice as long; run scripts/prepare.sh"
                     + " with the same CAIRN_JAVA_OPTS and CAIRN_GC");
         }
     }
@@ -124,7 +128,7 @@ public final class PeerMain {
         return new RepairLoop.Running(() -> halt(peer), peer::isReleased);
     }
 
-    /** A damaged peer must not take the final snapshot of a clean stop. */
+    /** Halts the peer instead of stopping it cleanly, because a corrupt peer must not take a final snapshot. */
     private static void halt(Peer peer) {
         RUNNING.set(null);
         peer.halt();
@@ -154,7 +158,10 @@ public final class PeerMain {
         }
     }
 
-    /** After SIGTERM the JVM would exit with 143 regardless of its hooks, making a clean stop look like a kill. */
+    /**
+     * Stops the peer from the shutdown hook, and halts the JVM with an explicit status. After SIGTERM, the JVM would
+     * otherwise exit with status 143, which would make a clean stop look like a kill.
+     */
     private static void stop() {
         Peer peer = RUNNING.get();
         if (peer == null) {
@@ -171,7 +178,7 @@ public final class PeerMain {
         }
     }
 
-    /** Never returns, so only the first fault is reported. */
+    /** Reports a fault and terminates the process. This method never returns, so only the first fault is reported. */
     private static synchronized void failStop(String what, Throwable cause) {
         boolean fault = !(cause instanceof StartRefusedException) && !(cause instanceof RemovedException);
         if (fault) {

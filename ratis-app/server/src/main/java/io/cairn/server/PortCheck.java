@@ -56,7 +56,10 @@ final class PortCheck {
         }
     }
 
-    /** A socket file outlives the process that created it. */
+    /**
+     * Returns whether the file is a Unix socket on which nothing listens. A socket file outlives the process that
+     * created it.
+     */
     private static boolean isAbandonedSocket(Path file) throws IOException {
         if (!Files.exists(file) || ((int) Files.getAttribute(file, "unix:mode") & S_IFMT) != S_IFSOCK) {
             return false;

@@ -24,7 +24,9 @@ public record PortCredentials(
         @Nullable LiveCredentials peer,
         @Nullable TlsEndpoint peerTls) implements AutoCloseable {
     /**
-     * @throws IOException with a one-line message for the operator; a port that should have TLS never opens without it
+     * Loads the credentials. A port that is configured for TLS never opens without it.
+     *
+     * @throws IOException with a one-line message for the operator
      */
     public static PortCredentials open(PeerConfig config) throws IOException {
         TlsFiles files = config.clientTls();

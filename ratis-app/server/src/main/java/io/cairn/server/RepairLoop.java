@@ -11,15 +11,21 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs a peer, and restarts it when its store is found damaged; the restart repairs the store. Runs on one thread. */
+/**
+ * Runs a peer, and restarts it when its store turns out to be corrupt. The restart repairs the store. The loop runs on
+ * one thread.
+ */
 public final class RepairLoop {
     private static final Logger LOG = LoggerFactory.getLogger(RepairLoop.class);
 
-    /** A store that fails again and again, yet is intact when it is verified, must not keep the peer restarting. */
+    /**
+     * The minimum time between restarts. It prevents a restart loop if a store fails repeatedly but passes verification
+     * each time.
+     */
     static final Duration RESTART_INTERVAL_MIN = Duration.ofMinutes(1);
 
     /**
-     * The time that a damaged peer gets to close its ports and files. This takes less than a second unless the disk
+     * The time that a corrupt peer has to close its ports and files. This takes less than a second unless the disk
      * hangs.
      */
     static final Duration HALT_TIMEOUT = Duration.ofSeconds(30);
@@ -27,7 +33,12 @@ public final class RepairLoop {
     private static final Duration HALT_POLL_INTERVAL = Duration.ofMillis(10);
 
     public interface Starter {
-        /** @param isDamaged whether this run has already failed, so that there is no use in waiting for it */
+        /**
+         * Starts the peer.
+         *
+         * @param isDamaged returns whether this run has already failed, so that the starter can stop waiting for the
+         *     peer
+         */
         Running start(FailStop failStop, BooleanSupplier isDamaged) throws StartRefusedException;
     }
 
@@ -44,14 +55,18 @@ public final class RepairLoop {
     private final FailStop exit;
     private final Clock clock;
 
-    /** @param exit the handler that ends the process after a fault that a restart does not repair */
+    /**
+     * Creates the loop.
+     *
+     * @param exit terminates the process after a fault that a restart cannot repair
+     */
     public RepairLoop(Starter starter, FailStop exit, Clock clock) {
         this.starter = starter;
         this.exit = exit;
         this.clock = clock;
     }
 
-    /** Blocks until it has called {@code exit}. */
+    /** Runs the peer, and blocks until {@code exit} has been called. */
     public void run() throws StartRefusedException, InterruptedException {
         long restartedAt = clock.nanoTime() - RESTART_INTERVAL_MIN.toNanos();
         while (true) {
@@ -67,7 +82,10 @@ public final class RepairLoop {
         }
     }
 
-    /** Once damage is found, further faults of that run are only its consequences. */
+    /**
+     * Handles a fault. Once corruption has been found, further faults of the same run are ignored, because they are its
+     * consequences.
+     */
     private void onFault(CompletableFuture<Damage> found, String what, Throwable cause) {
         if (cause instanceof RepairableException) {
             found.complete(new Damage(what, cause));
@@ -81,7 +99,7 @@ public final class RepairLoop {
      * process has exited.
      */
     private boolean halt(Running peer, Throwable cause) throws InterruptedException {
-        LOG.error("repairing this peer, which serves nothing meanwhile: {}", cause.getMessage(), cause);
+        LOG.error("repairing this peer, which is unavailable until the repair is done: {}", cause.getMessage(), cause);
         CompletableFuture<Void> halted =
                 CompletableFuture.runAsync(peer.halt(), task -> DaemonThreads.start("halt", task));
         long deadline = clock.nanoTime() + HALT_TIMEOUT.toNanos();

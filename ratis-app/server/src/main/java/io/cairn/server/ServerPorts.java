@@ -35,13 +35,17 @@ import org.slf4j.LoggerFactory;
 final class ServerPorts {
     private static final Logger LOG = LoggerFactory.getLogger(ServerPorts.class);
 
-    /** Time for HTTP streaming clients to receive the reason why their stream ends. */
+    /** The time that HTTP streaming clients have to receive the reason why their stream is being closed. */
     private static final Duration HTTP_GRACE_PERIOD = Duration.ofMillis(200);
 
     private final Gateway gateway;
     private final ClientServer client;
 
-    /** @param resources the stack that receives everything that has to be closed */
+    /**
+     * Opens the metrics port and prepares the client port.
+     *
+     * @param resources the stack that receives everything that has to be closed
+     */
     ServerPorts(Services services, PeerNetwork network, ApiOptions options, ApiServer.Host host, CloseStack resources)
             throws IOException {
         ServiceContext context = services.context();
@@ -78,8 +82,8 @@ final class ServerPorts {
     }
 
     /**
-     * Peers started on one machine with etcd-style flags compete for the default port, so a free port is used instead
-     * if the default one is taken.
+     * Listens on the metrics URLs, and falls back to a free port if the default port is in use. Peers that are started
+     * on one machine with etcd's flags all have the same default port.
      */
     private static void listen(HttpEndpoints http, HttpOptions options) throws IOException {
         for (HostPort endpoint : options.listen()) {

@@ -87,7 +87,11 @@ final class Services {
     private final Subscriptions subscriptions;
     private final CursorLags cursorLags = new CursorLags();
 
-    /** @param resources the stack that receives everything that has to be closed */
+    /**
+     * Creates the services.
+     *
+     * @param resources the stack that receives everything that has to be closed
+     */
     Services(Backend backend, PeerInfo peer, ApiOptions options, ApiServer.Host host, CloseStack resources)
             throws IOException {
         this.backend = backend;
@@ -216,7 +220,7 @@ final class Services {
         return context;
     }
 
-    /** The budgets of the client port. */
+    /** Returns the budgets of the client port. */
     PortBudgets budgets() {
         return budgets;
     }

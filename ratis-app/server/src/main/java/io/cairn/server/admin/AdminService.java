@@ -88,10 +88,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** cairn.v1.Admin: this peer's status, snapshots and Raft log. */
+/**
+ * Implements cairn.v1.Admin, the service for this peer's status, snapshots and Raft log, and for cluster
+ * administration.
+ */
 public final class AdminService extends AdminGrpc.AdminImplBase implements Streaming {
     /**
-     * A snapshot takes milliseconds plus the fsync and checksums of new files; past this deadline something is wrong.
+     * The deadline for taking a snapshot. A snapshot normally takes milliseconds, plus the time to sync and checksum
+     * new files.
      */
     private static final long SNAPSHOT_DEADLINE_SECONDS = 120;
 
@@ -107,7 +111,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final HealthRules health;
     private final Replies replies;
 
-    /** Plans wait in the leader's short queue of membership changes, so users without the root role get one at a time. */
+    /**
+     * Limits users without the root role to one dry run at a time, because dry runs occupy the leader's short queue of
+     * membership changes.
+     */
     private final Semaphore usersPlan = new Semaphore(1);
 
     private final BackupSender backups;
@@ -143,11 +150,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
     }
 
-    /** Also responds while the peer has no state to read from yet: then the revisions are 0. */
+    /** Responds with this peer's status. The revisions are 0 if the peer has no state to read yet. */
     @Override
     public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
         if (peer.isDiskStalled()) {
-            // Every worker may be waiting for the disk, and this status does not need it.
+            // Respond on this thread, without reading the store, because every worker may be blocked on the disk.
             call.onNext(health.judge(withoutStore().build()));
             call.onCompleted();
         } else {
@@ -257,7 +264,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void beginCheck(BeginCheckRequest request, StreamObserver<BeginCheckResponse> call) {
         Audit audit = Audit.ofCall();
         replies.later(checks.begin(Caller.ofCall().requester()), call, index -> {
-            audit.changed("a full check was begun");
+            audit.changed("a full check was started");
             return BeginCheckResponse.newBuilder().setIndex(index).build();
         });
     }
@@ -318,7 +325,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void releaseOverdue(ReleaseOverdueRequest request, StreamObserver<ReleaseOverdueResponse> call) {
         Audit audit = Audit.ofCall();
         replies.write(Caller.ofCall().propose(context.proposals(), new Command.ReleaseHold()), call, outcome -> {
-            audit.changed("what was overdue after a restore was released");
+            audit.changed("the timers and retention that were paused after a restore were resumed");
             return ReleaseOverdueResponse.getDefaultInstance();
         });
     }
@@ -355,8 +362,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     }
 
     /**
-     * Checks the permission on a linearizable view, because it is not checked at apply time and the local state may
-     * lack recent changes to users.
+     * Finalizes an upgrade, or only plans it. The permission is checked on a linearizable view, because it is not
+     * checked at apply time and the local state may lack recent changes to users.
      */
     @Override
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> call) {
@@ -390,7 +397,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         backups.endStreams();
     }
 
-    /** This peer's status. Thread-safe; accesses the disk unless that is stalled. */
+    /** Returns this peer's status. Thread-safe; accesses the disk unless that is stalled. */
     public PeerStatusResponse status() {
         PeerStatusResponse.Builder response = withoutStore();
         if (!peer.isDiskStalled()) {
@@ -431,7 +438,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         }
     }
 
-    /** The {@link #status()} as JSON for the HTTP port, where it is available even while the client port is closed. */
+    /**
+     * Returns the {@link #status()} as JSON for the HTTP port, where it is available even while the client port is
+     * closed.
+     */
     public String statusJson() {
         JsonFormat.Printer printer =
                 JsonFormat.printer().preservingProtoFieldNames().alwaysPrintFieldsWithNoPresence();

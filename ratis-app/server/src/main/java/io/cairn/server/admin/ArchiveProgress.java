@@ -20,27 +20,40 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Tracks how far the archive of each continuous backup schedule has got. A schedule reports to the peer that it reads from, which forwards
- * the report to all members, so every peer can judge every schedule. Reports are not replicated, because each would be another entry to
- * archive. Thread-safe; never blocks.
+ * Tracks the progress of the archive of each continuous backup schedule. A schedule reports to the peer that it reads
+ * from, which forwards the report to all members, so every peer can evaluate every schedule. Reports are not
+ * replicated, because each would be another entry to archive. Thread-safe; never blocks.
  */
 public final class ArchiveProgress {
-    /** A schedule reports twice a second, so a report that is lost is not sent again. */
+    /**
+     * The timeout for forwarding a report. A lost report is not resent, because a schedule reports twice per second.
+     */
     private static final Duration FORWARD_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Reports can arrive before this peer has applied their schedule, so it cannot drop unknown ones. It drops the oldest instead. */
+    /**
+     * The maximum number of stored reports, beyond which the oldest is dropped. Reports of unknown schedules cannot
+     * simply be ignored, because a report can arrive before this peer has applied the entry that creates its schedule.
+     */
     private static final int REPORTS_MAX = 4 * BackupStatus.SCHEDULES_MAX;
 
-    /** @param completeNanos when the archive last had all acknowledged writes; empty if that is not known */
+    /**
+     * The progress of one archive.
+     *
+     * @param completeNanos the last time at which the archive contained all acknowledged writes, or empty if unknown
+     */
     private record Progress(long index, OptionalLong completeNanos) {}
 
     private final Consumer<ArchiveReport> forward;
     private final Clock clock;
 
-    /** By schedule, the oldest report first. */
+    /** The latest report for each schedule ID, ordered from oldest to newest. */
     private final Map<Long, Progress> reports = new LinkedHashMap<>();
 
-    /** @param forward sends a report to the other members */
+    /**
+     * Creates an instance without any reports.
+     *
+     * @param forward sends a report to the other members
+     */
     public ArchiveProgress(Consumer<ArchiveReport> forward, Clock clock) {
         this.forward = forward;
         this.clock = clock;
@@ -63,7 +76,7 @@ public final class ArchiveProgress {
                         .quickCall(member, PeerRequest.newBuilder().setArchiveReport(report), FORWARD_TIMEOUT));
     }
 
-    /** Takes a report from a schedule. */
+    /** Records a report from a schedule, and forwards it to the other members. */
     void report(ArchiveReport report) {
         remember(report);
         forward.accept(report);
@@ -80,7 +93,9 @@ public final class ArchiveProgress {
         }
     }
 
-    /** Milliseconds since the schedule's archive had all acknowledged writes; -1 if that is not known. */
+    /**
+     * Returns the milliseconds since the schedule's archive last contained all acknowledged writes, or -1 if unknown.
+     */
     synchronized long ageMillis(BackupStatus schedule) {
         Progress progress = reports.get(schedule.schedule());
         return progress == null || progress.completeNanos().isEmpty()
@@ -89,7 +104,10 @@ public final class ArchiveProgress {
                         clock.nanoTime() - progress.completeNanos().getAsLong());
     }
 
-    /** The age of the archive that is furthest behind; -1 if there is none, or if the age of any is not known. */
+    /**
+     * Returns the age of the archive that is furthest behind, or -1 if there is no archive or the age of any archive is
+     * unknown.
+     */
     public long worstAgeMillis(View view) {
         LongSummaryStatistics ages = view.backups().stream()
                 .filter(BackupStatus::continuous)
@@ -98,7 +116,10 @@ public final class ArchiveProgress {
         return ages.getCount() == 0 || ages.getMin() < 0 ? -1 : ages.getMax();
     }
 
-    /** Says which of the schedules may still need the Raft log up to this entry, and what to do about it; empty if none does. */
+    /**
+     * Returns a message that names a schedule that may still need the Raft log up to this index, with advice for the
+     * operator. Returns empty if there is no such schedule.
+     */
     synchronized Optional<String> neededUpTo(long index, List<BackupStatus> schedules) {
         for (BackupStatus schedule : schedules) {
             Progress progress = reports.get(schedule.schedule());
@@ -107,7 +128,7 @@ public final class ArchiveProgress {
                         + (progress == null
                                 ? " has not reported since this peer started, or reads from a peer of version 1.0"
                                 : " has archived only up to entry " + progress.index())
-                        + ". Wait for it or restart it; or give up its archive with: cairn backup unschedule "
+                        + ". Wait for it or restart it. To abandon its archive instead, run: cairn backup unschedule "
                         + schedule.label());
             }
         }

@@ -10,18 +10,22 @@ import java.util.stream.Collectors;
 
 /** Checks and describes the backup schedules that the cluster keeps. */
 final class BackupSchedules {
-    /** As long as the key of an S3 object may be. */
+    /** The maximum length of a schedule's name, which matches the maximum length of an S3 object key. */
     private static final int NAME_CHARS_MAX = 1024;
 
     private BackupSchedules() {}
 
-    /** Returns the report to replicate. Throws the client-facing error if it ends an unknown schedule, or adds one too many. */
+    /**
+     * Returns the report to replicate. Throws the client-facing error if the request removes an unknown schedule, or
+     * would exceed the maximum number of schedules.
+     */
     static BackupStatus report(NoteBackupRequest request, View view) {
         String name = request.getName();
         if (name.length() > NAME_CHARS_MAX || name.chars().anyMatch(Character::isISOControl)) {
             throw error(
                     Status.INVALID_ARGUMENT,
-                    "the name of a schedule has up to " + NAME_CHARS_MAX + " characters, and no control characters");
+                    "the name of a backup schedule may have at most " + NAME_CHARS_MAX
+                            + " characters, and no control characters");
         }
         BackupStatus report = new BackupStatus(
                 request.getSchedule(),
@@ -40,8 +44,8 @@ final class BackupSchedules {
             if (!report.hasEnded() && active.size() >= BackupStatus.SCHEDULES_MAX) {
                 throw error(
                         Status.FAILED_PRECONDITION,
-                        "a cluster has up to " + BackupStatus.SCHEDULES_MAX
-                                + " backup schedules; end one with `cairn backup unschedule NAME`; " + known);
+                        "a cluster can have at most " + BackupStatus.SCHEDULES_MAX
+                                + " backup schedules; remove one with `cairn backup unschedule NAME`; " + known);
             }
         }
         return report;

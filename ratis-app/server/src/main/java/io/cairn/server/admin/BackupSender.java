@@ -35,15 +35,19 @@ final class BackupSender implements Streaming {
     /** Large enough to keep per-message overhead low, small enough to detect a slow reader. */
     private static final int CHUNK_BYTES = 256 << 10;
 
-    /** Each stream pins a snapshot and a view; operators take one backup at a time. */
+    /**
+     * The maximum number of concurrent streams. Each stream pins a snapshot and a view, and operators normally take one
+     * backup at a time.
+     */
     private static final int STREAMS_MAX = 2;
 
     private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(
             Status.UNAVAILABLE.withDescription("cairn: this peer is stopping"),
-            Status.RESOURCE_EXHAUSTED.withDescription(
-                    "cairn: " + STREAMS_MAX + " backups are being saved from this peer"),
+            Status.RESOURCE_EXHAUSTED.withDescription("cairn: " + STREAMS_MAX
+                    + " backups are already being saved from this peer; retry later or use another peer"),
             Status.DEADLINE_EXCEEDED.withDescription(
-                    "cairn: the caller read nothing for " + BackupStreams.STALL_TIMEOUT),
+                    "cairn: the backup was aborted, because the client read nothing for "
+                            + BackupStreams.STALL_TIMEOUT),
             "");
 
     private final BackupSource backups;
@@ -56,7 +60,11 @@ final class BackupSender implements Streaming {
         this.streams = new BackupStreams("cairn-backup", STREAMS_MAX, ERRORS, replies);
     }
 
-    /** @param current completes when this peer may take the snapshot to send */
+    /**
+     * Streams a backup to the caller.
+     *
+     * @param current completes when this peer may take the snapshot to send
+     */
     void send(SaveBackupRequest request, CompletableFuture<Void> current, StreamObserver<SaveBackupResponse> observer) {
         ServerCallStreamObserver<SaveBackupResponse> call = (ServerCallStreamObserver<SaveBackupResponse>) observer;
         streams.send(

@@ -22,7 +22,7 @@ import java.util.function.LongSupplier;
 
 /** Serves committed Raft log entries to the archiver. Thread-safe. */
 public final class EntrySender {
-    /** Bounds the memory of a call; one entry may exceed it. */
+    /** The size limit of a page, which bounds the memory of a call. A single entry may exceed it. */
     private static final int PAGE_BYTES = 1 << 20;
 
     private final AppliedRaftLog raftLog;

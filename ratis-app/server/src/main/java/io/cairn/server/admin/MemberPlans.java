@@ -15,7 +15,11 @@ import io.grpc.StatusRuntimeException;
 final class MemberPlans {
     private MemberPlans() {}
 
-    /** @throws StatusRuntimeException if the real call would be rejected as invalid */
+    /**
+     * Converts a request to the membership change that it describes.
+     *
+     * @throws StatusRuntimeException if the real call would be rejected as invalid
+     */
     static MemberChange change(PlanMemberChangeRequest request) {
         return switch (request.getChangeCase()) {
             case ADD -> add(request.getAdd());
@@ -27,7 +31,7 @@ final class MemberPlans {
                         request.getReplace().getId(), request.getReplace().getBy());
             case CHANGE_NOT_SET ->
                 throw Status.INVALID_ARGUMENT
-                        .withDescription("cairn: the request names no change")
+                        .withDescription("cairn: the request does not specify a membership change")
                         .asRuntimeException();
         };
     }

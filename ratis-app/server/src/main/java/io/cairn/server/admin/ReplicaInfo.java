@@ -74,7 +74,7 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 .setRole(role())
                 .setLeaderId(replica.raft().leader())
                 .setTerm(term())
-                // This comes from memory, so the revision does not seem to go back to 0 while the disk hangs.
+                // The revision comes from memory, so that it does not appear to drop to 0 while the disk hangs.
                 .setRevision(revision.getAsLong())
                 .setIndex(status.raftLog().lastIndex())
                 .setCommit(status.commit())

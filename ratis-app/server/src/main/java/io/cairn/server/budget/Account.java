@@ -8,7 +8,10 @@ import io.cairn.consensus.ClientId;
  * blocks.
  */
 public final class Account {
-    /** Enough for typical requests and responses, and small compared with the fixed cost of a connection. */
+    /**
+     * The bytes that a connection can always use. This is enough for typical requests and responses, and small compared
+     * with the fixed cost of a connection.
+     */
     static final long ALLOWANCE_BYTES = 4 << 10;
 
     private final Budget budget;
@@ -40,7 +43,10 @@ public final class Account {
         return acquired;
     }
 
-    /** See {@link Budget#acquire}. Call it on the event loop. After the connection has closed, nothing is granted. */
+    /**
+     * Acquires the bytes as described for {@link Budget#acquire}. Call this method on the event loop. Nothing is
+     * granted after the connection has closed.
+     */
     public void acquire(long bytes, Runnable granted) {
         hasClaimed = true;
         budget.acquire(this, client, bytes, () -> {

@@ -8,9 +8,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A number of bytes that clients share. Work that can wait {@linkplain #acquire acquires} its bytes, with clients
- * taking turns. Data that has already arrived is {@linkplain #charge charged} unconditionally, and may overdraw the
- * budget to twice its limit before connections are closed. Thread-safe; never blocks.
+ * A number of bytes that clients share. Work that can wait {@linkplain #acquire acquires} its bytes, and waiting
+ * clients are served round-robin. Data that has already arrived is {@linkplain #charge charged} unconditionally, and
+ * may overdraw the budget to twice its limit before connections are closed. Thread-safe; never blocks.
  */
 public final class Budget {
     /** How long a shortage is remembered: longer than the interval at which connections check for stalled transfers. */
@@ -21,7 +21,10 @@ public final class Budget {
     private final String name;
     private final LongUnaryOperator limit;
 
-    /** Bounded by the open connections, which have one claim each, or one for each pipelined request. */
+    /**
+     * The waiting claims. The queue is bounded, because a connection has only one claim, or one for each pipelined
+     * request.
+     */
     private final FairQueue<Claim> claims = new FairQueue<>();
 
     private long used;
@@ -32,7 +35,11 @@ public final class Budget {
         this(name, used -> limitBytes);
     }
 
-    /** @param limit a function from the bytes in use to the current limit */
+    /**
+     * Creates a budget with a variable limit.
+     *
+     * @param limit a function from the bytes in use to the current limit
+     */
     Budget(String name, LongUnaryOperator limit) {
         this.name = name;
         this.limit = limit;
@@ -50,12 +57,12 @@ public final class Budget {
         return used;
     }
 
-    /** How often bytes were requested and not available at once. */
+    /** Returns how often bytes were requested but not immediately available. */
     public synchronized long shortages() {
         return shortages;
     }
 
-    /** Whether {@link #tryAcquire} would succeed; if not, that counts as a shortage. */
+    /** Returns whether {@link #tryAcquire} would succeed. A negative result counts as a shortage. */
     public synchronized boolean hasAvailable(long bytes) {
         if (claims.isEmpty() && used + bytes <= limit()) {
             return true;
@@ -120,7 +127,7 @@ public final class Budget {
         return granted;
     }
 
-    /** Whether there is a shortage, or was one a moment ago. */
+    /** Returns whether there is a shortage now, or was one recently. */
     public synchronized boolean isContended() {
         return !claims.isEmpty()
                 || used > Math.max(0, limit())

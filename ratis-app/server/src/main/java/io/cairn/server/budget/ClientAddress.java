@@ -6,7 +6,7 @@ import java.net.InetSocketAddress;
 
 /** A client's address, for log messages and statistics. */
 public final class ClientAddress {
-    /** Clients of a Unix socket have no address, but they are on this machine. */
+    /** The address reported for clients of a Unix socket, which have no address but are on this machine. */
     private static final InetSocketAddress LOCAL = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
 
     private ClientAddress() {}

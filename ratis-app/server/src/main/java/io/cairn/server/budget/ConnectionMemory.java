@@ -37,8 +37,8 @@ public final class ConnectionMemory {
     private static final Duration HANDLING_TIMEOUT = Duration.ofSeconds(15);
 
     /**
-     * Fewer bytes do not count as progress; otherwise a client could hold its share of a budget by sending an
-     * occasional byte.
+     * The number of bytes that counts as progress. Without a minimum, a client could hold its share of a budget by
+     * sending an occasional byte.
      */
     private static final int PROGRESS_BYTES = 16 << 10;
 
@@ -72,7 +72,10 @@ public final class ConnectionMemory {
     /** The last caller who authenticated on this connection; null until one has. */
     private volatile @Nullable Tenant tenant;
 
-    /** What the connection has charged to its tenant's share. An idle connection is not charged, since it can be closed at any time. */
+    /**
+     * The bytes that the connection has charged to its tenant's share. An idle connection is not charged, since it can
+     * be closed at any time.
+     */
     private long shareBytes;
 
     /** The size of the spool files that the client has yet to read. */
@@ -123,7 +126,7 @@ public final class ConnectionMemory {
     }
 
     /**
-     * Charges state that the connection keeps until it closes. Closes the connection at once if the memory is not
+     * Charges state that the connection keeps until it closes. Closes the connection immediately if the memory is not
      * available.
      */
     public void grow(long bytes) {
@@ -132,7 +135,7 @@ public final class ConnectionMemory {
         }
     }
 
-    /** Charges the state of a call. If it returns false, the call must be rejected. */
+    /** Charges the state of a call. Returns false if the call must be rejected. */
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
     public boolean beginCall(long bytes) {
         boolean admitted = calls < CALLS_ALLOWED && bytes <= ALLOWED_CALL_BYTES ? allow(bytes) : acquireState(bytes);
@@ -141,7 +144,11 @@ public final class ConnectionMemory {
         return admitted;
     }
 
-    /** @param bytes the size that was passed to {@link #beginCall} */
+    /**
+     * Releases the state of a call.
+     *
+     * @param bytes the size that was passed to {@link #beginCall}
+     */
     @SuppressWarnings("NonAtomicVolatileUpdate") // Only the event loop writes.
     public void endCall(long bytes) {
         state.release(bytes);
@@ -163,7 +170,9 @@ public final class ConnectionMemory {
         return !isOverShare();
     }
 
-    /** Whether the connection's user holds more than its share of the open connections and calls. Thread-safe. */
+    /**
+     * Returns whether the connection's user holds more than its share of the open connections and calls. Thread-safe.
+     */
     boolean isOverShare() {
         Tenant owner = tenant;
         return owner != null && !owner.equals(Tenant.ADMIN) && !budgets.shares().allows(owner, 0);
@@ -181,7 +190,7 @@ public final class ConnectionMemory {
         }
     }
 
-    /** Null until a caller has authenticated on this connection. */
+    /** Returns the connection's tenant, or null if no caller has authenticated on this connection. */
     @Nullable
     Tenant tenant() {
         return tenant;
@@ -195,7 +204,7 @@ public final class ConnectionMemory {
         return openedNanos;
     }
 
-    /** The bytes that the connection holds of one of its port's budgets. Thread-safe. */
+    /** Returns the bytes that the connection holds of one of its port's budgets. Thread-safe. */
     long held(Budget budget) {
         return Stream.of(state, requests, buffers, responses)
                 .filter(account -> account.budget() == budget)
@@ -229,7 +238,7 @@ public final class ConnectionMemory {
     /** Charges bytes that have already arrived or been produced, and closes the connection if it overdraws. */
     public void charge(Account account, long bytes) {
         if (!account.charge(bytes)) {
-            abort("held too much", account.budget());
+            abort("held too much memory", account.budget());
         }
     }
 
@@ -263,14 +272,14 @@ public final class ConnectionMemory {
                 return;
             }
         }
-        // A client that makes just enough progress could hold a budget for as long as it likes.
+        // Also limit the total time, or a client that makes just enough progress could hold a budget indefinitely.
         for (Budget budget : transfers.stream()
                 .filter(transfer -> now - transfer.beganNanos >= HANDLING_TIMEOUT.toNanos())
                 .map(transfer -> transfer.budget)
                 .distinct()
                 .toList()) {
             if (budget.isContended() && budgets.exceedsShare(tenant, budget)) {
-                abort("was slow, its user held more than a share", budget);
+                abort("was slow, its user exceeded the per-user share", budget);
                 return;
             }
         }
@@ -285,7 +294,7 @@ public final class ConnectionMemory {
         }
     }
 
-    /** Closes the connection at once; a graceful HTTP/2 shutdown would wait for the open calls to end. */
+    /** Closes the connection immediately. A graceful HTTP/2 shutdown would wait for the open calls to complete. */
     void abort(String why, Budget budget) {
         if (aborted || !channel.isOpen()) {
             return;

@@ -20,14 +20,21 @@ public final class FairPool {
     private final Runnable turn = this::runNext;
 
     /**
-     * @param waitingMax the maximum number of queued tasks; twice this limit applies to a client with less than an equal share of them
+     * Creates a pool.
+     *
+     * @param waitingMax the maximum number of queued tasks. A client with less than an equal share of the queue is
+     *     admitted up to twice this limit.
      */
     public FairPool(String name, int threads, int waitingMax) {
         this.waitingMax = waitingMax;
         this.threads = DaemonThreads.pool(name, threads, new LinkedBlockingQueue<>());
     }
 
-    /** @throws RejectedExecutionException if the queue is full or the pool has stopped */
+    /**
+     * Queues a task for a client.
+     *
+     * @throws RejectedExecutionException if the queue is full or the pool has stopped
+     */
     public void execute(ClientId client, Runnable task) {
         synchronized (queue) {
             if (threads.isShutdown()

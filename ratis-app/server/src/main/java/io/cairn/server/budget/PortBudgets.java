@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The budgets for all memory and spool files that the clients of one port can make a peer hold. Ports share no budget,
- * so that the clients of one port cannot use up the memory of another port. docs/reference/memory.md says what happens when
- * each budget is exhausted. Thread-safe.
+ * so that the clients of one port cannot use up the memory of another port. docs/reference/memory.md describes what
+ * happens when each budget is exhausted. Thread-safe.
  */
 public final class PortBudgets {
     /** The size of a connection's state in Netty and gRPC. */
@@ -29,7 +29,7 @@ public final class PortBudgets {
     private static final long TLS_CONNECTION_BYTES = 32 << 10;
 
     /**
-     * The size of each budget of the metrics port: enough for a few hundred connections, or a dozen scrapes at once.
+     * The size of each budget of the metrics port: enough for a few hundred connections, or a dozen concurrent scrapes.
      */
     private static final long METRICS_PORT_BYTES = 4 << 20;
 
@@ -45,7 +45,7 @@ public final class PortBudgets {
     private final Set<ConnectionMemory> open = ConcurrentHashMap.newKeySet();
 
     /**
-     * The most that may be held, in bytes.
+     * The memory limits of a port, in bytes.
      *
      * @param connections the limit for the state of connections and calls
      * @param requests the limit for requests, from their first byte until their response is sent
@@ -75,7 +75,10 @@ public final class PortBudgets {
         return new PortBudgets("metrics", new Sizes(METRICS_PORT_BYTES, 0, METRICS_PORT_BYTES), disk);
     }
 
-    /** Tells the port when authentication is on, and so whether a connection on which nobody has logged in counts as unauthenticated. */
+    /**
+     * Sets the function that reports whether authentication is enabled. While it is enabled, a connection on which
+     * nobody has logged in counts as unauthenticated.
+     */
     public void requireLoginWhile(BooleanSupplier authenticationEnabled) {
         loginRequired = authenticationEnabled;
     }
@@ -84,7 +87,10 @@ public final class PortBudgets {
         return loginRequired.getAsBoolean();
     }
 
-    /** What the connections with open calls hold of {@link #connections}, by the tenant who has authenticated on them. */
+    /**
+     * Returns each tenant's use of the {@link #connections} budget. Only connections with open calls count, and each
+     * counts for the tenant that authenticated on it.
+     */
     TenantShares shares() {
         return shares;
     }
@@ -93,27 +99,27 @@ public final class PortBudgets {
         return port;
     }
 
-    /** The budget for the state of open connections and calls. */
+    /** Returns the budget for the state of open connections and calls. */
     public Budget connections() {
         return connections;
     }
 
-    /** The budget for requests that have been admitted. */
+    /** Returns the budget for requests that have been admitted. */
     public Budget requests() {
         return requests;
     }
 
-    /** The budget for request data that arrived before the request was admitted, and for incomplete frames. */
+    /** Returns the budget for request data that arrived before the request was admitted, and for incomplete frames. */
     public Budget buffers() {
         return buffers;
     }
 
-    /** The budget for lease renewals that streams have in progress. */
+    /** Returns the budget for lease renewals that streams have in progress. */
     public Budget renewals() {
         return renewals;
     }
 
-    /** The budget for responses that are kept in memory. */
+    /** Returns the budget for responses that are kept in memory. */
     public Budget responses() {
         return responses;
     }
@@ -138,8 +144,10 @@ public final class PortBudgets {
     }
 
     /**
-     * Closes another connection to make room for the requester, and returns false if there is none to close. Unauthenticated connections go
-     * first while they have more than their share, and otherwise after the idle ones. Even busy ones go, since refusing new connections instead would keep out every login.
+     * Closes another connection to make room for the requester, and returns false if there is none to close.
+     * Unauthenticated connections are closed first while they exceed their share, and otherwise after the idle
+     * connections. They are closed even if they are busy, because rejecting new connections instead would prevent every
+     * login.
      */
     boolean evictFor(ConnectionMemory requester) {
         Optional<ConnectionMemory> victim = (exceedsShare(null, connections)
@@ -158,17 +166,23 @@ public final class PortBudgets {
         if (connection.isIdle()) {
             return "was idle";
         }
-        return connection.tenant() == null ? "had not logged in" : "belongs to a user who has more than a share";
+        return connection.tenant() == null ? "had not logged in" : "belongs to a user who exceeded the per-user share";
     }
 
-    /** The calls of a user beyond its share are rejected, but they are charged until the client ends them, which it need not do at once. */
+    /**
+     * Returns the newest connection of another user who exceeds their share. Calls beyond the share are rejected, but
+     * they stay charged until the client closes them, which the client may delay.
+     */
     private Optional<ConnectionMemory> newestOverShare(ConnectionMemory requester) {
         return open.stream()
                 .filter(other -> !Objects.equals(other.tenant(), requester.tenant()) && other.isOverShare())
                 .max(Comparator.comparingLong(ConnectionMemory::openedNanos));
     }
 
-    /** The oldest unauthenticated connection of the host whose unauthenticated connections hold most. */
+    /**
+     * Finds the host whose unauthenticated connections use the most memory, and returns the oldest of those
+     * connections.
+     */
     private Optional<ConnectionMemory> oldestUnauthenticated(ConnectionMemory requester) {
         return open.stream()
                 .filter(other -> other != requester && other.tenant() == null)
@@ -183,9 +197,10 @@ public final class PortBudgets {
     }
 
     /**
-     * Whether a tenant's connections hold more of a budget than it may hold on an otherwise idle port. Takes linear time, so it is only for shortages.
+     * Returns whether a tenant's connections hold more of a budget than the tenant may hold on an otherwise idle port.
+     * This method takes linear time, so call it only during a shortage.
      *
-     * @param tenant null for the connections on which nobody has authenticated
+     * @param tenant the tenant, or null for the connections on which nobody has authenticated
      */
     boolean exceedsShare(@Nullable Tenant tenant, Budget budget) {
         if (Tenant.ADMIN.equals(tenant) || !isLoginRequired()) {

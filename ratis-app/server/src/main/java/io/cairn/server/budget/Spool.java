@@ -53,7 +53,7 @@ public final class Spool extends OutputStream {
         return size;
     }
 
-    /** The budget that holds the bytes. */
+    /** Returns the budget that holds the bytes. */
     public Budget budget() {
         return file == null ? spools.memory() : spools.disk();
     }
@@ -154,7 +154,7 @@ public final class Spool extends OutputStream {
         }
     }
 
-    /** Ends writing, and returns a reader from the first byte. The caller must close it. */
+    /** Finishes writing, and returns a reader from the first byte. The caller must close it. */
     public Reader open() {
         if (tail.length > 0
                 && (file != null || memoryShort && (size > Account.ALLOWANCE_BYTES || spools.isNearlyOverdrawn()))) {

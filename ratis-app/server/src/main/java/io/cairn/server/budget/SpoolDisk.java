@@ -5,7 +5,7 @@ import java.nio.file.Path;
 import java.util.function.LongUnaryOperator;
 
 /**
- * Where responses that do not fit in memory are kept.
+ * The directory and the disk space limit for responses that do not fit in memory.
  *
  * @param limit a function from the disk space that spools use now to the space that they may use, in bytes
  */

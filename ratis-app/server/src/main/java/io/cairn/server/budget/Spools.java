@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Where the {@link Spool}s of a port get their memory and their files. Thread-safe. */
+/** Provides memory and files to the {@link Spool}s of a port. Thread-safe. */
 public final class Spools {
     /**
      * Divides the memory budget to give the limit for one response, so that most memory remains for other responses.
@@ -25,8 +25,8 @@ public final class Spools {
     private static final Logger LOG = LoggerFactory.getLogger(Spools.class);
 
     /**
-     * Freeing a large file takes the kernel too long for an event loop. The disk budget bounds the queue, and the thread
-     * ends when it is idle.
+     * Closes spool files, because freeing a large file takes the kernel too long for an event loop. The disk budget
+     * bounds the queue, and the thread exits when it is idle.
      */
     private static final Executor CLOSER = new ThreadPoolExecutor(
             0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named("cairn-spool-closer"));
@@ -41,12 +41,16 @@ public final class Spools {
         this.disk = new Budget("spool", disk.limit());
     }
 
-    /** An empty spool that fails at once if it needs disk space and there is none. */
+    /** Creates an empty spool that fails immediately if it needs disk space and none is available. */
     public Spool create() {
         return create(() -> false);
     }
 
-    /** @param awaitSpace called when disk space is short; may block, and returns whether to try again */
+    /**
+     * Creates an empty spool that can wait for disk space.
+     *
+     * @param awaitSpace called when disk space is short; may block, and returns whether to try again
+     */
     public Spool create(BooleanSupplier awaitSpace) {
         return new Spool(this, awaitSpace);
     }
@@ -59,12 +63,15 @@ public final class Spools {
         return memory;
     }
 
-    /** Whether small responses that clients do not read are about to get the connections of other clients closed. */
+    /**
+     * Returns whether the memory budget is almost overdrawn. Small responses that clients do not read would then soon
+     * cause the connections of other clients to be closed.
+     */
     boolean isNearlyOverdrawn() {
         return memory.used() > memory.limit() + memory.limit() / 2;
     }
 
-    /** The memory limit for one spool; a larger spool moves to a file. */
+    /** Returns the memory limit for one spool; a larger spool moves to a file. */
     long memoryBytesOfOne() {
         return memory.limit() / SHARE_OF_ONE;
     }
@@ -85,7 +92,10 @@ public final class Spools {
         }
     }
 
-    /** The file is readable by the owner only, and has no name once it is open, so a crash leaves nothing behind. */
+    /**
+     * Opens a temporary file that only the owner can read. The file is unlinked as soon as it is open, so a crash
+     * leaves nothing behind.
+     */
     FileChannel openFile() throws IOException {
         return FileChannel.open(
                 Files.createTempFile(directory, "spool", null),

@@ -4,7 +4,7 @@ import io.cairn.store.auth.Tenant;
 import java.util.HashMap;
 import java.util.Map;
 
-/** Accounts for what each tenant holds of one limit; see {@link Tenant#mayHold} for their shares. Thread-safe. */
+/** Tracks how much of one limit each tenant uses. {@link Tenant#mayHold} defines the shares. Thread-safe. */
 public final class TenantShares {
     private final long limit;
     private final Map<Tenant, Long> held = new HashMap<>();
@@ -14,7 +14,7 @@ public final class TenantShares {
         this.limit = limit;
     }
 
-    /** Whether the tenant would be within its share with this much more. */
+    /** Returns whether the tenant would still be within its share after acquiring this amount. */
     public synchronized boolean allows(Tenant tenant, long more) {
         long own = held(tenant);
         return tenant.mayHold(own + more, total - own, limit);

@@ -18,7 +18,7 @@ final class Addresses {
 
     private Addresses() {}
 
-    /** Requires exactly one URL: Ratis supports only one address per peer. */
+    /** Parses exactly one URL, because Ratis supports only one address per peer. */
     static HostPort one(SettingValue given) throws ConfigException {
         List<HostPort> all = several(given);
         if (all.size() != 1) {
@@ -57,7 +57,7 @@ final class Addresses {
         return all;
     }
 
-    /** The files of the Unix sockets. As in etcd, all that follows {@code unix://} is the path. */
+    /** Returns the paths of the Unix sockets. As in etcd, everything after {@code unix://} is the path. */
     static List<Path> sockets(SettingValue given) throws ConfigException {
         List<Path> all = new ArrayList<>();
         for (String url : urls(given)) {

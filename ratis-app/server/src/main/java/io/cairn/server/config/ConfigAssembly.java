@@ -17,6 +17,8 @@ final class ConfigAssembly {
     private final boolean peerPort;
 
     /**
+     * Prepares to build a configuration.
+     *
      * @param member whether the data directory belongs to a cluster already, so that {@code --initial-cluster} has no
      *     effect
      * @param peerPort whether to open the peer port
@@ -99,7 +101,10 @@ final class ConfigAssembly {
                 AuthSettings.authentication(layers));
     }
 
-    /** An HTTP client URL serves gRPC as well, so it must not be open to anyone who could not reach gRPC anyway. */
+    /**
+     * Returns the client addresses, including those of {@code --listen-client-http-urls}. An HTTP client URL also
+     * serves gRPC, so it is rejected if it is open to anyone who could not reach gRPC anyway.
+     */
     private List<HostPort> clientPorts() throws ConfigException {
         List<HostPort> grpc = Addresses.ports(given(Setting.LISTEN_CLIENT_URLS));
         SettingValue given = given(Setting.LISTEN_CLIENT_HTTP_URLS);
@@ -142,7 +147,8 @@ final class ConfigAssembly {
                 reachable(setting, endpoint);
             } else if (endpoint.wildcard()) {
                 layers.warn(given(setting)
-                        .message("clients that follow the member list cannot connect to " + endpoint.host()));
+                        .message("clients that discover endpoints from the member list cannot connect to "
+                                + endpoint.host()));
             }
         }
         return Stream.concat(
@@ -151,7 +157,7 @@ final class ConfigAssembly {
                 .toList();
     }
 
-    /** A wildcard address is valid for listening, but not for advertising. */
+    /** Returns the endpoint unless it is a wildcard address, which is valid for listening but not for advertising. */
     private HostPort reachable(Setting setting, HostPort endpoint) throws ConfigException {
         if (endpoint.wildcard()) {
             throw given(setting)
@@ -178,7 +184,7 @@ final class ConfigAssembly {
         return (int) Limits.between(given, Quantities.size(given), Limits.REQUEST_BYTES_MIN, Limits.REQUEST_BYTES_MAX);
     }
 
-    /** etcd's default is 2^32 - 1, and gRPC takes 0 to mean the same. */
+    /** Returns the limit on concurrent calls per connection. Both 0 and etcd's default of 2^32 - 1 mean no limit. */
     private int maxConcurrentStreams() throws ConfigException {
         long streams = Quantities.count(given(Setting.MAX_CONCURRENT_STREAMS));
         return streams == 0 ? Integer.MAX_VALUE : (int) Math.min(streams, Integer.MAX_VALUE);
@@ -224,7 +230,10 @@ final class ConfigAssembly {
         }
     }
 
-    /** A peer uses TLS for outgoing peer connections if and only if it listens with TLS. */
+    /**
+     * Checks that all peer URLs have the same scheme. A peer uses TLS for outgoing peer connections if and only if it
+     * listens with TLS.
+     */
     private void checkPeerTls(ConsensusOptions consensus) throws ConfigException {
         boolean secure = consensus.address().listen().secure();
         for (HostPort peer : member

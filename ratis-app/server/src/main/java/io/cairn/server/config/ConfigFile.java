@@ -28,8 +28,8 @@ record ConfigFile(Path path, String text) {
     }
 
     /**
-     * Whether the file is etcd's YAML. The name alone cannot tell: etcd accepts any file name, and k3s uses
-     * {@code config}.
+     * Returns whether the file is in etcd's YAML format. The name alone is not enough, because etcd accepts any file
+     * name, and k3s uses {@code config}.
      */
     boolean isEtcdFormat() {
         String name = path.toString();
@@ -44,7 +44,7 @@ record ConfigFile(Path path, String text) {
                 .anyMatch(YAML_START.asMatchPredicate());
     }
 
-    /** The values by flag name, without dashes. */
+    /** Returns the values by flag name, without dashes. */
     Map<String, String> texts() throws ConfigException {
         return isEtcdFormat() ? EtcdFile.texts(this) : properties();
     }

@@ -24,7 +24,7 @@ final class EtcdFile {
             "discovery-config",
             "discovery-");
 
-    /** In etcd's configuration file, and only there, these values are in nanoseconds. */
+    /** Matches the keys whose values are in nanoseconds. etcd uses this unit only in its configuration file. */
     private static final String IN_NANOS =
             "(experimental-)?(watch-progress-notify-interval|warning-unary-request-duration|(corrupt|compact-hash)-check-time)";
 

@@ -57,7 +57,7 @@ final class EtcdFlags {
                 "use --snapshot-entries and the other --snapshot- flags",
                 "snapshot-count max-snapshots" + " max-wals snapshot-catchup-entries");
         ignore("the Raft log is in the data directory", "wal-dir");
-        ignore("it follows from --election-timeout", "heartbeat-interval initial-election-tick-advance");
+        ignore("it is derived from --election-timeout", "heartbeat-interval initial-election-tick-advance");
         // CandidateIT and LeaderMembersTest verify the claim about these two flags, and PowerLossIT verifies that the
         // Raft log is always synced.
         ignore("Cairn always does this", "strict-reconfig-check pre-vote");

@@ -17,7 +17,7 @@ final class EtcdValues {
             Setting.CORRUPT_CHECK_TIME,
             Setting.COMPACT_HASH_CHECK_TIME);
 
-    /** The quota that stands for etcd's "no quota": more than any disk has. */
+    /** The quota that represents etcd's "no quota". It is larger than any disk. */
     private static final String UNLIMITED = "1024TiB";
 
     static final String DEFAULT_NAME = "default";

@@ -23,7 +23,7 @@ final class LayeredSettings {
         this.cgroupMemory = env.get(MemoryLimit.CGROUP_VARIABLE);
     }
 
-    /** The memory limit of the cgroup, as text; null if there is none. */
+    /** Returns the memory limit of the cgroup, as text; null if there is none. */
     @Nullable
     String cgroupMemory() {
         return cgroupMemory;
@@ -34,7 +34,7 @@ final class LayeredSettings {
         given.put(setting, new SettingValue(setting, text.strip(), origin));
     }
 
-    /** The values that were given so far. */
+    /** Returns a copy of the values that have been set so far. */
     Map<Setting, SettingValue> given() {
         return new EnumMap<>(given);
     }
@@ -77,7 +77,10 @@ final class LayeredSettings {
         return found != null ? found : new SettingValue(setting, expanded(setting.defaultText()), SettingValue.DEFAULT);
     }
 
-    /** The recursion terminates because references between defaults are acyclic. */
+    /**
+     * Expands the references in a default value. The recursion terminates because references between defaults are
+     * acyclic.
+     */
     private String expanded(String text) {
         String result = text.replace("${" + DATA_VARIABLE + "}", dataDirectory);
         for (Setting other : Setting.values()) {

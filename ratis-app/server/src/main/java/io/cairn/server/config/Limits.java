@@ -29,7 +29,7 @@ final class Limits {
     /** One snapshot may be in transfer to another peer while the next is created. */
     static final long SNAPSHOT_KEEP_MIN = 2;
 
-    /** Each snapshot pins disk space; further snapshots belong in a backup. */
+    /** Each snapshot pins disk space. Use backups to keep more history. */
     static final long SNAPSHOT_KEEP_MAX = 100;
 
     /** The revision is sampled ten times per retention period, and each compaction is a Raft log entry. */

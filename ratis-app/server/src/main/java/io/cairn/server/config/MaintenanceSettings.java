@@ -57,7 +57,7 @@ final class MaintenanceSettings {
         checkOrder(reserve, marks.reserveBytes(), refuse, marks.refuseBytes());
         return marks;
     }
-    /** A more severe threshold must not trigger before a milder one. */
+    /** Checks that a more severe threshold does not trigger before a milder one. */
     private static void checkOrder(SettingValue later, long bytes, SettingValue earlier, long bound)
             throws ConfigException {
         if (bytes > bound) {

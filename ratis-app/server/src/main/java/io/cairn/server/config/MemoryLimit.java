@@ -2,7 +2,10 @@ package io.cairn.server.config;
 
 import io.cairn.consensus.MemoryPlan;
 
-/** Reads --memory-limit. The start scripts have read it too, to size the JVM, but leave validation to this class. */
+/**
+ * Reads and validates --memory-limit. The start scripts also read this setting to size the JVM, but they do not
+ * validate it.
+ */
 final class MemoryLimit {
     /** The limit of the peer's cgroup, in bytes. scripts/lib/memory.sh sets this variable if there is a limit. */
     static final String CGROUP_VARIABLE = "CAIRN_CGROUP_MEMORY";

@@ -25,7 +25,7 @@ public record PeerConfig(
         @Nullable TlsFiles peerTls,
         @Nullable Path stateMachine) {
 
-    /** The addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
+    /** Returns the addresses that other machines can reach without TLS, if any. Each warrants a prominent warning. */
     public List<HostPort> exposedWithoutTls() {
         return Stream.concat(
                         api.clients().listen().stream(),

@@ -20,7 +20,7 @@ public final class PeerConfigReader {
 
     private PeerConfigReader() {}
 
-    /** Reads the settings of a first start. */
+    /** Reads the settings for a peer's first startup, when there is no data directory to take values from. */
     public static PeerConfig read(String[] args, Map<String, String> env, Consumer<String> warnings)
             throws ConfigException {
         return read(args, env, warnings, directory -> Optional.empty());
@@ -44,8 +44,8 @@ public final class PeerConfigReader {
     }
 
     /**
-     * Reads the settings of an embedded peer, which ignores the environment and opens only the ports that it is asked
-     * to. It has a peer port if any setting names a peer URL.
+     * Reads the settings of an embedded peer, which ignores the environment and opens only the ports that its settings
+     * name. It has a peer port if any setting names a peer URL.
      */
     public static PeerConfig readEmbedded(
             String[] args, Consumer<String> warnings, Function<Path, Optional<PersistedSettings>> directories)
@@ -92,7 +92,7 @@ public final class PeerConfigReader {
         if (ignored != null && directories.apply(ignored.path()).isPresent()) {
             throw new ConfigException("--data-dir " + ignored.origin() + " is " + ignored.text()
                     + ", which holds a peer's data, but another directory "
-                    + layers.get(Setting.DATA_DIR).origin() + " wins; make them agree");
+                    + layers.get(Setting.DATA_DIR).origin() + " takes precedence; set both to the same directory");
         }
     }
 
@@ -121,7 +121,10 @@ public final class PeerConfigReader {
         return layers;
     }
 
-    /** What to print instead of starting a peer, if the arguments ask for {@code --help} or {@code --version}. */
+    /**
+     * Returns the text to print instead of starting a peer, if the arguments contain {@code --help} or {@code
+     * --version}.
+     */
     public static Optional<String> helpOrVersion(String[] args) {
         if (Arrays.asList(args).contains("--help")) {
             return Optional.of(help());
@@ -149,7 +152,7 @@ public final class PeerConfigReader {
                 .toString();
     }
 
-    /** Fills in omitted settings from the values that an earlier start saved in the data directory. */
+    /** Fills in omitted settings from the values that an earlier run saved in the data directory. */
     private static void complete(LayeredSettings layers, PersistedSettings earlier) {
         if (earlier.name().equals(EtcdValues.DEFAULT_NAME)) {
             layers.putIfAbsent(Setting.NAME, earlier.name(), FROM_DATA_DIRECTORY);

@@ -21,13 +21,15 @@ enum Setting {
     STATE_MACHINE(
             "FILE",
             "",
-            "jar or single .java file with the state machine; the cluster keeps its code, and 'cairn machine reload' reads it again"),
+            "jar or single .java file with the state machine; the cluster stores the code, so deploy a"
+                    + " changed file with 'cairn machine reload'"),
 
     LISTEN_CLIENT_URLS("URL,...", "http://127.0.0.1:2379", "URLs to listen on for client requests (etcd v3 API)"),
     LISTEN_CLIENT_HTTP_URLS(
             "URL,...",
             "",
-            "additional ports on the hosts of listen-client-urls; unlike in etcd, each client URL serves both gRPC and HTTP"),
+            "additional client URLs, on the same hosts as listen-client-urls; unlike in etcd, every"
+                    + " client URL serves both gRPC and HTTP"),
     ADVERTISE_CLIENT_URLS(
             "URL,...",
             "${listen-client-urls}",
@@ -39,7 +41,7 @@ enum Setting {
             "NAME=URL,...",
             "${name}=${initial-advertise-peer-urls}",
             "names and peer URLs of all initial members, including this one; defaults to this peer alone"),
-    INITIAL_CLUSTER_STATE("new|existing", "new", "whether to create a new cluster or join an existing one"),
+    INITIAL_CLUSTER_STATE("new|existing", "new", "whether to bootstrap a new cluster or join an existing one"),
     INITIAL_CLUSTER_TOKEN(
             "TEXT",
             "cairn",
@@ -47,8 +49,8 @@ enum Setting {
     LISTEN_METRICS_URLS(
             "URL,...",
             "http://127.0.0.1:2381",
-            "HTTP URLs for metrics, health checks and the status page; they serve no keys"),
-    ENABLE_GRPC_GATEWAY("true|false", "true", "serve the JSON API below /v3/ on the client URLs"),
+            "HTTP URLs to listen on for metrics, health checks and the status page; they give no access to keys"),
+    ENABLE_GRPC_GATEWAY("true|false", "true", "serve the JSON API under /v3/ on the client URLs"),
     CORS(
             "ORIGIN,...",
             "",
@@ -56,7 +58,8 @@ enum Setting {
     HOST_WHITELIST(
             "HOST,...",
             "",
-            "host names accepted in HTTP requests without TLS; * allows any; by default, web pages must use this peer's own"),
+            "host names accepted in HTTP requests without TLS; * allows any; by default, requests from"
+                    + " web pages must use one of this peer's own host names"),
     CERT_FILE("FILE", "", "certificate chain (PEM) for https:// client URLs"),
     KEY_FILE("FILE", "", "private key (PEM) for cert-file"),
     TRUSTED_CA_FILE(
@@ -97,7 +100,8 @@ enum Setting {
             "SIZE",
             "32MiB",
             "take a snapshot when the Raft log has grown by this much; at most half of raft-log-max-bytes"),
-    // A new JVM on a busy machine may replay fewer than 1,000 entries a second.
+    // The default limits the replay time at startup. A new JVM on a busy machine may replay fewer than 1,000 entries
+    // per second.
     SNAPSHOT_ENTRIES("COUNT", "10000", "take a snapshot after this many Raft log entries"),
     SNAPSHOT_AGE("DURATION", "30m", "take a snapshot when the last one is this old and data has changed"),
     SNAPSHOT_KEEP("COUNT", "2", "number of snapshots to keep, from 2 to 100"),
@@ -108,8 +112,10 @@ enum Setting {
     MEMORY_LIMIT(
             "SIZE|auto",
             "auto",
-            "memory for heap, buffers and caches together; at least 256MiB; auto is the cgroup's limit, or 1GiB without one"),
-    QUOTA_BACKEND_BYTES("SIZE", "8GiB", "reject writes when the store is larger than this"),
+            "total memory for the heap, buffers and caches; at least 256MiB; auto uses the cgroup's"
+                    + " limit, or 1GiB if there is none"),
+    QUOTA_BACKEND_BYTES(
+            "SIZE", "8GiB", "storage quota; writes that add data are rejected when the store reaches this size"),
     DISK_WARN_BYTES("SIZE", "2GiB", "warn when free disk space falls below this; 0 disables the warning"),
     DISK_PURGE_BYTES(
             "SIZE",
@@ -118,13 +124,13 @@ enum Setting {
     DISK_REFUSE_BYTES(
             "SIZE",
             "512MiB",
-            "give up leadership when free disk space falls below this, until it is 25% above; writes need a majority"
-                    + " of peers with enough space; 0 disables the check"),
+            "give up leadership when free disk space falls below this, until it is 25% above this"
+                    + " value again; writes need a majority of peers with enough space; 0 disables the check"),
     DISK_RESERVE_BYTES(
             "SIZE",
             "32MiB",
-            "disk space to reserve for the Raft log, released when free space falls below both this and 16MiB; 0"
-                    + " reserves none"),
+            "disk space to reserve for the Raft log, released when free space falls below both this"
+                    + " and 16MiB; 0 disables the reserve"),
     AUTO_COMPACTION_MODE(
             "periodic|revision",
             "periodic",
@@ -132,18 +138,20 @@ enum Setting {
     AUTO_COMPACTION_RETENTION(
             "DURATION|COUNT",
             "1h",
-            "how much history automatic compaction keeps; a plain number means hours, or revisions in revision mode;"
-                    + " 0 keeps everything"),
+            "how much key history automatic compaction keeps; a plain number means hours, or revisions"
+                    + " in revision mode; 0 disables automatic compaction"),
     INITIAL_CORRUPT_CHECK(
             "true|false",
             "false",
-            "begin a full check at startup, and wait up to 30s for its result before serving clients"),
+            "run a full integrity check at startup, and wait up to 30s for its result before serving clients"),
     CORRUPT_CHECK_TIME(
             "DURATION",
             "24h",
-            "how often all members read all their data and compare it; 0s leaves that to `cairn check`"),
-    COMPACT_HASH_CHECK("true|false", "false", "also begin a full check after each compaction"),
-    COMPACT_HASH_CHECK_TIME("DURATION", "1m", "least time between a check and the next one of compact-hash-check"),
+            "interval between full integrity checks, in which all members read and compare all their"
+                    + " data; 0h disables them, but 0 and 0s select the default"),
+    COMPACT_HASH_CHECK("true|false", "false", "also run a full integrity check after each compaction"),
+    COMPACT_HASH_CHECK_TIME(
+            "DURATION", "1m", "minimum time after an integrity check before compact-hash-check starts another one"),
     ELECTION_TIMEOUT(
             "DURATION",
             "1s",
@@ -154,7 +162,7 @@ enum Setting {
     MAX_CONCURRENT_STREAMS(
             "COUNT",
             "0",
-            "maximum number of concurrent calls per connection; 0 for as many as the memory limit allows"),
+            "maximum number of concurrent calls per connection; 0 allows as many as fit in the memory limit"),
     WATCH_PROGRESS_NOTIFY_INTERVAL(
             "DURATION", "10m", "interval between progress notifications for idle watches that request them"),
     WARNING_UNARY_REQUEST_DURATION(
@@ -178,7 +186,7 @@ enum Setting {
     AUTH_TOKEN_TTL(
             "SECONDS|DURATION", "300", "idle time after which a simple token expires; a plain number means seconds"),
     BCRYPT_COST("COUNT", "10", "bcrypt cost of password hashes, 4 to 31; each step doubles the work"),
-    SUPERVISE("true|false", "false", "have start-peer.sh restart the peer after a fault, with a back-off of 1s to 30s"),
+    SUPERVISE("true|false", "false", "make start-peer.sh restart the peer after a fault, with a backoff of 1s to 30s"),
     CONFIG_FILE(
             "FILE",
             "",
@@ -202,7 +210,7 @@ enum Setting {
         return Arrays.stream(values()).filter(row -> row.key.equals(key)).findFirst();
     }
 
-    /** The key in a configuration file: the flag without its leading dashes. */
+    /** Returns the key in a configuration file: the flag without its leading dashes. */
     String key() {
         return key;
     }
@@ -219,7 +227,7 @@ enum Setting {
         return placeholder;
     }
 
-    /** May refer to other settings; see the class comment. */
+    /** Returns the default value, which may refer to other settings as the class comment describes. */
     String defaultText() {
         return defaultText;
     }
@@ -228,12 +236,12 @@ enum Setting {
         return help;
     }
 
-    /** Whether the flag may be given without a value. */
+    /** Returns whether the flag may be given without a value. */
     boolean isSwitch() {
         return placeholder.equals("true|false");
     }
 
-    /** Whether a configuration file may contain this setting; it cannot name another configuration file. */
+    /** Returns whether a configuration file may contain this setting; it cannot name another configuration file. */
     boolean allowedInFile() {
         return this != CONFIG_FILE;
     }

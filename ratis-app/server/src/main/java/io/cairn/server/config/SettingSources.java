@@ -74,7 +74,10 @@ final class SettingSources {
         }
     }
 
-    /** A flag that is not a Cairn setting takes the next word as its value, unless that word looks like a flag. */
+    /**
+     * Returns the value of a flag that was written without {@code =}. A flag that is not a Cairn setting takes the next
+     * word as its value, unless that word looks like a flag.
+     */
     private static String following(Optional<Setting> setting, Deque<String> words) throws ConfigException {
         boolean isSwitch = setting.isEmpty()
                 ? words.isEmpty() || FLAG.matcher(words.element()).matches()

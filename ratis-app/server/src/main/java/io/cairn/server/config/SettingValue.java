@@ -14,7 +14,7 @@ record SettingValue(Setting setting, String text, String origin) {
     /** Allows the full length of a host name, since members are often named after their machines. */
     private static final Pattern PEER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
 
-    /** Whether the setting was left unset. */
+    /** Returns whether the setting was left unset. */
     boolean isDefault() {
         return origin.equals(DEFAULT);
     }
@@ -45,7 +45,10 @@ record SettingValue(Setting setting, String text, String origin) {
         return isFirst("true", "false");
     }
 
-    /** A comma-separated list. It may be empty, but a blank entry, for example from an unset variable, is an error. */
+    /**
+     * Parses a comma-separated list. The list may be empty, but a blank entry, for example from an unset variable, is
+     * an error.
+     */
     Set<String> names() throws ConfigException {
         Set<String> names = new LinkedHashSet<>();
         for (String name : text.isEmpty() ? new String[0] : text.split(",", -1)) {

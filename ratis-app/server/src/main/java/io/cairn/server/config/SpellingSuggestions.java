@@ -3,7 +3,7 @@ package io.cairn.server.config;
 import java.util.Collection;
 import java.util.Comparator;
 
-/** Finds what a mistyped word was probably meant to be. */
+/** Suggests corrections for mistyped words. */
 final class SpellingSuggestions {
     private SpellingSuggestions() {}
 
@@ -15,7 +15,7 @@ final class SpellingSuggestions {
                 .orElseThrow();
     }
 
-    /** Levenshtein's distance, one row of the table at a time. */
+    /** Returns the Levenshtein distance, computed one row of the table at a time. */
     static int distance(String from, String to) {
         int[] row = new int[to.length() + 1];
         for (int column = 0; column < row.length; column++) {

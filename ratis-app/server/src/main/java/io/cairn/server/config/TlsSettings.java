@@ -67,8 +67,8 @@ final class TlsSettings {
     }
 
     /**
-     * As in etcd, only the URL turns TLS on. An operator who sets TLS options without an https URL may believe that the
-     * port is protected.
+     * Warns about TLS settings that have no effect. As in etcd, only an https URL enables TLS, so an operator who sets
+     * TLS options without one may wrongly believe that the port is protected.
      */
     void warnOfUnusedSettings() throws ConfigException {
         warnIfPlaintext(
@@ -95,7 +95,7 @@ final class TlsSettings {
     }
 
     /**
-     * Returns null if the port has no TLS.
+     * Returns the TLS files of a port, or null if the port has no TLS.
      *
      * @param own directory for a generated certificate and key; null if the operator supplies them
      */

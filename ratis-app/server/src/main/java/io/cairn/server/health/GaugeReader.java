@@ -5,21 +5,21 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.consensus.metrics.MetricName;
 import java.util.OptionalDouble;
 
-/** Reads the figures that a peer has only as metrics, and not in its status. Thread-safe. */
+/** Reads the values that a peer exposes only as metrics, and not in its status. Thread-safe. */
 public record GaugeReader(MetricRegistry metrics) {
-    /** The bytes that count against the quota; 0 before the store is open. */
+    /** Returns the bytes that count against the quota; 0 before the store is open. */
     public long usedBytes() {
         return (long) read("etcd_mvcc_db_total_size_in_use_in_bytes").orElse(0);
     }
 
-    /** The quota; 0 before the store is open. */
+    /** Returns the quota; 0 before the store is open. */
     public long quotaBytes() {
         return (long) read("etcd_server_quota_backend_bytes").orElse(0);
     }
 
     /**
-     * The days until the certificate of the port ({@code client} or {@code peer}) expires; empty if the port has no
-     * TLS.
+     * Returns the days until the certificate of the port ({@code client} or {@code peer}) expires; empty if the port
+     * has no TLS.
      */
     public OptionalDouble certificateDaysLeft(String port) {
         return read(MetricName.of("cairn_certificate_days_left", "port", port));

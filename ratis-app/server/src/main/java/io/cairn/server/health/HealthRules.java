@@ -41,13 +41,18 @@ public final class HealthRules {
      */
     private static final long LAG_MAX = 1000;
 
-    /** Two such syncs in a row take half of the default election timeout. */
+    /**
+     * The sync time at which a disk counts as slow. Two such syncs in a row take half of the default election timeout.
+     */
     private static final Duration SYNC_MAX = Duration.ofMillis(250);
 
-    /** Longer than {@link Stalls#DISK_WAIT_MAX}, so that a hung disk is never taken for a stuck apply thread. */
+    /**
+     * The time after which applying an entry counts as stalled. It is longer than {@link Stalls#DISK_WAIT_MAX}, so that
+     * a hung disk is never mistaken for a stuck apply thread.
+     */
     private static final Duration APPLY_WAIT_MAX = Duration.ofSeconds(5);
 
-    /** The cluster's time is sampled with a timeout of one second, and may be that far behind. */
+    /** The tolerated clock skew. Cluster time is sampled with a timeout of one second, so it may lag by that much. */
     private static final Duration CLOCK_SKEW_MAX = ClockStall.TOLERANCE;
 
     /**
@@ -65,13 +70,20 @@ public final class HealthRules {
      */
     private static final Duration SCRAPE_CACHE_TIME = Duration.ofMillis(200);
 
-    /** How long a timer that was dropped before cluster version 7 is reported, unless other code is activated: long enough for someone to look. */
+    /**
+     * How long a timer that was dropped before cluster version 7 is reported, unless different code is activated. A day
+     * gives an operator time to notice.
+     */
     private static final Duration DROPPED_TIMER_AGE_MAX = Duration.ofDays(1);
 
     private final MetricRegistry metrics;
     private final GaugeReader gauges;
 
-    /** @param metrics the registry with the gauges for the data size, the quota and certificate expiry */
+    /**
+     * Creates the rules.
+     *
+     * @param metrics the registry with the gauges for the data size, the quota and certificate expiry
+     */
     public HealthRules(MetricRegistry metrics) {
         this.metrics = metrics;
         this.gauges = new GaugeReader(metrics);
@@ -143,8 +155,9 @@ public final class HealthRules {
     }
 
     /**
-     * A peer that is not ready may have been cut off before a schedule began or the first check ended. Its ignorance
-     * must not hide what the other peers find overdue.
+     * Returns the rules that this peer cannot evaluate. A peer that is not ready may have been partitioned before a
+     * backup schedule began or the first check finished. It abstains, so that its stale state does not hide what the
+     * other peers report as overdue.
      */
     private static List<String> abstentions(PeerStatusResponse status) {
         if (status.getReady()) {
@@ -171,7 +184,7 @@ public final class HealthRules {
         return when(!problem.isEmpty(), () -> rule.ofPeer(problem));
     }
 
-    /** Whether the peer with this status would hang if it accessed its disk. */
+    /** Returns whether the peer with this status would hang if it accessed its disk. */
     public static boolean isDiskStalled(PeerStatusResponse status) {
         return status.getStalls().getDiskMs() >= Stalls.DISK_WAIT_MAX.toMillis();
     }
@@ -191,7 +204,10 @@ public final class HealthRules {
                         "has a slow disk: each sync takes at least " + GoDuration.format(Duration.ofMillis(millis))));
     }
 
-    /** A hung disk and a stalled state machine stop the apply thread too, and have findings of their own. */
+    /**
+     * Detects a stuck apply thread. A hung disk and a stalled state machine also block that thread, but they have their
+     * own findings.
+     */
     private static Optional<Finding> stalledApply(PeerStatusResponse status) {
         long millis = status.getStalls().getApplyMs();
         return when(
@@ -267,8 +283,8 @@ public final class HealthRules {
         return when(
                 behind > CLOCK_SKEW_MAX.toMillis(),
                 () -> Rule.TIME_STANDS_STILL.ofCluster(
-                        "the cluster's time stands still, " + seconds(behind)
-                                + " ahead of the clocks, so timers and retention by age wait",
+                        "the cluster's time has stalled " + seconds(behind)
+                                + " ahead of the clocks, so timers and retention by age are delayed",
                         behind));
     }
 
@@ -290,15 +306,15 @@ public final class HealthRules {
     private static Optional<Finding> repair(PeerStatusResponse status) {
         return when(
                 status.hasRepairAgeMs(),
-                () -> Rule.REPAIRED.ofPeer("repaired damaged data " + seconds(status.getRepairAgeMs())
-                        + " ago, and would not do so again within a day"));
+                () -> Rule.REPAIRED.ofPeer("repaired corrupt data " + seconds(status.getRepairAgeMs())
+                        + " ago, and will not repair itself again within a day of that"));
     }
 
     private static Optional<Finding> damage(Checks checks) {
         return when(
                 !checks.getDamage().isEmpty(),
                 () -> Rule.DAMAGED.ofPeer(
-                        "has damaged data, and no other member to repair it from: " + checks.getDamage()));
+                        "has corrupt data, and no other member to repair it from: " + checks.getDamage()));
     }
 
     private static Optional<Finding> check(Checks checks) {
@@ -328,7 +344,7 @@ public final class HealthRules {
         return when(
                 machine.getStalledIndex() > 0,
                 () -> Rule.MACHINE_STALLED.ofPeer(
-                        "applies nothing, because the state machine has stalled in Raft log entry "
+                        "cannot apply entries, because the state machine has stalled in Raft log entry "
                                 + machine.getStalledIndex()));
     }
 
@@ -336,7 +352,7 @@ public final class HealthRules {
         return when(
                 machine.getNondeterministicIndex() > 0,
                 () -> Rule.MACHINE_NONDETERMINISTIC.ofPeer(
-                        "got another result from the state machine than another member did, in Raft log entry "
+                        "got a different result from the state machine than another member in Raft log entry "
                                 + machine.getNondeterministicIndex()));
     }
 
@@ -358,7 +374,7 @@ public final class HealthRules {
         return when(
                 status.getHoldsOverdue(),
                 () -> Rule.OVERDUE_HELD.ofCluster(
-                        "retention by age or timers have waited since the cluster was restored", -1));
+                        "retention by age or timers have been paused since the cluster was restored", -1));
     }
 
     private static Optional<Finding> backup(PeerStatusResponse status) {
@@ -389,7 +405,10 @@ public final class HealthRules {
         return names.isEmpty() ? "" : " (" + String.join(", ", names) + ")";
     }
 
-    /** A peer that has just started knows no age yet, so the finding counts only if all peers have it. */
+    /**
+     * Detects an archive that is behind. A peer that has just started does not know the archive's age yet, so the
+     * finding counts only if all peers report it.
+     */
     private static Optional<Finding> archive(PeerStatusResponse status) {
         long age = status.getBackupArchiveAgeMs();
         String problem = age < 0

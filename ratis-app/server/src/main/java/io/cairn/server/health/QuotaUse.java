@@ -30,8 +30,8 @@ record QuotaUse(String name, long bytes, String advice) {
                         new QuotaUse(
                                 "logs",
                                 data.getLogQuotaBytes(),
-                                "trim logs or set their retention (cairn log list), and look for cursors that hold"
-                                        + " records back (cairn log cursor list)"),
+                                "trim logs or set their retention (cairn log list), and look for cursors that block"
+                                        + " retention (cairn log cursor list)"),
                         new QuotaUse(
                                 "the state machine",
                                 data.getMachineQuotaBytes(),
@@ -53,7 +53,10 @@ record QuotaUse(String name, long bytes, String advice) {
                 .build();
     }
 
-    /** Half the age of the oldest key frees about half of the space, if the rate of writes was steady. */
+    /**
+     * Advises a retention of half the age of the oldest idempotency key, which frees about half of the space if the
+     * write rate was steady.
+     */
     private static String retentionAdvice(long oldestAgeMillis) {
         Duration half = Duration.ofMillis(oldestAgeMillis / 2).truncatedTo(ChronoUnit.MINUTES);
         return "remove the older idempotency keys with `cairn idempotency-keys --retention="

@@ -6,7 +6,7 @@ import java.util.Locale;
 /** The problems that health checks detect, each with advice for the operator. */
 enum Rule {
     LAGGING("wait; if this persists, its disk or its CPU is too slow: look for 'slow:' in its log"),
-    MEMBER_OUT_OF_SYNC("run `cairn doctor`, which asks that member for the cause"),
+    MEMBER_OUT_OF_SYNC("run `cairn doctor`, which queries that member for the cause"),
     DISK_STALLED("check its disk, its file system and the kernel's log; the peer catches up once the disk responds"),
     DISK_SLOW("check its disk, and what else writes to it; a healthy disk syncs in a few milliseconds"),
     APPLY_STALLED("if this persists, save a thread dump (jcmd PID Thread.print) and restart the peer"),
@@ -16,24 +16,23 @@ enum Rule {
     DISK_LOW("free disk space; the peer then recovers automatically"),
     RAFT_LOG_ALMOST_FULL("see why it is retained: cairn snapshot explain"),
     QUOTA_ALMOST_USED("restart the peers one at a time with a larger --quota-backend-bytes"),
-    CLOCK_SKEWED(
-            "synchronize the clocks of all members. The cluster's time is what a majority of the voters' clocks have"
-                    + " reached, and never goes back"),
-    TIME_STANDS_STILL(
-            "correct the clocks that are behind, or start the members that are down. If a clock was ahead instead, the"
-                    + " time goes on once the clocks have reached it"),
+    CLOCK_SKEWED("synchronize the clocks of all members. The cluster's time is the latest time that a"
+            + " majority of the voters' clocks have reached, and it never goes backward"),
+    TIME_STANDS_STILL("correct the clocks that are behind, or start the members that are down. If a clock was"
+            + " ahead instead, the cluster's time advances again once the clocks have caught up with it"),
     CERTIFICATE_EXPIRING("overwrite the certificate and its key; the peer reloads them"),
     TLS_RELOAD_FAILED("look for 'cannot reload a TLS file' in its log, and correct that file before the peer restarts"),
     REPAIRED("read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence."
             + " If the state machine is reported as not deterministic, that is the cause instead"),
     DAMAGED("check its disk and memory, and restore a backup: cairn backup restore --help"),
-    CHECK_OVERDUE("run `cairn check`, which says why a member does not take part"),
-    MACHINE_SUSPENDED("run `cairn machine status`, which says why and how to go on"),
+    CHECK_OVERDUE("run `cairn check`, which reports why a member does not take part"),
+    MACHINE_SUSPENDED("run `cairn machine status`, which shows the cause and how to resume"),
     MACHINE_STALLED("run `cairn machine status`, which shows the call and the members that the peer waits for"),
     MACHINE_NONDETERMINISTIC("run `cairn machine status` to see the call; fix the code, and deploy it"),
     TIMER_DROPPED("run `cairn machine status` to see the last failure, and `cairn machine timers --failed` to list the"
             + " timers; they run again when other code is activated, or after `cairn machine retry-timers`"),
-    OVERDUE_HELD("run `cairn backup overdue` to see what waits; save what you need, and then add --release"),
+    OVERDUE_HELD("run `cairn backup overdue` to see what is overdue; save the records that you need, and"
+            + " then run it again with --release"),
     BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
     ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);
 
@@ -45,12 +44,16 @@ enum Rule {
         this.advice = advice;
     }
 
-    /** The rule's name, as used in conf/monitoring/alerts.yml. */
+    /** Returns the rule's name, as used in conf/monitoring/alerts.yml. */
     String label() {
         return name().toLowerCase(Locale.ROOT);
     }
 
-    /** @param problem a description of the problem, phrased to follow the peer's name */
+    /**
+     * Returns a finding about one peer.
+     *
+     * @param problem a description of the problem, phrased to follow the peer's name
+     */
     Finding ofPeer(String problem) {
         return Finding.newBuilder()
                 .setRule(label())
@@ -59,7 +62,11 @@ enum Rule {
                 .build();
     }
 
-    /** @param ageMillis the time since the overdue task last succeeded; negative if it never has */
+    /**
+     * Returns a finding about the whole cluster.
+     *
+     * @param ageMillis the time since the overdue task last succeeded; negative if it never has
+     */
     Finding ofCluster(String problem, long ageMillis) {
         return ofPeer(problem).toBuilder()
                 .setOverdueAgeMs(ageMillis < 0 ? Long.MAX_VALUE : ageMillis)

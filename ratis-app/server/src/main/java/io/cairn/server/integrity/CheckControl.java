@@ -6,7 +6,7 @@ import io.cairn.consensus.UnavailableException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 
-/** What operators can do with the full checks. Thread-safe; never blocks. */
+/** The operations that operators can perform on full checks. Thread-safe and non-blocking. */
 public interface CheckControl {
     /**
      * Begins a check. Completes with the Raft log index of that check, or of a later check. Fails with
@@ -14,15 +14,15 @@ public interface CheckControl {
      */
     CompletableFuture<Long> begin(Requester requester);
 
-    /** The newest check that this peer knows of. */
+    /** Returns the newest check that this peer knows of. */
     CompletableFuture<DescribeCheckResponse> describe();
 
-    /** The time between scheduled checks; zero if there are none. */
+    /** Returns the time between scheduled checks; zero if there are none. */
     Duration interval();
 
     /**
-     * Describes the known damage to this peer's store if the peer is the only member, and so cannot repair it;
-     * otherwise empty.
+     * Returns a description of the known corruption in this peer's store if the peer is the only member and therefore
+     * cannot repair it. Returns an empty string otherwise.
      */
     String damage();
 }

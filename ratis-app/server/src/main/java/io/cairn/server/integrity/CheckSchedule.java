@@ -20,7 +20,10 @@ final class CheckSchedule {
      */
     static final Duration RETRY_DELAY = Duration.ofMinutes(1);
 
-    /** Leaves a peer that has copied a snapshot time to catch up, before all members read all their data. */
+    /**
+     * The delay before a check that confirms a copied snapshot. It lets the peer catch up before all members read all
+     * their data.
+     */
     static final Duration COPY_DELAY = Duration.ofMinutes(1);
 
     /** Keeps the doubling from overflowing. */
@@ -40,10 +43,10 @@ final class CheckSchedule {
     }
 
     /**
-     * Whether a check should begin once the newest check has ended.
+     * Returns whether a check should begin as soon as the newest check has finished.
      *
      * @param nowMillis the cluster's time
-     * @param allRespond whether a check could be complete now; otherwise repeating an incomplete one early is pointless
+     * @param allRespond whether a check could complete now. If not, an incomplete check is not repeated early.
      */
     boolean isDue(CheckStatus status, long compactedRevision, long nowMillis, boolean allRespond) {
         Duration since = status.index() == 0
@@ -63,8 +66,8 @@ final class CheckSchedule {
     }
 
     /**
-     * Whether this peer should begin a check because no check has confirmed the snapshot that it copied. If a check
-     * after the copy is incomplete, the leader repeats it instead.
+     * Returns whether this peer should begin a check because no check has confirmed the snapshot that it copied. If a
+     * check after the copy is incomplete, the leader repeats it instead.
      *
      * @param index the last Raft log index in the copied snapshot; 0 if there is no unconfirmed copy
      */
@@ -87,7 +90,7 @@ final class CheckSchedule {
         return RETRY_DELAY.multipliedBy(1L << Math.min(status.incomplete() - 1, DOUBLINGS_MAX));
     }
 
-    /** A zero interval never passes. */
+    /** Returns whether the interval has elapsed. A zero interval never elapses. */
     private static boolean hasPassed(Duration interval, Duration since) {
         return !interval.isZero() && since.compareTo(interval) >= 0;
     }

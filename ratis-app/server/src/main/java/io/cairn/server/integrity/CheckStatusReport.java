@@ -27,8 +27,8 @@ import java.util.function.Supplier;
  */
 final class CheckStatusReport {
     /**
-     * The time that a member gets to apply the check's entry, or to respond again, before the check counts as ended
-     * without it.
+     * How long a member has to apply the check's entry, or to respond again, before the check counts as finished
+     * without that member.
      */
     static final Duration PATIENCE = Duration.ofSeconds(10);
 
@@ -69,7 +69,7 @@ final class CheckStatusReport {
                                         own.apply(request.getCheckProgress().getIndex()))));
     }
 
-    /** Never blocks; completes within the timeout of one call to another member. */
+    /** Describes the newest check. Never blocks, and completes within the timeout of one call to another member. */
     CompletableFuture<DescribeCheckResponse> describe() {
         CheckVerdicts tally;
         List<Member> members;

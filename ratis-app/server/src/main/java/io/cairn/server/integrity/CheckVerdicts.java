@@ -13,7 +13,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the reports of the newest check mean for each member.
+ * Derives each member's verdict from the reports of the newest check.
  *
  * @param disputed whether the alarm of an earlier dispute is active
  */
@@ -28,7 +28,11 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
                 .allMatch(member -> status.report(member).isPresent());
     }
 
-    /** @param member the ID of a member that has reported a hash */
+    /**
+     * Returns the verdict on one member.
+     *
+     * @param member the ID of a member that has reported a hash
+     */
     HashVerdict verdict(long member) {
         Set<Long> voters = configuration.current().stream()
                 .filter(Participant::voter)
@@ -37,7 +41,7 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
         return HashVerdict.of(member, status.hashes(), voters);
     }
 
-    /** The majority of voters that outvotes some member, if there is one. */
+    /** Returns the majority of voters from which some member has diverged, if there is one. */
     Optional<Set<Long>> outvotingMajority() {
         return status.hashes().keySet().stream()
                 .map(this::verdict)
@@ -48,6 +52,8 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
     }
 
     /**
+     * Describes the result of a member that has reported.
+     *
      * @param independent false if the {@link #outvotingMajority} may consist of members that copied each other's data
      */
     MemberCheck.Builder describe(Report report, boolean independent) {

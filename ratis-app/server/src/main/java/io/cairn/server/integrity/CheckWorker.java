@@ -38,7 +38,10 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
      */
     private static final Duration REPORT_TIMEOUT = Duration.ofMinutes(1);
 
-    /** A damaged peer tells the others if it can, but must stop in any case. */
+    /**
+     * How long to keep trying to report corruption. A corrupt peer informs the other members if it can, but must stop
+     * in any case.
+     */
     private static final Duration DAMAGE_REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /** The pause between two attempts to propose a report. */
@@ -57,7 +60,11 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
 
     private volatile @Nullable Job job;
 
-    /** @param ended a future that completes with the reason why this peer no longer works on the check */
+    /**
+     * This peer's work on one check.
+     *
+     * @param ended completes with the reason why this peer no longer works on the check
+     */
     private record Job(LocalCheck check, CompletableFuture<String> ended) {}
 
     CheckWorker(ReplicatedStore replicated, UnrepairedCorruption damage, Clock clock) {
@@ -75,8 +82,8 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     }
 
     /**
-     * Runs on the apply thread, so the store is still at the check's entry, unless that entry is being replayed onto a
-     * later state.
+     * Pins the current state and starts checking it. This method runs on the apply thread, so the store is still at the
+     * check's entry, unless that entry is being replayed onto a later state.
      */
     private synchronized void begin(long index) {
         cancel("a newer check has begun");
@@ -139,7 +146,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
             return what;
         } catch (RuntimeException e) {
             if (!check.isCancelled()) {
-                LOG.warn("gave up the check of entry {}: {}", check.index(), e.toString());
+                LOG.warn("aborted the check of entry {}: {}", check.index(), e.toString());
             }
             return "it gave up: " + e.getMessage();
         }
@@ -169,7 +176,10 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
         }
     }
 
-    /** Whether this peer's report on a check describes the store that it has now, and not one that was replaced since. */
+    /**
+     * Returns whether this peer's report on a check describes its current store, and not a store that has since been
+     * replaced.
+     */
     boolean standsBy(CheckStatus status) {
         Job current = job;
         Integer reported = status.hashes().get(ownId);

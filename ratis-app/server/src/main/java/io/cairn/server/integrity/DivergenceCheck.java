@@ -37,14 +37,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Compares this peer's running checksum, and the results of its state machine, with those of the voters. It runs in the
- * background, and no write waits for it. Each peer judges only itself:
+ * background, and no write waits for it. Each peer acts only on its own state:
  *
  * <ul>
- *   <li>If a result of the state machine differs, the peer reports it and goes on.
- *   <li>If a majority of {@link IndependentMajority} agrees on another checksum, the peer stops for a repair.
+ *   <li>If a result of the state machine differs, the peer reports it and continues.
+ *   <li>If an {@link IndependentMajority} agrees on another checksum, the peer stops for a repair.
  *   <li>If the checksums differ and there is no such majority, the peer raises the CORRUPT alarm.
- *   <li>If it is the state machine that made the data differ, the peer suspends the state machine instead of raising
- *       the alarm, and also instead of a stop from which it would not come back by itself.
+ *   <li>If the state machine caused the difference, the peer suspends the state machine instead of raising the alarm.
+ *       It also does so instead of stopping if it would not restart automatically.
  * </ul>
  *
  * <p>Its state is confined to the scheduler.
@@ -57,7 +57,10 @@ public final class DivergenceCheck implements AutoCloseable {
     /** An entry is compared this many rounds after it was applied, so that the other members have applied it too. */
     static final int DELAY_ROUNDS = 3;
 
-    /** Rounds without a majority before the alarm: a voter that is only slow gets three seconds to break the tie. */
+    /**
+     * The number of rounds without a majority before the alarm is raised. This gives a slow voter three seconds to
+     * break the tie.
+     */
     static final int DISPUTED_ROUNDS_MAX = 12;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
@@ -81,7 +84,11 @@ public final class DivergenceCheck implements AutoCloseable {
     /** The index of an entry that lagging voters have applied, set while they are too far behind for a verdict. */
     private long reachedIndex = Long.MAX_VALUE;
 
-    /** @param mayRepair whether this peer would repair itself and come back if it stopped now */
+    /**
+     * Creates the check.
+     *
+     * @param mayRepair whether this peer would repair its store and restart automatically if it stopped now
+     */
     public DivergenceCheck(
             Store store,
             PeerNetwork network,
@@ -123,11 +130,11 @@ public final class DivergenceCheck implements AutoCloseable {
         return CompletableFuture.completedFuture(PeerResponse.newBuilder().setChecksum(response));
     }
 
-    /** Thread-safe. */
+    /** Logs a warning if another member's state machine results differ from this peer's. Thread-safe. */
     private void compareResults(long member, Map<Long, Long> theirs) {
         results.compare(theirs, store.status().machine().lastChangeIndex())
                 .ifPresent(found -> LOG.warn(
-                        "the state machine is not deterministic: member {} had another result for {}",
+                        "the state machine is not deterministic: member {} had a different result for {}",
                         Long.toHexString(member),
                         found));
     }
@@ -232,7 +239,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
         /**
          * Acts on a majority that disagrees with this peer. If its voters are not independent, waits for the remaining
-         * voters, which may supply the missing witnesses.
+         * voters, which may supply the missing independent checksums.
          */
         private void weigh(Set<Long> majority, boolean independent) {
             if (!ended && independent) {
@@ -267,8 +274,8 @@ public final class DivergenceCheck implements AutoCloseable {
         }
 
         /**
-         * The highest unconfirmed index applied by enough other voters to outvote this peer or, if there are too few,
-         * by all that responded with such an index.
+         * Returns the highest unconfirmed index that enough other voters have applied to form a majority. If too few
+         * voters have responded with an unconfirmed index, returns the highest index that all of those have applied.
          */
         private long reachedByMajority() {
             return lastIndices.stream()
@@ -300,12 +307,12 @@ public final class DivergenceCheck implements AutoCloseable {
         }
     }
 
-    /** Whether something has happened during the comparison that makes its result obsolete. */
+    /** Returns whether something has happened during the comparison that makes its result obsolete. */
     private boolean isSettled(long index) {
         return index <= confirmedIndex || store.status().machine().explainsDifferenceAfter(index);
     }
 
-    /** The next round repeats a failed proposal. */
+    /** Proposes to suspend the state machine. If the proposal fails, the next round repeats it. */
     private void suspend(long index) {
         if (isSettled(index)) {
             return;
@@ -326,7 +333,8 @@ public final class DivergenceCheck implements AutoCloseable {
     }
 
     /**
-     * Stops this peer for a repair, except while the CORRUPT alarm is raised: then an operator decides what to replace.
+     * Stops this peer for a repair, because it has diverged from the majority. While the CORRUPT alarm is raised, the
+     * peer keeps running, and an operator decides which stores to replace.
      */
     private void outvoted(long index, Set<Long> majority) {
         confirmByCompleteCheck();

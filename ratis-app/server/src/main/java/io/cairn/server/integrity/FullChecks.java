@@ -27,18 +27,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Begins checks when they are due, and stops this peer for a repair if a check finds its data damaged or outvoted.
- * Thread-safe.
+ * Begins checks when they are due, and stops this peer for a repair if a check finds that its data is corrupt or has
+ * diverged from the majority. Thread-safe.
  */
 public final class FullChecks implements CheckControl, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(FullChecks.class);
 
-    /** An outvoted peer keeps serving for up to this long. A poll reads only memory unless there is something to do. */
+    /**
+     * The polling interval, which is also how long a peer that has diverged may keep serving. A poll reads only memory
+     * unless there is something to do.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /**
      * How long startup waits for the initial check. Checking a large store takes longer than a process supervisor waits
-     * for a start, so the check then continues while the peer serves.
+     * for startup, so the check then continues while the peer serves.
      */
     private static final Duration INITIAL_WAIT = Duration.ofSeconds(30);
 
@@ -64,7 +67,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     /** The index of the last check whose verdict on this peer has been handled without stopping the peer. */
     private final AppliedIndex judged = new AppliedIndex();
 
-    /** Call before the Raft node starts. */
+    /** Creates the checks. Call this constructor before the Raft node starts. */
     public FullChecks(
             ReplicatedStore replicated,
             IndependentMajority independentMajority,
@@ -85,7 +88,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         replicated.consensus().register(worker);
     }
 
-    /** Call once the peer has joined its cluster. */
+    /** Starts polling. Call this method once the peer has joined its cluster. */
     public void start() {
         scheduler.every(POLL_INTERVAL, this::poll);
     }
@@ -137,8 +140,8 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     }
 
     /**
-     * Whether the check has ended. Returns false if its status has changed since the tally, so that the next poll
-     * evaluates the new status.
+     * Returns whether the check has ended. Returns false if its status has changed since the verdicts were computed, so
+     * that the next poll evaluates the new status.
      */
     private boolean hasEnded(CheckVerdicts tally) {
         return survey.describe().join().getEnded()
@@ -168,7 +171,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         }
     }
 
-    /** The alarm stops all writes, so it is left to the voters, which raise it if they differ from each other. */
+    /**
+     * Handles a difference without an independent majority. The alarm stops all writes, so only voters raise it, and a
+     * learner only logs the problem.
+     */
     private void dispute(CheckVerdicts tally) {
         String problem = "members have different data after entry "
                 + tally.status().index() + ", and no independent majority agrees";
@@ -183,7 +189,8 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     }
 
     /**
-     * Such a difference is left to the {@link DivergenceCheck}, which suspends the state machine instead of all writes.
+     * Returns whether the state machine caused the difference. {@link DivergenceCheck} handles such a difference by
+     * suspending only the state machine, instead of stopping all writes.
      */
     private boolean isCausedByMachine(long index) {
         Store store = replicated.store();
@@ -195,8 +202,9 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     }
 
     /**
-     * A peer that copied a snapshot is not an independent witness until a check has compared it with all other members.
-     * Records such a confirmation, or begins a check to obtain it.
+     * Records that a check has confirmed the snapshot that this peer copied, or begins a check for that purpose. A peer
+     * that copied a snapshot does not count as an independent replica until a check has compared it with all other
+     * members.
      */
     private void confirmCopy(CheckVerdicts tally) throws IOException {
         CopySources copySources = independentMajority.copySources();
@@ -235,7 +243,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         return damage.description();
     }
 
-    /** Stops the peer for a fault in serving a request, unless it is the only member and has read a bad block. */
+    /**
+     * Handles a fault that occurred while serving a request. Stops the peer, unless it is the only member and the fault
+     * is a corrupt block.
+     */
     public void requestFailed(Throwable fault) {
         damage.readFailed("serving a request", fault);
     }

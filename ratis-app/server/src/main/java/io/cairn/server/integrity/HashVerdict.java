@@ -14,7 +14,11 @@ public sealed interface HashVerdict {
     /** A majority has this peer's hash. */
     record Confirmed() implements HashVerdict {}
 
-    /** @param majority the ids of the voters that agree on another hash */
+    /**
+     * This peer has diverged from the majority.
+     *
+     * @param majority the IDs of the voters that agree on a different hash
+     */
     record Outvoted(Set<Long> majority) implements HashVerdict {}
 
     /** A voter has another hash, and no majority agrees on any hash. */
@@ -23,7 +27,11 @@ public sealed interface HashVerdict {
     /** Too few voters have responded, and all of them have this peer's hash. */
     record Unknown() implements HashVerdict {}
 
-    /** @param hashByMember the hashes of the members that have responded; must include {@code self} */
+    /**
+     * Returns the verdict on the member {@code self}.
+     *
+     * @param hashByMember the hashes of the members that have responded; must include {@code self}
+     */
     static HashVerdict of(long self, Map<Long, ?> hashByMember, Set<Long> voters) {
         Object own = Objects.requireNonNull(hashByMember.get(self));
         Map<Object, Set<Long>> votes = new HashMap<>();

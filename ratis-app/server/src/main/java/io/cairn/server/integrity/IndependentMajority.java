@@ -18,11 +18,14 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Decides whether the voters that agree with each other may outvote a peer. Thread-safe; never blocks. */
+/**
+ * Decides whether the voters that agree with each other are independent enough to prove that a peer has diverged.
+ * Thread-safe and non-blocking.
+ */
 public final class IndependentMajority {
     /**
-     * The same time that a voter gets to break a tie. A member that does not respond in time does not count as a
-     * witness.
+     * The timeout for a member's response, which equals the time that a voter has to break a tie. A member that does
+     * not respond in time is not counted.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 
@@ -41,8 +44,8 @@ public final class IndependentMajority {
     }
 
     /**
-     * Whether these voters are still a majority if voters whose data was copied from the same source count as one.
-     * Never fails.
+     * Returns whether these voters are still a majority if voters whose data was copied from the same source count as
+     * one. Never fails.
      */
     public CompletableFuture<Boolean> areMajority(Set<Long> agreeing) {
         Map<Long, Set<Long>> sources = new ConcurrentHashMap<>();

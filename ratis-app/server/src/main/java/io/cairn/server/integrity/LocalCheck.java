@@ -51,7 +51,11 @@ final class LocalCheck {
     private volatile String activity = "hashing its data";
     private volatile @Nullable String cancellation;
 
-    /** @param pinned the store's newest state; closed by {@link #read} */
+    /**
+     * Creates a check of a pinned state.
+     *
+     * @param pinned the store's newest state; closed by {@link #read}
+     */
     LocalCheck(View pinned, Store store, SnapshotControl snapshots, Clock clock) {
         this.pinned = pinned;
         this.index = pinned.lastEntry().index();
@@ -64,10 +68,11 @@ final class LocalCheck {
     }
 
     /**
-     * Blocks. Call exactly once, even if the check is cancelled.
+     * Hashes the pinned state and verifies the files. Blocks. Call this method exactly once, even if the check is
+     * cancelled.
      *
-     * @throws FaultException if the store is damaged
-     * @throws CancellationException with a reason for an operator
+     * @throws FaultException if the store is corrupt
+     * @throws CancellationException with a reason for the operator
      */
     Reading read() {
         try {
@@ -114,7 +119,7 @@ final class LocalCheck {
         }
     }
 
-    /** Ends {@link #read} soon. Never blocks. */
+    /** Makes {@link #read} fail soon. Never blocks. */
     void cancel(String reason) {
         cancellation = reason;
     }
@@ -123,7 +128,7 @@ final class LocalCheck {
         return cancellation != null;
     }
 
-    /** Whether {@link #read} has ended, in any way. */
+    /** Returns whether {@link #read} has finished, successfully or not. */
     boolean isRead() {
         return reading.isDone();
     }
@@ -135,14 +140,14 @@ final class LocalCheck {
                 .join();
     }
 
-    /** Whether {@link #read} has returned this hash. */
+    /** Returns whether {@link #read} has returned this hash. */
     boolean found(int hash) {
         return reading.getNow(Optional.empty())
                 .filter(found -> found.hash() == hash)
                 .isPresent();
     }
 
-    /** The index of the Raft log entry that began the check. */
+    /** Returns the index of the Raft log entry that began the check. */
     long index() {
         return index;
     }

@@ -10,19 +10,20 @@ import java.util.List;
 import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 
-/** Tells whether the state machine is what made the members' data differ. Thread-safe; never blocks. */
+/** Determines whether the state machine caused a difference in the members' data. Thread-safe and non-blocking. */
 record MachineChecksums(Store store, PeerNetwork network) {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
-    /**
-     * Whether the member's response to a request for this entry shows that its state machine has made other changes.
-     */
+    /** Returns whether a member's response for this entry shows that its state machine has made different changes. */
     boolean differ(long index, ChecksumResponse theirs) {
         OptionalInt own = store.machineChecksums().after(index);
         return theirs.hasChecksum() && own.isPresent() && own.getAsInt() != theirs.getMachineChecksum();
     }
 
-    /** Asks all members. Never fails. */
+    /**
+     * Queries all members, and completes with whether the state machine of any member has made different changes. Never
+     * fails.
+     */
     CompletableFuture<Boolean> differAfter(long index) {
         List<CompletableFuture<Boolean>> responses = network.configuration().get().memberIds().stream()
                 .filter(member -> member != network.ownId())

@@ -16,19 +16,23 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ResultHashes {
     /**
-     * How many entries' results are kept, counting only entries in which the machine ran: several seconds at full
-     * speed, in a few MB.
+     * How many entries' results are kept, counting only entries in which the state machine ran. This covers several
+     * seconds at full speed, and takes a few MB.
      */
     static final int KEPT = 16_384;
 
     private final NavigableMap<Long, Result> results = new TreeMap<>();
     private @Nullable Difference difference;
 
-    /** @param hash see {@code ChecksumResponse} in peer.proto */
+    /**
+     * The state machine's result in one entry.
+     *
+     * @param hash see {@code ChecksumResponse} in peer.proto
+     */
     private record Result(long hash, String firstCall) {}
 
     /**
-     * An entry for which another member had another result.
+     * An entry for which another member had a different result.
      *
      * @param inData whether the state machine's changes differ too
      */
@@ -48,7 +52,7 @@ public final class ResultHashes {
         }
     }
 
-    /** The retained hashes of the entries after {@code after}, up to and including {@code through}. */
+    /** Returns the retained hashes of the entries after {@code after}, up to and including {@code through}. */
     synchronized Map<Long, Long> hashes(long after, long through) {
         return results.subMap(after, false, Math.max(after, through), true).entrySet().stream()
                 .collect(Collectors.toMap(
@@ -80,7 +84,7 @@ public final class ResultHashes {
                 : new Difference(index, own.firstCall(), (own.hash() ^ theirs) >>> Integer.SIZE != 0);
     }
 
-    /** The entry that {@link #compare} has found, if it is after this one. */
+    /** Returns the difference that {@link #compare} has found, if its entry is after this index. */
     public synchronized Optional<Difference> differenceAfter(long index) {
         return Optional.ofNullable(difference).filter(found -> found.index() > index);
     }

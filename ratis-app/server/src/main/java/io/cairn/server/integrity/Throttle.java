@@ -6,14 +6,14 @@ import java.util.concurrent.CancellationException;
 import java.util.function.LongConsumer;
 
 /**
- * Slows a reader down by letting it rest between slices of work. A byte rate limit alone is not enough, because small
- * rows saturate a core far below that rate. Single-threaded, except {@link #bytes}.
+ * Slows a reader down by pausing it between slices of work. A byte rate limit alone is not enough, because small rows
+ * saturate a core far below that rate. Single-threaded, except {@link #bytes}.
  */
 final class Throttle implements LongConsumer {
-    /** A quarter of what a small cloud disk delivers. */
+    /** The maximum read rate, which is a quarter of the throughput of a small cloud disk. */
     static final long BYTES_PER_SECOND_MAX = 32 << 20;
 
-    /** Leaves nine tenths of a core to clients. */
+    /** The ratio of pause time to work time, which leaves nine tenths of a core to clients. */
     static final int REST_PER_WORK = 9;
 
     /**
@@ -22,7 +22,10 @@ final class Throttle implements LongConsumer {
      */
     private static final long SLICE_NANOS = Duration.ofMillis(1).toNanos();
 
-    /** On a busy machine a slice is mostly the wait for a core, and resting nine times that would starve the check. */
+    /**
+     * The longest pause that the ratio can cause. On a busy machine, a slice consists mostly of waiting for a core, and
+     * pausing nine times as long would starve the check.
+     */
     private static final long REST_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
     /** Bounds the time until the guard runs again. */
@@ -36,7 +39,11 @@ final class Throttle implements LongConsumer {
     private long sliceBytes;
     private long sliceBegan;
 
-    /** @param guard a callback that runs between slices, and throws to end the work */
+    /**
+     * Creates a throttle.
+     *
+     * @param guard a callback that runs between slices, and throws an exception to cancel the work
+     */
     Throttle(Clock clock, Runnable guard) {
         this.clock = clock;
         this.guard = guard;
@@ -69,7 +76,7 @@ final class Throttle implements LongConsumer {
         }
     }
 
-    /** The number of bytes read so far. */
+    /** Returns the number of bytes read so far. */
     long bytes() {
         return bytes;
     }

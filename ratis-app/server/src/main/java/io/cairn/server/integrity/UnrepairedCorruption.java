@@ -7,9 +7,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Damage in the store of a cluster's only member. There is no other copy and most requests do not need the bad block,
- * so that member keeps serving. The damage is remembered only until the peer stops, since its next start may replace
- * the store. Thread-safe.
+ * Records corruption in the store of a cluster's only member. That member keeps serving, because there is no other copy
+ * and most requests do not need the corrupt block. The corruption is remembered only until the peer stops, because the
+ * next startup may replace the store. Thread-safe.
  */
 final class UnrepairedCorruption {
     private static final Logger LOG = LoggerFactory.getLogger(UnrepairedCorruption.class);
@@ -23,7 +23,7 @@ final class UnrepairedCorruption {
         this.failStop = failStop;
     }
 
-    /** Stops the peer after a failed read, unless the cause is damaged data and this peer is the only member. */
+    /** Stops the peer after a failed read, unless the cause is corrupt data and this peer is the only member. */
     void readFailed(String what, Throwable cause) {
         boolean isDamage = cause instanceof FaultException fault && fault.isDamage();
         if (!isDamage || !isOnlyMember.getAsBoolean()) {
@@ -31,16 +31,23 @@ final class UnrepairedCorruption {
         } else if (description.isEmpty()) {
             description = String.valueOf(cause.getMessage());
             LOG.error(
-                    "the store is damaged; this only member keeps serving, since it has nobody to repair from", cause);
+                    "the store is corrupt; this peer keeps serving, because there is no other member to repair it from",
+                    cause);
         }
     }
 
-    /** Call when all data was read without a fault: the store may have dropped the bad table. */
+    /**
+     * Forgets the corruption. Call this method when all data was read without a fault, because the store may have
+     * dropped the corrupt table.
+     */
     void clear() {
         description = "";
     }
 
-    /** Describes the damage; empty if no damage is known, or if the cluster has other members by now. */
+    /**
+     * Returns a description of the corruption, or an empty string if none is known or the cluster now has other
+     * members.
+     */
     String description() {
         return !description.isEmpty() && isOnlyMember.getAsBoolean() ? description : "";
     }

@@ -14,8 +14,8 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Keeps a set of gauges for each cursor name. Metrics need no login, so they do not name logs, and cursors with the same
- * name show their highest value.
+ * Maintains a set of gauges for each cursor name. Metrics are available without a login, so the gauges do not reveal
+ * log names. If several cursors have the same name, their gauges show the highest value.
  */
 public final class CursorGauges implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofSeconds(5);

@@ -11,8 +11,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Counts the records that cursors have not passed. For a prefix that takes a scan, which continues where the last one
- * ended as long as the cursor stands still. So an idle cursor costs little, however busy other logs are. Thread-safe.
+ * Counts the records that each cursor has not passed yet. For a prefix, this requires a scan. As long as the cursor
+ * does not move, each scan continues where the previous one ended, so an idle cursor is cheap however busy other logs
+ * are. Thread-safe.
  */
 public final class CursorLags {
     /** The index rows that one call scans for all cursors together, which takes about half a second. */
@@ -20,7 +21,11 @@ public final class CursorLags {
 
     private final Map<LogView.Cursor, Backlog> counted = new HashMap<>();
 
-    /** @param isComplete false if the count has stopped short of the end */
+    /**
+     * The lag of one cursor.
+     *
+     * @param isComplete false if counting stopped before the last record
+     */
     record Lag(LogView.Cursor cursor, Backlog backlog, boolean isComplete) {}
 
     synchronized List<Lag> of(LogView logs, Predicate<CursorId> wanted) {

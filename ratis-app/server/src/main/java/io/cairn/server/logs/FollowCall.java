@@ -39,23 +39,28 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's Follow call. Its work runs in short turns, on the read threads and one at a time, and nothing is read or
- * sent unless the client has consumed what came before. So a client that never reads costs one page.
+ * One client's Follow call, which can carry several subscribers. The call's work runs on the read threads in short
+ * turns, one turn at a time. Nothing is read or sent until the client has consumed the previous responses, so a client
+ * that never reads costs only one page.
  */
 final class FollowCall implements StreamObserver<FollowRequest> {
     /**
-     * Also the time after which a peer that is cut off begins to find out. The read of each heartbeat tells the leader
-     * that this peer wants to know of appends at once.
+     * The interval between heartbeats, which is also how long it takes until a partitioned peer starts to notice the
+     * partition. The linearizable read of each heartbeat also signals to the leader that this peer wants to learn of
+     * appends immediately.
      */
     static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
     private static final Executor AFTER_INTERVAL =
             CompletableFuture.delayedExecutor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
 
-    /** A turn handles this many requests and other events. */
+    /** The maximum number of requests and other events that one turn handles. */
     private static final int STEPS_PER_TURN = 64;
 
-    /** Then it serves followers for this long, or until it has sent a page's worth of bytes. */
+    /**
+     * How long a turn serves subscribers after it has handled the events. The turn ends earlier once it has sent a full
+     * page of bytes.
+     */
     private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(2);
 
     private final ServiceContext context;
@@ -63,14 +68,16 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private final ServerCallStreamObserver<FollowResponse> call;
     private final Caller caller = Caller.ofCall();
 
-    /** Holds at most {@link #STEPS_PER_TURN} requests, and two events for each follower. */
+    /** Holds at most {@link #STEPS_PER_TURN} requests, and two events for each subscriber. */
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Map<Long, SubscriberState> followers = new HashMap<>();
     private final Set<SubscriberState> due = new LinkedHashSet<>();
 
-    /** The requests that were handled, and in whose place no others were asked for yet. */
+    /**
+     * The number of requests that have been handled, and for which no replacements have been requested from gRPC yet.
+     */
     private int handled = STEPS_PER_TURN;
 
     private long announcedSequence;
@@ -97,11 +104,11 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         submit(() -> handle(request));
     }
 
-    /** The client has disconnected; the cancel handler cleans up. */
+    /** Does nothing. The client has disconnected, and the cancel handler cleans up. */
     @Override
     public void onError(Throwable cancelled) {}
 
-    /** The client has half-closed, but keeps receiving until it cancels the call. */
+    /** Does nothing. The client has half-closed the call, but keeps receiving until it cancels. */
     @Override
     public void onCompleted() {}
 
@@ -137,7 +144,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
     }
 
-    /** Returns whether followers could be served at once. */
+    /** Runs one turn, and returns whether more subscribers can be served immediately. */
     private boolean work() {
         for (int left = STEPS_PER_TURN; left > 0 && !ended && !events.isEmpty(); left--) {
             events.remove().run();
@@ -177,7 +184,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
     }
 
-    /** The request counts as handled once the follower has begun, which bounds the reads that a client has waiting. */
+    /**
+     * Creates a subscriber. The request counts as handled only once the subscriber has started, which bounds the number
+     * of reads that a client can have pending.
+     */
     private void create(FollowRequest created) {
         long id = created.getId();
         ReadRequest request = created.getCreate();
@@ -230,7 +240,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
     }
 
-    /** Returns the bytes that were sent. */
+    /** Sends the subscriber's next response, if there is one, and returns its size in bytes. */
     private long serve(SubscriberState follower) {
         due.remove(follower);
         try (ResponseWriter out = new ResponseWriter(context.replies().spools().create())) {
@@ -249,7 +259,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
     }
 
-    /** Ends one follower if the failure is its own. A failure of this peer ends the call, so that the client moves on. */
+    /**
+     * Terminates one subscriber if the failure is specific to it. A failure of this peer terminates the whole call, so
+     * that the client fails over to another peer.
+     */
     private void reject(long id, Throwable failure) {
         Throwable cause = Failures.unwrapped(failure);
         boolean isOwn = cause instanceof GapException
@@ -272,7 +285,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         return followers.remove(follower.id(), follower);
     }
 
-    /** Only a linearizable read tells a quiet log from a peer that is cut off. */
+    /**
+     * Schedules the next heartbeat. It starts with a linearizable read, which is the only way to distinguish an idle
+     * log from a partitioned peer.
+     */
     private void scheduleHeartbeat() {
         AFTER_INTERVAL.execute(() -> submit(() -> context.reads()
                 .linearizable()
@@ -289,7 +305,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
     }
 
-    /** A consumer that waits for records would otherwise not learn that it has lost its cursor. */
+    /**
+     * Terminates the subscribers whose consumer has lost its cursor. A consumer that is waiting for records would not
+     * notice otherwise.
+     */
     private void rejectFenced() {
         List<SubscriberState> fenced;
         try (View view = context.reads().local()) {

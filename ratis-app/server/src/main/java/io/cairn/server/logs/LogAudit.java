@@ -8,11 +8,17 @@ import io.cairn.store.command.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** Logs who removes records or takes a cursor away from its consumer. Without users, there is nobody to name. */
+/**
+ * Writes audit log lines for operations that remove records or take a cursor away from its consumer. Nothing is logged
+ * unless the caller is an authenticated user.
+ */
 public final class LogAudit {
     private LogAudit() {}
 
-    /** Call on the handler's thread. Returns the same future. */
+    /**
+     * Logs the command's audited operations once they have succeeded, and returns the same future. Call this method on
+     * the handler's thread.
+     */
     public static CompletableFuture<Outcome> of(Command command, CompletableFuture<Outcome> outcome) {
         if (Caller.ofCall().principal() != null
                 && command instanceof Operation operation

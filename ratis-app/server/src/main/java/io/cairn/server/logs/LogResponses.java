@@ -17,7 +17,7 @@ import io.cairn.store.model.Retention;
 public final class LogResponses {
     private LogResponses() {}
 
-    /** @param outcome the outcome of an append */
+    /** Converts the outcome of an append. */
     public static AppendResponse appended(Outcome outcome) {
         Outcome.Appended appended = (Outcome.Appended) outcome;
         AppendResponse.Builder response = AppendResponse.newBuilder().setPosition(appended.first());
@@ -25,12 +25,12 @@ public final class LogResponses {
                 .build();
     }
 
-    /** @param outcome the outcome of a trim, a change of retention or a deletion */
+    /** Converts the outcome of a trim, a change of retention or a deletion. */
     public static LogSummary trimmed(Outcome outcome) {
         return summary(((Outcome.Trimmed) outcome).log());
     }
 
-    /** @param outcome the outcome of a write to a cursor */
+    /** Converts the outcome of a write to a cursor. */
     public static CursorResponse cursor(Outcome outcome) {
         Outcome.Cursor cursor = (Outcome.Cursor) outcome;
         return CursorResponse.newBuilder()

@@ -44,16 +44,20 @@ import io.grpc.stub.StreamObserver;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 
-/** cairn.v1.Log. Handlers run on event loops and never block. */
+/** Implements cairn.v1.Log. Handlers run on event loops and never block. */
 public final class LogService implements LogGrpc.AsyncService, BindableService {
-    /** A page of the longest names still counts as a small read. */
+    /** The maximum number of logs per page. Even with the longest names, a page counts as a small read. */
     private static final int LOGS_PER_PAGE_MAX = 1000;
 
     private final ServiceContext context;
     private final Subscriptions subscriptions;
     private final CursorLags lags;
 
-    /** @param context the service context, whose proposals must honor {@link RequestIds} */
+    /**
+     * Creates the service.
+     *
+     * @param context the service context, whose proposals must honor {@link RequestIds}
+     */
     public LogService(ServiceContext context, Subscriptions subscriptions, CursorLags lags) {
         this.context = context;
         this.subscriptions = subscriptions;

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 /** Writes the records of one response until the page is full. Not thread-safe. */
 final class RecordPage implements Predicate<LogView.LogRecord> {
     /**
-     * Together with {@link #RECORDS_MAX}, the largest page that still counts as a small read. A larger record has a page
-     * to itself.
+     * The size limit of a page. A page within this limit and {@link #RECORDS_MAX} counts as a small read. A larger
+     * record gets a page of its own.
      */
     static final int BYTES_MAX = 256 << 10;
 
@@ -29,8 +29,10 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
     private long bytes;
 
     /**
-     * @param limit the most records; 0 for as many as fit
-     * @param counter is told the size of each record before it is written; may throw
+     * Creates an empty page.
+     *
+     * @param limit the maximum number of records, or 0 for as many as fit
+     * @param counter receives the size of each record before it is written, and may throw an exception
      */
     RecordPage(LogSelector logs, long limit, LongConsumer counter, ResponseWriter out) {
         this.logs = logs;
@@ -39,7 +41,10 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
         this.out = out;
     }
 
-    /** Makes this page pass over earlier records. They count against its limit, so that the work for one page stays bounded. */
+    /**
+     * Makes this page skip records that are older than the given time. Skipped records count against the page's limits,
+     * so that the work for one page stays bounded.
+     */
     RecordPage notBefore(long millis) {
         notBeforeMillis = millis;
         return this;

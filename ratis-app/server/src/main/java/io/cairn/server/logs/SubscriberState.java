@@ -14,16 +14,19 @@ import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One follower of a {@link FollowCall}, which calls its methods one at a time.
+ * The state of one subscriber of a {@link FollowCall}, which never calls these methods concurrently.
  *
- * <p>It begins from a linearizable view, so a lagging peer never denies a place that another peer has returned. After
- * that, local views suffice, since records never change.
+ * <p>A subscriber starts from a linearizable view, so a lagging peer never rejects a position that another peer has
+ * returned. After that, local views are sufficient, because records never change.
  */
 final class SubscriberState {
-    /** The follower that acknowledges nothing, and whose failure ends its call. */
+    /** The ID of a subscriber that sends no acknowledgements, and whose failure terminates the whole call. */
     static final long SOLE = 0;
 
-    /** So much may follow an acknowledgement without another. One for each small page would cost as much as the page. */
+    /**
+     * The number of bytes that may be sent before the next acknowledgement is required. Acknowledging each small page
+     * would cost as much as sending it.
+     */
     static final int WINDOW_BYTES = 16 << 10;
 
     private final FollowRequest created;
@@ -31,7 +34,7 @@ final class SubscriberState {
     private final LogSelector logs;
     private final Subscriptions.Subscription subscription;
 
-    /** Null until the follower has begun. */
+    /** The read position, or null until the subscriber has started. */
     private @Nullable Bookmark bookmark;
 
     private boolean announced;
@@ -59,24 +62,27 @@ final class SubscriberState {
         unacknowledged = false;
     }
 
-    /** Whether it has been sent all its records, as far as its subscription knows. */
+    /** Returns whether the subscriber has been sent all its records, according to its subscription. */
     boolean isIdle() {
         return atEnd && subscription.isQuiet();
     }
 
-    /** Whether it follows for a cursor that its consumer has lost. The view must be no older than the one that the follower began in. */
+    /**
+     * Returns whether the subscriber reads for a cursor that its consumer has lost. The view must not be older than the
+     * one in which the subscriber started.
+     */
     boolean isFenced(View view) {
         return bookmark != null
                 && !created.getCursor().isEmpty()
                 && !view.logs().hasEpoch(new CursorId(logs, created.getCursor()), created.getEpoch());
     }
 
-    /** Whether {@link #next} has work to do. */
+    /** Returns whether {@link #next} has work to do. */
     boolean isDue() {
         return bookmark != null && !unacknowledged && !isIdle();
     }
 
-    /** Writes the next response, and returns whether it is worth sending. Throws if the follower has failed. */
+    /** Writes the next response, and returns whether it is worth sending. Throws if the subscriber has failed. */
     boolean next(ServiceContext context, Caller caller, ResponseWriter out) {
         long quiet = subscription.rearm();
         Bookmark from = Objects.requireNonNull(bookmark);

@@ -13,7 +13,10 @@ import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** Tells followers when their logs have changed. A waiting follower holds neither a thread nor a view. Thread-safe. */
+/**
+ * Notifies subscribers when their logs have changed. A waiting subscriber holds neither a thread nor a view.
+ * Thread-safe.
+ */
 public final class Subscriptions implements LogListener {
     private final TenantShares shares;
 
@@ -24,21 +27,21 @@ public final class Subscriptions implements LogListener {
 
     private int count;
 
-    /** The sequence number up to which all subscriptions were told of their changes. */
+    /** The sequence number up to which all subscriptions have been notified of their changes. */
     private long sequence;
 
     public Subscriptions(MemoryPlan memory) {
         this.shares = new TenantShares(memory.followers());
     }
 
-    /** One follower's interest in its logs. It begins as changed. */
+    /** The registration of one subscriber for its logs. A new subscription counts as changed. */
     public final class Subscription implements AutoCloseable {
         private final LogSelector logs;
         private final Tenant tenant;
         private final Runnable wake;
         private boolean changed = true;
 
-        /** While changed, the sequence number before the first change. */
+        /** The last sequence number before the first change. Valid only while {@code changed} is true. */
         private long quietThrough;
 
         private Subscription(LogSelector logs, Tenant tenant, Runnable wake) {
@@ -48,7 +51,7 @@ public final class Subscriptions implements LogListener {
         }
 
         /**
-         * Asks to be woken by the next change. Call it before opening the view to read from.
+         * Requests a wake-up at the next change. Call this method before opening the view to read from.
          *
          * @return a sequence number up to which the logs have not changed since the last call
          */
@@ -60,7 +63,7 @@ public final class Subscriptions implements LogListener {
             }
         }
 
-        /** Whether the logs have not changed since {@link #rearm}. */
+        /** Returns whether the logs have not changed since {@link #rearm}. */
         boolean isQuiet() {
             synchronized (Subscriptions.this) {
                 return !changed;
@@ -82,7 +85,8 @@ public final class Subscriptions implements LogListener {
     }
 
     /**
-     * Returns null if this peer has as many followers as it can hold, or the tenant has its share of them.
+     * Adds a subscription. Returns null if this peer has reached its limit of subscribers, or the tenant has used its
+     * share of that limit.
      *
      * @param wake runs on the apply thread, and must not block
      */
@@ -112,12 +116,15 @@ public final class Subscriptions implements LogListener {
         }
     }
 
-    /** The number of followers. */
+    /** Returns the number of subscribers. */
     public synchronized long count() {
         return count;
     }
 
-    /** Every subscription that is quiet after this call has seen no change up to the returned sequence number. */
+    /**
+     * Returns the sequence number up to which changes have been announced. A subscription that is quiet after this call
+     * has had no change up to that number.
+     */
     synchronized long sequence() {
         return sequence;
     }

@@ -23,10 +23,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides whether state machine commands may enter the Raft log, where they would stop any member that lacks the
- * machine. Until the cluster has an active machine, this class asks the members which machine they have; once all have
- * the same one, it is activated through the Raft log. If all have it from a file, the cluster keeps the code. A learner
- * that is down is not waited for; if it returns with another embedded machine, it stops. Thread-safe.
+ * Decides whether state machine commands may enter the Raft log, where they would stop any member that lacks the state
+ * machine. Thread-safe.
+ *
+ * <p>Until the cluster has an active state machine, this class polls the members for the state machine that they have.
+ * Once all have the same one, it is activated through the Raft log. If all members loaded it from a file, the cluster
+ * stores the code. Activation does not wait for a learner that is down. If that learner returns with a different
+ * embedded state machine, it stops.
  */
 final class Activation {
     /** No member is known to prevent activation, but there is no majority or no leader yet. */
@@ -56,7 +59,11 @@ final class Activation {
     /** The members' latest responses; null until a majority has responded. */
     private volatile @Nullable Responses members;
 
-    /** @param peer this peer's name */
+    /**
+     * Creates the activation.
+     *
+     * @param peer this peer's name
+     */
     Activation(
             String peer,
             ConfiguredMachine own,
@@ -71,7 +78,7 @@ final class Activation {
         this.proposals = proposals;
     }
 
-    /** Tries to activate the machine, unless it is already active or an attempt is under way. Never fails. */
+    /** Tries to activate the state machine, unless it is already active or an attempt is under way. Never fails. */
     synchronized CompletableFuture<?> attempt() {
         boolean offersCode = own.file() != null && store.status().machine().active() == null;
         if (attempt.isDone() && (offersCode || (own.isEmbedded() && !isActive()))) {
@@ -107,7 +114,7 @@ final class Activation {
                 && store.status().machine().source() != MachineState.Source.RESTORED;
     }
 
-    /** Returns null if commands may enter the Raft log. */
+    /** Returns the reason why commands may not enter the Raft log, or null if they may. */
     @Nullable
     Obstacle obstacle() {
         Responses responses = members;
@@ -124,7 +131,10 @@ final class Activation {
         return Objects.requireNonNullElse(disagreement(responses), PENDING);
     }
 
-    /** Code from a backup runs by itself only if the peers were started with the same file. */
+    /**
+     * Returns the reason why this peer cannot activate its state machine, or null if there is none. Code from a backup
+     * runs automatically only if the peers were started with the same file.
+     */
     private @Nullable Obstacle localObstacle() {
         MachineFile file = own.file();
         MachineState state = store.status().machine();

@@ -6,32 +6,36 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Rewrites a method so that it calls {@link MachineThread#checkAllocation} before it creates an array, or passes a capacity to the JDK. A
- * capacity that comes from a client, such as a page size, would otherwise end the JVM in one allocation. The calls leave the operand stack
- * as it was and add no branch, so the frames of the class stay valid.
+ * Rewrites a method so that it calls {@link MachineThread#checkAllocation} before it creates an array, or passes a
+ * capacity to the JDK. A capacity that comes from a client, such as a page size, would otherwise terminate the JVM with
+ * a single allocation. The calls leave the operand stack as it was and add no branch, so the frames of the class stay
+ * valid.
  */
 final class AllocationChecks extends MethodVisitor {
     private static final String THREAD = Type.getInternalName(MachineThread.class);
 
-    /** With compressed pointers, which every heap below 32 GiB has. */
+    /** The size of a reference with compressed pointers, which every heap below 32 GiB uses. */
     private static final int REFERENCE_BYTES = 4;
 
-    /** The most that a check pushes onto the operand stack. */
+    /** The maximum number of slots that a check pushes onto the operand stack. */
     private static final int STACK_SLOTS = 3;
 
-    /** The descriptors of the elements, by the operand of NEWARRAY from T_BOOLEAN on (JVMS 6.5). */
+    /** The type descriptors of the array elements, indexed by the operand of NEWARRAY minus T_BOOLEAN (JVMS 6.5). */
     private static final String PRIMITIVES = "ZCFDBSIJ";
 
-    /** The methods of the JDK, as owner, name and descriptor, whose last argument is a number of references to allocate. */
+    /**
+     * Matches the JDK methods, written as owner, name and descriptor, whose last argument is a number of references to
+     * allocate.
+     */
     private static final Pattern COLLECTION_CAPACITY = Pattern.compile(
             "java/util/(concurrent/)?(atomic/)?\\w*(List|Map|Set|Queue|Deque|Vector|Hashtable|Array)(?<!BitSet|LinkedBlockingQueue|LinkedBlockingDeque)"
                     + "\\.(<init>|ensureCapacity|setSize|new\\w+)\\(I\\).*");
 
-    /** The same for a number of bytes or characters. */
+    /** Matches the JDK methods whose argument is a number of bytes or characters to allocate. */
     private static final Pattern BUFFER_CAPACITY = Pattern.compile(
             "java/(lang/String(Builder|Buffer)|io/(ByteArrayOutputStream|CharArrayWriter|StringWriter)|nio/\\w+Buffer)\\.(<init>|ensureCapacity|setLength|allocate)\\(I\\).*");
 
-    /** The same if a load factor or a comparator follows the capacity. */
+    /** Matches the JDK constructors whose capacity argument is followed by a load factor or a comparator. */
     private static final Pattern CAPACITY_FIRST =
             Pattern.compile("java/util/(concurrent/)?\\w+(Map|Set|Queue)\\.<init>\\(I(F|Ljava/util/Comparator;)\\)V");
 

@@ -23,7 +23,10 @@ final class CancellationPoints extends MethodVisitor {
         super(Opcodes.ASM9, next);
     }
 
-    /** Also adds the {@link AllocationChecks}. Returns the class unchanged if it is too new for ASM, or if a method would become too large. */
+    /**
+     * Returns the class with cancellation points and {@link AllocationChecks} added. Returns the class unchanged if it
+     * is too new for ASM, or if a method would become too large.
+     */
     static byte[] addTo(byte[] classFile) {
         try {
             ClassWriter writer = new ClassWriter(0);

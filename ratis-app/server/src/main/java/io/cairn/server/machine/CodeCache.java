@@ -11,14 +11,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Holds one instance of the code that the cluster keeps. Commands and queries have a cache each: a query runs on one
- * peer only, so nothing that it does to a static field or a class initializer may affect commands. Thread-safe.
+ * Caches one instance of the state machine code that the cluster stores. Commands and queries have separate caches. A
+ * query runs on only one peer, so its effects on static fields and class initializers must not be visible to commands.
+ * Thread-safe.
  */
 final class CodeCache {
     private record Loaded(
             Bytes digest, MachineJar jar, @Nullable StateMachine instance) {}
 
-    /** Whose files this cache shares if it has the same code. */
+    /** Another cache whose unpacked files this cache reuses if both have the same code. */
     private final @Nullable CodeCache sibling;
 
     private final AtomicReference<@Nullable Loaded> loaded = new AtomicReference<>();
@@ -74,7 +75,8 @@ final class CodeCache {
     }
 
     /**
-     * Forgets the instance after one of its calls was cut short, perhaps with a lock held or a class half initialized.
+     * Discards the instance after one of its calls was aborted, which may have left a lock held or a class partly
+     * initialized.
      */
     void discard() {
         loaded.updateAndGet(old -> old == null ? null : new Loaded(old.digest(), old.jar(), null));

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Puts the code of a file into the Raft log, a chunk at a time, and activates it. Thread-safe; never blocks. */
 record CodeUpload(Store store, Proposals proposals) {
-    /** Why some member could not run this code; null if all can. */
+    /** Returns the reason why some member could not run this code, or null if all members can. */
     @Nullable
     String obstacle(MachineFile file) {
         if (file.needsV11() && !store.status().versions().hasV11()) {
@@ -32,7 +32,7 @@ record CodeUpload(Store store, Proposals proposals) {
                         + "; raise --memory-limit on all of them";
     }
 
-    /** Completes with the outcome of the {@link ActivateCode}. */
+    /** Uploads and activates the code, and completes with the outcome of the {@link ActivateCode} command. */
     CompletableFuture<Outcome> activate(MachineFile file, boolean automatic) {
         CompletableFuture<?> stored = CompletableFuture.completedFuture(null);
         for (int chunk = 0; chunk < file.code().chunks(); chunk++) {
@@ -43,7 +43,10 @@ record CodeUpload(Store store, Proposals proposals) {
                 last -> proposals.propose(new ActivateCode(file.code(), automatic), Requester.CLUSTER));
     }
 
-    /** Leaves out what another member has just stored, since all members activate the first code at the same time. */
+    /**
+     * Stores one chunk, unless another member has just stored it. This is common, because all members activate the
+     * first code at the same time.
+     */
     private CompletableFuture<?> store(MachineFile file, int number, boolean automatic) {
         int from = number * MachineCode.CHUNK_BYTES;
         byte[] jar = file.packed().unsafeArray();

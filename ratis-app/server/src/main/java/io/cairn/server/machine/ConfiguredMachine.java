@@ -10,8 +10,8 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine that this peer was started with: an instance of the embedding program, a file, or none. A file is
- * loaded only while the cluster keeps no code that runs, or when an operator asks for it. Thread-safe.
+ * The state machine that this peer was started with, which is an instance from the embedding application, a file, or
+ * none. A file is loaded only while the cluster has no active stored code, or at an operator's request. Thread-safe.
  */
 public final class ConfiguredMachine {
     private final @Nullable StateMachine embedded;
@@ -19,10 +19,15 @@ public final class ConfiguredMachine {
     private volatile @Nullable LocalMachine offer;
     private volatile @Nullable MachineFile file;
 
-    /** @throws StartRefusedException if both are given */
+    /**
+     * Records the configured state machine.
+     *
+     * @throws StartRefusedException if both an instance and a path are given
+     */
     public ConfiguredMachine(@Nullable StateMachine embedded, @Nullable Path path) throws StartRefusedException {
         if (embedded != null && path != null) {
-            throw new StartRefusedException("a peer has one state machine: either the program's or " + path);
+            throw new StartRefusedException(
+                    "a peer can have only one state machine: either the embedding application's or " + path);
         }
         this.embedded = embedded;
         this.path = path;
@@ -38,7 +43,10 @@ public final class ConfiguredMachine {
         }
     }
 
-    /** Frees the loaded file once the cluster runs kept code, which is offered instead to members that have yet to learn of it. */
+    /**
+     * Frees the loaded file once the cluster runs stored code. From then on, this peer offers the stored code to
+     * members that do not know of it yet.
+     */
     void unload(MachineCode active) {
         file = null;
         offer = describe(active);
@@ -48,7 +56,7 @@ public final class ConfiguredMachine {
         return new LocalMachine(new Versions.Machine(code.name(), code.version()), code.checksum());
     }
 
-    /** What this peer tells the other members; null if it offers no state machine. */
+    /** Returns the state machine that this peer reports to the other members, or null if it has none. */
     public @Nullable LocalMachine offer() {
         return offer;
     }
@@ -73,7 +81,10 @@ public final class ConfiguredMachine {
         return embedded != null;
     }
 
-    /** Why this peer must not apply the entries of a cluster in this state; null if it may. */
+    /**
+     * Returns the reason why this peer must not apply the entries of a cluster in this state, or null if it may apply
+     * them.
+     */
     @Nullable
     String mismatch(Versions versions, MachineState state) {
         if (state.source() == MachineState.Source.KEPT && embedded != null) {

@@ -38,10 +38,17 @@ import org.jspecify.annotations.Nullable;
  * caller. Calls fail with {@link MachineStateException} if they changed nothing. Thread-safe; never blocks.
  */
 final class Deployment {
-    /** Reading and hashing the largest file takes a fraction of this, even behind a compilation. */
+    /**
+     * The timeout for a member to read and hash its file. Even the largest file takes a fraction of this time,
+     * including the wait for a compilation.
+     */
     private static final Duration FILE_TIMEOUT = Duration.ofSeconds(20);
 
-    /** @param previous the code that was active before; null if there was none */
+    /**
+     * A change of the active code.
+     *
+     * @param previous the code that was active before; null if there was none
+     */
     record Change(MachineCode code, @Nullable MachineCode previous) {}
 
     private final ConfiguredMachine own;
@@ -87,7 +94,9 @@ final class Deployment {
                 blocking);
     }
 
-    /** The files of those of the members that respond. Never fails. */
+    /**
+     * Queries the members for the checksums of their files. The result omits members that do not respond. Never fails.
+     */
     CompletableFuture<Map<Long, MachineFileResponse>> files(Set<Long> members) {
         Map<Long, MachineFileResponse> files = new ConcurrentHashMap<>();
         CompletableFuture<?>[] queries = members.stream()
@@ -105,7 +114,7 @@ final class Deployment {
 
     /**
      * Activates this peer's file. The other members' files must be the same, so that the result does not depend on
-     * which peer is asked. A member that is down gets the code from the Raft log.
+     * which peer receives the request. A member that is down gets the code from the Raft log.
      */
     CompletableFuture<Change> reload() {
         return CompletableFuture.supplyAsync(this::load, blocking)
@@ -117,14 +126,17 @@ final class Deployment {
                         }));
     }
 
-    /** A peer with an embedded state machine stops if kept code is activated. */
+    /**
+     * Rejects a deployment if the state machine is embedded, because a peer with an embedded state machine stops when
+     * stored code is activated.
+     */
     private void requireNotEmbedded() {
         Store store = replicated.store();
         if (own.isEmbedded()
                 || (store.status().versions().machine() != null
                         && store.status().machine().source() == MachineState.Source.PEERS)) {
             throw new MachineStateException(
-                    "the state machine is embedded, so its code changes with the program; see `cairn upgrade"
+                    "the state machine is embedded, so its code changes with the application; see `cairn upgrade"
                             + " finalize`");
         }
     }
@@ -135,7 +147,8 @@ final class Deployment {
         Path path = own.path();
         if (path == null) {
             throw new MachineStateException(name(network.ownId())
-                    + " was started without --state-machine; restart it with that flag, or ask another peer");
+                    + " was started without --state-machine; restart it with that flag, or send the request"
+                    + " to another peer");
         }
         try {
             MachineFile file = MachineFile.load(path);
@@ -176,7 +189,7 @@ final class Deployment {
         }
     }
 
-    /** Activates the kept code whose checksum begins with these digits. */
+    /** Activates the stored code whose checksum begins with these digits. */
     CompletableFuture<Change> activate(String checksum) {
         requireNotEmbedded();
         List<MachineCode> matching = replicated.store().status().machine().kept().stream()
@@ -198,7 +211,10 @@ final class Deployment {
                                 replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER)));
     }
 
-    /** The cluster may keep code that an earlier version did not validate, or that needs another JDK. */
+    /**
+     * Checks that this JVM can load the code. The cluster may store code that an earlier version did not validate, or
+     * that needs a different JDK.
+     */
     private void requireLoadable(MachineCode code) {
         Bytes jar;
         try (View view = replicated.local()) {
@@ -211,7 +227,10 @@ final class Deployment {
         }
     }
 
-    /** Leaves active code alone, since activating it again would end a suspension that it has caused. */
+    /**
+     * Runs the activation unless the code is already active. Activating the code again would lift a suspension that the
+     * same code has caused.
+     */
     private CompletableFuture<Change> change(MachineCode code, Supplier<CompletableFuture<Outcome>> activation) {
         Change change = new Change(code, replicated.store().status().machine().active());
         if (change.previous() != null && change.previous().checksum().equals(code.checksum())) {

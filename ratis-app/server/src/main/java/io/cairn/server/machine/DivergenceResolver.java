@@ -17,13 +17,14 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 
 /**
- * Ends a suspension in which the members' data differs. Until an operator has chosen a copy, it keeps the fence around
- * all that may differ. Then the members with another copy fetch the chosen one, one at a time, and the state machine
- * resumes. Its methods must not run concurrently.
+ * Resolves a suspension during which the members' data differs. Until an operator has chosen a copy, this class extends
+ * the fence to all data that may differ. After the choice, the members with a different copy fetch the chosen one, one
+ * member at a time, and the state machine resumes. The methods must not run concurrently.
  */
 final class DivergenceResolver {
     /**
-     * How long a member waits for its turn while a voter is silent: that one may be fetching, or down for good.
+     * How long a member delays its fetch while a voter does not respond. That voter may be fetching the data too, or
+     * may be down permanently.
      */
     static final Duration PATIENCE = Duration.ofSeconds(30);
 
@@ -33,7 +34,11 @@ final class DivergenceResolver {
     private final Clock clock;
     private OptionalLong waitingSince = OptionalLong.empty();
 
-    /** @param restartsItself whether this peer comes back by itself after it has stopped to fetch the data */
+    /**
+     * Creates the resolver.
+     *
+     * @param restartsItself whether this peer restarts automatically after it has stopped to fetch the data
+     */
     DivergenceResolver(Proposals proposals, FailStop failStop, boolean restartsItself, Clock clock) {
         this.proposals = proposals;
         this.failStop = failStop;
@@ -42,9 +47,9 @@ final class DivergenceResolver {
     }
 
     /**
-     * Takes the next step, if it is this peer's.
+     * Performs the next step of the resolution, if this peer is responsible for it.
      *
-     * @param written what the state machine has written on this peer
+     * @param written the state machine's write set on this peer
      */
     CompletableFuture<?> step(Suspension suspension, WriteSet written, MachineReports reports) {
         Predicate<MachineReport> suspended = report -> report.getSuspension() == suspension.index();
@@ -59,7 +64,8 @@ final class DivergenceResolver {
         Predicate<MachineReport> chosen = suspended.and(
                 report -> report.getFingerprint() == suspension.chosen().getAsLong());
         SortedSet<Long> superseded = reports.that(suspended.and(chosen.negate()));
-        // With the copy on a majority, it outlasts the loss of any one member, and the cluster the stop of all others.
+        // Once a majority has the chosen copy, the copy survives the loss of any one member, and the cluster stays
+        // available if all other members stop.
         if (superseded.isEmpty() && reports.majority(chosen)) {
             return proposals.propose(new MachineControl.Resume(suspension.index()), Requester.CLUSTER);
         }
@@ -76,7 +82,10 @@ final class DivergenceResolver {
         return CompletableFuture.completedFuture(null);
     }
 
-    /** Once the revisions or the sequence numbers differ, so does every key or record that a client writes afterwards. */
+    /**
+     * Returns whether the members agree on the revision and the sequence number. If they do not, every key or record
+     * that a client writes afterwards differs too.
+     */
     private static boolean haveSameCounters(MachineReports reports, Predicate<MachineReport> suspended) {
         return reports.received().values().stream()
                         .filter(suspended)

@@ -5,8 +5,8 @@ import io.cairn.common.ByteSize;
 import java.lang.management.ManagementFactory;
 
 /**
- * Ends a loop that keeps what it allocates, before the JVM runs out of heap and exits. A call that only makes garbage
- * is left alone. Confined to the thread that it guards.
+ * Aborts a loop that retains what it allocates, before the JVM runs out of heap and exits. A call that only produces
+ * garbage is not affected. An instance is confined to the thread that it guards.
  */
 final class HeapGuard {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
@@ -29,6 +29,8 @@ final class HeapGuard {
     }
 
     /**
+     * Measures the heap if the thread has allocated enough since the last measurement.
+     *
      * @throws OutOfMemoryError if more than half of the heap is in use, and most of the last step's allocations are
      *     live
      */
@@ -45,9 +47,10 @@ final class HeapGuard {
     }
 
     /**
-     * Call before a single allocation whose size the code has chosen. If the JVM could not satisfy it, the JVM would exit.
+     * Checks a single allocation whose size the state machine has chosen. Call this method before the allocation,
+     * because the JVM would exit if it could not satisfy it.
      *
-     * @throws OutOfMemoryError if it would take more than half of the free heap
+     * @throws OutOfMemoryError if the allocation would take more than half of the free heap
      */
     static void checkAllocation(long bytes) {
         if (bytes > ALLOCATION_BYTES_MIN && !fits(bytes)) {

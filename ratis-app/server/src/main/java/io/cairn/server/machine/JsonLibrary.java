@@ -17,8 +17,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * The peer's copy of cairn-json and Jackson. A state machine that uses them gets them added to its jar. If it shared
- * them with the peer instead, an upgrade of Cairn could change what old commands do.
+ * The peer's copy of cairn-json and Jackson, which is added to the jar of a state machine that uses these libraries. If
+ * the state machine shared them with the peer instead, an upgrade of Cairn could change what old commands do.
  */
 final class JsonLibrary {
     /** One class from each jar. The jar's other classes are in the package of that class, or below it. */
@@ -33,20 +33,20 @@ final class JsonLibrary {
 
     private JsonLibrary() {}
 
-    /** The jars that this peer has, by the name of their class in {@link #CLASSES}. */
+    /** Returns the jars that this peer has, by the name of their class in {@link #CLASSES}. */
     static Map<String, Path> locations() throws IOException {
         Map<String, Path> found = new HashMap<>();
         for (String name : CLASSES) {
             try {
                 found.put(name, location(Class.forName(name, false, JsonLibrary.class.getClassLoader())));
             } catch (ClassNotFoundException e) {
-                // An embedding program need not have the library.
+                // An embedding application need not have the library.
             }
         }
         return found;
     }
 
-    /** The jar or the directory that a class was loaded from. */
+    /** Returns the jar or the directory that a class was loaded from. */
     static Path location(Class<?> type) throws IOException {
         try {
             return Path.of(

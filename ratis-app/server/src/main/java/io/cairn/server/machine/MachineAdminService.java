@@ -32,7 +32,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
-/** cairn.v1.MachineAdmin: deploys, inspects and recovers the state machine. Never blocks. */
+/** Implements cairn.v1.MachineAdmin, which deploys, inspects and recovers the state machine. Never blocks. */
 public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImplBase {
     private final ServiceContext context;
     private final Replies replies;
@@ -49,9 +49,10 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
     }
 
     /**
-     * The newest state if this peer can get it within a second. Operators need this service most when it cannot.
+     * Returns the newest state if this peer can confirm it within a second, and its local state otherwise. The fallback
+     * matters because operators need this service most when the cluster is stuck.
      *
-     * @param unconfirmed called if the peer's own state is used instead
+     * @param unconfirmed called if the local state is used
      */
     private CompletableFuture<View> recent(Runnable unconfirmed) {
         Reads reads = context.reads();
@@ -108,13 +109,13 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
     }
 
     /**
-     * Checks the permission on a linearizable view, because it is not checked at apply time and the local state may
-     * lack recent changes to users.
+     * Runs a change if the caller is an administrator. The permission is checked on a linearizable view, because it is
+     * not checked at apply time and the local state may lack recent changes to users.
      */
     private <T> CompletableFuture<T> asAdmin(Supplier<CompletableFuture<T>> change) {
         if (context.reads().isStalled()) {
             return CompletableFuture.failedFuture(new MachineStateException(
-                    "a call of the state machine holds up all writes; see `cairn machine status`"));
+                    "a call of the state machine is blocking all writes; see `cairn machine status`"));
         }
         Caller caller = Caller.ofCall();
         return replies.query(context.reads().linearizable(), view -> {

@@ -16,8 +16,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Loads a state machine from memory, so that its file can be replaced while the peer runs. The machine sees the JDK and
- * Cairn's interfaces, but none of the peer's libraries: they change with each build, and its results must not.
+ * Loads a state machine from memory, so that its file can be replaced while the peer runs. The state machine sees the
+ * JDK and Cairn's interfaces, but not the peer's libraries. Those libraries change between builds, and the state
+ * machine's results must not.
  */
 final class MachineClassLoader extends ClassLoader {
     private static final List<String> SHARED_PACKAGES =
@@ -25,7 +26,11 @@ final class MachineClassLoader extends ClassLoader {
 
     private final Map<String, byte[]> files;
 
-    /** @param files the contents of the files, keyed by their path in a jar */
+    /**
+     * Creates a class loader.
+     *
+     * @param files the contents of the files, keyed by their path in a jar
+     */
     MachineClassLoader(Map<String, byte[]> files) {
         super("state-machine", getPlatformClassLoader());
         this.files = files;

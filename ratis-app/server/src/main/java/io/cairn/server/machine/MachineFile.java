@@ -21,9 +21,12 @@ import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
-/** The state machine in a jar or in a single source file, loaded and ready to be kept by a cluster. Immutable. */
+/** The state machine in a jar or in a single source file, loaded and ready to be stored by a cluster. Immutable. */
 public final class MachineFile {
-    /** Matches how a class file refers to what Cairn 1.1 has added to the packages that a state machine shares with its peer. */
+    /**
+     * Matches a class file's references to the API that Cairn 1.1 added to the packages that a state machine shares
+     * with its peer.
+     */
     private static final Pattern API_OF_V11 = Pattern.compile(
             "io/cairn/(common/Request|statemachine/TypedKeys|json/(TypedJsonMachine|Json(Command|Query|Timer|Request)))"
                     + "|\\A(?=.*io/cairn/statemachine/Transaction).*memoryLimit"
@@ -39,7 +42,7 @@ public final class MachineFile {
     private MachineFile(String checksum, MachineJar jar, boolean needsV11) throws IOException {
         this.needsV11 = needsV11;
         packed = jar.pack();
-        // This is what the peers will do with the stored jar, so it fails here if it would fail there.
+        // Unpack and instantiate the jar as the peers will, so that a jar that would fail on the peers fails here.
         MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
         unpackedBytes = jar.bytes();
         instance = created.machine();
@@ -47,7 +50,7 @@ public final class MachineFile {
     }
 
     /**
-     * Creates the machine that the jar declares as a service, or else the only one that the file has. Blocks.
+     * Loads the state machine that the jar declares as a service, or else the only state machine in the file. Blocks.
      *
      * @throws StartRefusedException with one line that names the file and what is wrong with it
      */
@@ -68,7 +71,7 @@ public final class MachineFile {
         }
     }
 
-    /** The {@link MachineCode#checksum} that the file would have if it were loaded now. */
+    /** Returns the {@link MachineCode#checksum} that the file would have if it were loaded now. */
     static String checksum(Path file) throws IOException {
         return hex(sha256(read(file)));
     }
@@ -81,12 +84,12 @@ public final class MachineFile {
         return instance;
     }
 
-    /** The jar for the cluster to keep. */
+    /** Returns the jar that the cluster stores. */
     Bytes packed() {
         return packed;
     }
 
-    /** Whether the code uses classes or methods that a peer of Cairn 1.0 lacks. */
+    /** Returns whether the code uses classes or methods that a peer of Cairn 1.0 lacks. */
     boolean needsV11() {
         return needsV11;
     }
@@ -95,7 +98,10 @@ public final class MachineFile {
         return unpackedBytes;
     }
 
-    /** A jar that has Cairn's own libraries shaded into it does not use everything that they refer to. */
+    /**
+     * Returns whether the application's classes use the API of Cairn 1.1. Cairn's own classes are ignored, because a
+     * jar that has them shaded in does not necessarily use everything that they refer to.
+     */
     private static boolean usesApiOfV11(Map<String, byte[]> files) {
         return files.entrySet().stream()
                 .filter(file ->
@@ -121,7 +127,10 @@ public final class MachineFile {
         return MachineSource.compile(file.toString(), source.text());
     }
 
-    /** Goes by the jar's directory, which a stream would ignore, so that a partly copied file is an error. */
+    /**
+     * Unpacks a jar through its central directory, so that a partly copied file is an error. A stream would ignore the
+     * directory.
+     */
     private static Map<String, byte[]> unpack(Path file) throws IOException {
         Map<String, byte[]> files = new HashMap<>();
         try (ZipFile jar = new ZipFile(file.toFile())) {

@@ -50,23 +50,29 @@ import org.slf4j.LoggerFactory;
 public final class MachineHost implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineHost.class);
 
-    /** Bounds how long a restarted member goes unnoticed, and how much of the journal a power loss can take. */
+    /**
+     * The polling interval. It bounds how long a restarted member goes unnoticed, and how much of the journal can be
+     * lost in a power failure.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** Longer than the calls and the proposal of an activation take to fail by themselves. */
+    /**
+     * How long startup waits for the first activation attempt. The calls and the proposal of an activation time out
+     * sooner.
+     */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
     /** One thread can load code while the other syncs the journal. */
     private static final int BLOCKING_THREADS = 2;
 
-    /** Enough for a few operators at once. */
+    /** The queue size for blocking tasks, which is enough for a few concurrent operators. */
     private static final int BLOCKING_TASKS_MAX = 32;
 
     /**
-     * What the peer gives to its state machine.
+     * The settings that the peer passes to the host.
      *
-     * @param messageBytesMax the largest size of a command of {@link #submit}, and of the result of a query
-     * @param restartsItself whether the peer comes back by itself after it has stopped to fetch another member's data
+     * @param messageBytesMax the maximum size of a command passed to {@link #submit}, and of the result of a query
+     * @param restartsItself whether the peer restarts automatically after it has stopped to fetch another member's data
      */
     public record Options(String peer, Path dataDirectory, int messageBytesMax, boolean restartsItself) {}
 
@@ -94,15 +100,15 @@ public final class MachineHost implements AutoCloseable {
     private final Scheduler scheduler;
     private volatile boolean started;
 
-    // The work that the polls have begun. Confined to the scheduler.
+    // The background work that the polls have started. These fields are confined to the scheduler.
     private CompletableFuture<?> syncing = CompletableFuture.completedFuture(null);
     private CompletableFuture<?> adopting = CompletableFuture.completedFuture(null);
     private @Nullable MachineCode preloaded;
 
     /**
-     * Call before the Raft node starts.
+     * Creates the host. Call this constructor before the Raft node starts.
      *
-     * @throws StartRefusedException if this peer's state machine cannot be loaded, or is not that of the store
+     * @throws StartRefusedException if this peer's state machine cannot be loaded, or does not match the store
      */
     public MachineHost(
             Options options,
@@ -165,7 +171,9 @@ public final class MachineHost implements AutoCloseable {
         }
     }
 
-    /** Loads the active code ahead of the first command, which all writes would wait for. */
+    /**
+     * Loads the active code before the first command needs it, because all writes would otherwise wait for the loading.
+     */
     private void preload() {
         MachineCode code;
         Bytes jar;
@@ -193,8 +201,8 @@ public final class MachineHost implements AutoCloseable {
     }
 
     /**
-     * Call once this peer has caught up. Blocks for one attempt to activate the machine, so that clients find it
-     * active. May be repeated.
+     * Starts activating the state machine. Call this method once the peer has caught up. The first call blocks for one
+     * activation attempt, so that clients find the state machine active. Further calls are allowed.
      */
     public void start() throws StartRefusedException, InterruptedException {
         requireMatch();
@@ -230,12 +238,12 @@ public final class MachineHost implements AutoCloseable {
         }
     }
 
-    /** The hashes of the machine's results, for comparison with other peers. */
+    /** Returns the hashes of the state machine's results, for comparison with other peers. */
     public ResultHashes results() {
         return results;
     }
 
-    /** What the health rules need to know about the state machine. */
+    /** Returns the information about the state machine that the health rules need. */
     public MachineHealth health(View view) {
         return recovery.health(view, System.currentTimeMillis());
     }
@@ -245,7 +253,10 @@ public final class MachineHost implements AutoCloseable {
         return deployment.reload();
     }
 
-    /** Whether a call has stalled, and this peer waits for a voter that is down or for {@code cairn machine skip}. */
+    /**
+     * Returns whether a call has stalled, and this peer waits for a voter that is down or for {@code cairn machine
+     * skip}.
+     */
     public boolean awaitsOperator() {
         return supervisor.awaitsOperator();
     }
@@ -258,7 +269,7 @@ public final class MachineHost implements AutoCloseable {
         return deployment;
     }
 
-    /** Why no state machine is active; empty if one is. */
+    /** Returns the reason why no state machine is active, or an empty string if one is. */
     String inactivity() {
         Obstacle obstacle = activation.obstacle();
         if (obstacle == null) {
@@ -270,7 +281,7 @@ public final class MachineHost implements AutoCloseable {
     }
 
     private void requireMatch() throws StartRefusedException {
-        // The versions are read first, since one entry raises them and makes the cluster keep the code.
+        // Read the versions first, because a single entry both raises them and makes the cluster store the code.
         String mismatch = own.mismatch(store.status().versions(), store.status().machine());
         if (mismatch != null) {
             throw new StartRefusedException(mismatch);
@@ -278,11 +289,11 @@ public final class MachineHost implements AutoCloseable {
     }
 
     /**
-     * Executes a command of the embedding program on every peer, exactly once and in Raft log order.
+     * Executes a command of the embedding application on every peer, exactly once and in Raft log order.
      *
      * @param proposals the entry point for proposals to the Raft log, which may enforce a quota
-     * @return {@link Outcome.MachineResult}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in
-     *     {@link Proposals#propose}, or with a {@link MachineStateException}
+     * @return {@link Outcome.MachineResult}, {@link Outcome.Failed} or {@link Outcome.Rejected}. Fails as in {@link
+     *     Proposals#propose}, or with a {@link MachineStateException}
      */
     public CompletableFuture<Outcome> submit(Bytes command, Proposals proposals) {
         CompletableFuture<Outcome> outcome = submissions.submit(command, proposals);
@@ -298,10 +309,10 @@ public final class MachineHost implements AutoCloseable {
      *
      * @param after a future view of the oldest state that the query may read; this method closes the view
      * @param check a callback that runs first, on the state that the query reads; an exception from it fails the result
-     * @return {@link Outcome.MachineResult}, {@link Outcome.Rejected} while the members' data differs, or
-     *     {@link Outcome.Failed} with what the machine threw or with a {@link MachineFailure}. Fails as {@code after}
-     *     does, with an {@link UnavailableException}, a {@link MachineStateException}, or the store's
-     *     {@link io.cairn.store.model.FaultException}
+     * @return {@link Outcome.MachineResult}, {@link Outcome.Rejected} while the members' data differs, or {@link
+     *     Outcome.Failed} with what the state machine threw or with a {@link MachineFailure}. Fails as {@code after}
+     *     does, with an {@link UnavailableException}, a {@link MachineStateException}, or the store's {@link
+     *     io.cairn.store.model.FaultException}
      */
     public CompletableFuture<Outcome> query(
             Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check) {
@@ -317,7 +328,7 @@ public final class MachineHost implements AutoCloseable {
 
     /**
      * Wraps the proposals of clients' commands to replace {@link Outcome.Reason#NO_STATE_MACHINE} with a failure that
-     * says why.
+     * explains why.
      */
     public Proposals explaining(Proposals proposals) {
         return (command, requester) -> {
@@ -336,20 +347,23 @@ public final class MachineHost implements AutoCloseable {
 
     private RuntimeException inactive() {
         Obstacle obstacle = activation.obstacle();
-        // Without an obstacle, the machine has only just been activated.
+        // Without an obstacle, the state machine has only just been activated.
         return obstacle == null ? new UnavailableException(UnavailableException.Reason.NOT_SENT) : obstacle.failure();
     }
 
     /**
-     * Takes no more requests, and lets the apply thread leave a call that does not end. Call before the Raft node
-     * stops.
+     * Stops accepting requests, and lets the apply thread abandon a call that does not return. Call this method before
+     * the Raft node stops.
      */
     public void stop() {
         supervisor.stop();
         services.close();
     }
 
-    /** Call once the Raft node is closed, since it applies entries until then. */
+    /**
+     * Releases all resources. Call this method after the Raft node is closed, because the node applies entries until
+     * then.
+     */
     @Override
     public void close() {
         CloseStack.inOrder(this::stop, resources);
@@ -371,7 +385,10 @@ public final class MachineHost implements AutoCloseable {
         }
     }
 
-    /** A peer that joins or catches up learns of the cluster's machine from an entry or a snapshot. */
+    /**
+     * Stops this peer if its state machine does not match the cluster's. A peer that joins or catches up learns of the
+     * cluster's state machine from an entry or a snapshot.
+     */
     private final class MatchCheck implements Consensus.Listener {
         @Override
         public void applied(long index, List<BatchResult> batches) {

@@ -38,7 +38,10 @@ record MachineJar(SortedMap<String, byte[]> files) {
     /** The maximum size of a file with a state machine, and of a jar's unpacked contents. */
     static final int BYTES_MAX = 32 << 20;
 
-    /** Loading takes about a second with Jackson, and many times as long on a machine that is busy. */
+    /**
+     * The timeout for creating an instance. Loading takes about a second with Jackson, and many times as long on a busy
+     * host.
+     */
     static final Duration LOAD_TIMEOUT = Duration.ofMinutes(1);
 
     private static final String CLASS_SUFFIX = ".class";
@@ -47,10 +50,14 @@ record MachineJar(SortedMap<String, byte[]> files) {
     /** A fixed time makes a packed jar depend on its files alone. */
     private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2020, 1, 1, 0, 0);
 
-    /** An instance of the state machine, and what it calls itself. */
+    /** An instance of the state machine, with the name and version that it reports. */
     record Instance(StateMachine machine, Versions.Machine id) {}
 
-    /** @throws IOException if the bytes are not those of a jar, or it is too large */
+    /**
+     * Unpacks a jar.
+     *
+     * @throws IOException if the bytes are not a valid jar, or the jar is too large
+     */
     static MachineJar unpack(Bytes jar) throws IOException {
         SortedMap<String, byte[]> files = new TreeMap<>();
         try (ZipInputStream in = new ZipInputStream(new ByteArrayInputStream(jar.unsafeArray()))) {
@@ -134,7 +141,7 @@ record MachineJar(SortedMap<String, byte[]> files) {
             throw new IOException("it has no class that implements " + StateMachine.class.getName());
         }
         if (found.size() > 1) {
-            throw new IOException("it has several: "
+            throw new IOException("it has several state machines: "
                     + found.stream().map(Class::getName).sorted().collect(Collectors.joining(", "))
                     + "; keep one, or name one in the jar's " + SERVICE_FILE);
         }

@@ -20,11 +20,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a peer must remember about the state machine's calls when a crash sets its store back. The files are in the
- * directory {@link DataDirectory#MACHINE}. Thread-safe.
+ * Records facts about the state machine's calls that must survive when a crash rolls the store back. The files are in
+ * the directory {@link DataDirectory#MACHINE}. Thread-safe.
  *
  * <pre>
- * progress   the last entry passed; the entry after it that has begun, and how often a process has begun it
+ * progress   the last entry that was passed, the later entry that has begun, and how often a process began it
  * effects    for each entry, in a ring: the checksum of an embedded state machine's changes, before and after
  * stalls     the entry in which a call has stalled, and the entries that were skipped, each with its reason
  * </pre>
@@ -33,13 +33,14 @@ public final class MachineJournal implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineJournal.class);
 
     /**
-     * More entries than a peer replays, unless it has over 4 GiB of memory and a Raft log to match. Takes up to 20 MiB.
+     * The number of entries whose effects are kept, which takes up to 20 MiB. A peer replays fewer entries than this,
+     * unless it has over 4 GiB of memory and a correspondingly large Raft log.
      */
     private static final int EFFECTS_KEPT = 1 << 20;
 
     private static final String STALLED = "stalled ";
 
-    /** A call that did not end. */
+    /** A call that did not return. */
     record Stall(long index, String reason) {
         static final Stall NONE = new Stall(0, "");
 
@@ -92,23 +93,30 @@ public final class MachineJournal implements AutoCloseable {
                 lines.stream().skip(1).map(Stall::parse).forEach(old -> skipped.put(old.index(), old.reason()));
             }
         } catch (CorruptSnapshotException damaged) {
-            LOG.warn("{} is damaged: this peer asks the other members again if a call stalls", file);
+            LOG.warn(
+                    "{} is corrupt and is ignored; this peer will query the other members again if a call stalls",
+                    file);
         }
     }
 
-    /** The last entry whose calls have all ended on this peer, so that a client may have got their results. */
+    /**
+     * Returns the index of the last entry whose calls have all returned on this peer. A client may have received their
+     * results.
+     */
     public long passed() {
         return passed;
     }
 
-    /** How often this peer's process has ended while it was in this entry, if the peer has not passed the entry. */
+    /**
+     * Returns how often this peer's process has died while running this entry, if the peer has not passed the entry.
+     */
     long deaths(long index) {
         return index == begun ? deaths : 0;
     }
 
     /**
-     * Records that the entry is about to run. A process that ends before {@link #ended} has died in the entry. Apply
-     * thread.
+     * Records that the entry is about to run. If the process exits before {@link #ended} is called, it counts as having
+     * died in the entry. Call this method on the apply thread.
      */
     void begins(long index) {
         if (index > passed) {
@@ -118,7 +126,7 @@ public final class MachineJournal implements AutoCloseable {
         }
     }
 
-    /** Records that the entry has ended, with a result or without. Apply thread. */
+    /** Records that the entry has finished, with or without a result. Call this method on the apply thread. */
     void ended(long index, boolean hasResult) {
         if (index > passed) {
             passed = hasResult ? index : passed;
@@ -126,7 +134,7 @@ public final class MachineJournal implements AutoCloseable {
         }
     }
 
-    /** Whether the entry has run on the same data before, and changed something else. */
+    /** Returns whether the entry has run on the same data before, and made different changes then. */
     public boolean contradicts(long index, EntryAttempt.Effects now) {
         long[] earlier = effects.read(index % EFFECTS_KEPT);
         return earlier[0] == index
@@ -139,23 +147,25 @@ public final class MachineJournal implements AutoCloseable {
                 index % EFFECTS_KEPT, index, (long) now.before() << Integer.SIZE | Integer.toUnsignedLong(now.after()));
     }
 
-    /** The file that {@link #contradicts} goes by. */
+    /** Returns the file that {@link #contradicts} reads. */
     Path effectsFile() {
         return directory.resolve("effects");
     }
 
-    /** The stall that this peer has promised not to get past by itself; {@link Stall#NONE} if there is none. */
+    /**
+     * Returns the stall that this peer has committed not to pass unilaterally, or {@link Stall#NONE} if there is none.
+     */
     Stall stall() {
         return stall;
     }
 
-    /** Durable on return. */
+    /** Records the current stall. The record is durable when this method returns. */
     synchronized void stalled(Stall next) throws IOException {
         writeStalls(next);
         stall = next;
     }
 
-    /** Why the entry is skipped; null if it is not. */
+    /** Returns the reason why the entry is skipped, or null if it is not skipped. */
     public @Nullable String skipReason(long index) {
         return skipped.get(index);
     }
@@ -164,7 +174,10 @@ public final class MachineJournal implements AutoCloseable {
         return skipped.keySet();
     }
 
-    /** Records that the entry is skipped, if this peer still stalls in it. Durable on return. */
+    /**
+     * Records durably that the entry is skipped, if this peer is still stalled in it. Returns whether the entry is
+     * skipped.
+     */
     synchronized boolean skip(long index) throws IOException {
         if (stall.index() == index) {
             skipped.put(index, stall.reason());

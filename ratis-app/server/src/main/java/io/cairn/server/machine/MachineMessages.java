@@ -35,13 +35,13 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Converts the state of the state machine to cairn.v1.MachineAdmin messages. */
 final class MachineMessages {
-    /** Bounds the memory of a call; one key may exceed it. */
+    /** The size limit of a page, which bounds the memory of a call. A single key may exceed it. */
     private static final int PAGE_BYTES = 1 << 20;
 
     /** The bytes counted for each key in addition to its own, which bounds the number of tiny keys. */
     private static final int KEY_OVERHEAD = 128;
 
-    /** As many as one entry fires. */
+    /** The maximum number of timers in a response, which equals the number that one entry can fire. */
     static final int TIMERS_MAX = 1000;
 
     private MachineMessages() {}
@@ -55,7 +55,7 @@ final class MachineMessages {
                 .orElse(Long.toHexString(id));
     }
 
-    /** The status, with a row for each member that has only its name. */
+    /** Returns the status, in which each member's row contains only its ID and name. */
     static MachineStatusResponse.Builder status(View view) {
         MachineStatusResponse.Builder status = MachineStatusResponse.newBuilder()
                 .setKeys(view.usage().machineKeys())

@@ -24,9 +24,9 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Tells the other members how the state machine fares on this peer, and carries out what an operator decides about a
- * stall or a suspension. Requests fail with {@link MachineStateException} if they changed nothing. Thread-safe; never
- * blocks.
+ * Reports the status of this peer's state machine to the other members, and carries out an operator's decisions about a
+ * stall or a suspension. Requests fail with {@link MachineStateException} if they changed nothing. Thread-safe and
+ * non-blocking.
  */
 final class MachineRecovery {
     private final ReplicatedStore replicated;
@@ -51,7 +51,10 @@ final class MachineRecovery {
                                 PeerResponse.newBuilder().setMachineReport(report())));
     }
 
-    /** Reads what was skipped last, so that a skipped entry never looks like one that was passed. */
+    /**
+     * Builds this peer's report. The skipped entries are read last, so that a skipped entry never appears to have been
+     * passed.
+     */
     private MachineReport report() {
         MachineJournal.Stall stall = journal.stall();
         long passed = journal.passed();
@@ -84,7 +87,7 @@ final class MachineRecovery {
         return results.differenceAfter(state.lastChangeIndex());
     }
 
-    /** Asks all members. Never fails. */
+    /** Collects the reports of all members. Never fails. */
     CompletableFuture<MachineReports> reports() {
         return reportsUntil(report -> false);
     }
@@ -97,8 +100,8 @@ final class MachineRecovery {
     }
 
     /**
-     * Whether this peer was a voter before the entry that it applies, and still is. The entries before its promotion may
-     * have been skipped without it.
+     * Returns whether this peer was a voter before the entry that it is applying, and still is one. Entries from before
+     * its promotion may have been skipped without its agreement.
      */
     boolean isVoter() {
         return store.cluster().configuration().hasVoter(network.ownId())
@@ -137,8 +140,8 @@ final class MachineRecovery {
                         reports -> {
                             StallVerdict verdict = StallVerdict.of(index, reports);
                             if (verdict == StallVerdict.PASS) {
-                                throw new MachineStateException(
-                                        "a member has applied Raft log entry " + index + ", so the others follow it");
+                                throw new MachineStateException("a member has applied Raft log entry " + index
+                                        + ", so it cannot be skipped, and the other members will apply it too");
                             }
                             if (verdict == StallVerdict.WAIT && !hasStalledEverywhere(index, reports)) {
                                 throw new MachineStateException(
@@ -168,7 +171,7 @@ final class MachineRecovery {
     }
 
     /**
-     * Ends a suspension after a stall, or chooses the copy that an {@link DivergenceResolver} continues from.
+     * Lifts a suspension that followed a stall, or chooses the copy that the {@link DivergenceResolver} continues from.
      *
      * @param from the name or the hexadecimal id of a member; may be empty after a stall
      */
@@ -200,8 +203,8 @@ final class MachineRecovery {
                                     || Long.toHexString(member.id()).equals(from)))
                     .findFirst()
                     .orElseThrow(() -> new MachineStateException(
-                            "the members' data differs; name the member whose copy counts with --from. `cairn"
-                                    + " machine status` lists them"))
+                            "the members' data differs; use --from to name the member whose copy to keep. `cairn"
+                                    + " machine status` lists the members"))
                     .id();
         }
     }

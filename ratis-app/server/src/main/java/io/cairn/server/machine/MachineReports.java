@@ -17,8 +17,8 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * The members' reports on the state machine. They travel beside the Raft log, whose entries a stalled member cannot
- * apply.
+ * The members' reports on the state machine. They are exchanged outside the Raft log, because a stalled member cannot
+ * apply entries.
  *
  * @param members the members in the Raft configuration and in the applied one, by id
  * @param voters those of the members that vote in either configuration
@@ -30,13 +30,13 @@ record MachineReports(
         SortedSet<Long> members,
         Set<Long> voters,
         Map<Long, MachineReport> received) {
-    /** Long enough to open a new connection. */
+    /** The timeout for a report, which is long enough to open a new connection. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * Asks all members. Never fails.
+     * Collects the reports of all members. Never fails.
      *
-     * @param suffices whether another member's report makes it needless to wait for the rest
+     * @param suffices tests whether another member's report is enough to stop waiting for the remaining members
      */
     static CompletableFuture<MachineReports> query(
             PeerNetwork network, Configuration applied, MachineReport own, Predicate<MachineReport> suffices) {
@@ -68,7 +68,7 @@ record MachineReports(
                         new MachineReports(network.ownId(), newest, members, voters, Map.copyOf(received)));
     }
 
-    /** The members that responded with such a report. */
+    /** Returns the members that responded with a report that meets the condition. */
     SortedSet<Long> that(Predicate<MachineReport> condition) {
         return received.keySet().stream()
                 .filter(member -> condition.test(Objects.requireNonNull(received.get(member))))
@@ -79,7 +79,7 @@ record MachineReports(
         return !that(condition).isEmpty();
     }
 
-    /** Whether every voter responded with such a report. */
+    /** Returns whether every voter responded with a report that meets the condition. */
     boolean allVoters(Predicate<MachineReport> condition) {
         return !voters.isEmpty() && that(condition).containsAll(voters);
     }

@@ -37,11 +37,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** cairn.v1.Machine: commands and queries for the application's state machine. Never blocks. */
+/** Implements cairn.v1.Machine, which serves commands and queries for the application's state machine. Never blocks. */
 public final class MachineService implements MachineGrpc.AsyncService, BindableService {
     private static final RequiredPermission MAY_QUERY = RequiredPermission.read(KeyRange.single(Submit.PERMISSION_KEY));
 
-    /** Bounds the outcome that a session keeps for one request. */
+    /** The maximum number of commands per request, which bounds the outcome that a session stores. */
     private static final int COMMANDS_MAX = 256;
 
     private final ServiceContext context;
@@ -54,7 +54,11 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
                 Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check);
     }
 
-    /** @param context the service context, whose proposals must honor {@link RequestIds} */
+    /**
+     * Creates the service.
+     *
+     * @param context the service context, whose proposals must honor {@link RequestIds}
+     */
     public MachineService(ServiceContext context, Querying machine) {
         this.context = context;
         this.machine = machine;

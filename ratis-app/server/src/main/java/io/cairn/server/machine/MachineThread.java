@@ -14,15 +14,22 @@ import org.jspecify.annotations.Nullable;
  * {@link #check}; see {@link CancellationPoints}.
  */
 public final class MachineThread extends Thread {
-    /** The stack is the same on every peer, whatever the JVM's default. It has room for about 40,000 small frames. */
+    /**
+     * The stack size, which is the same on every peer regardless of the JVM's default. It has room for about 40,000
+     * small frames.
+     */
     static final long STACK_BYTES = 4 << 20;
 
     /**
-     * Reading the thread's allocation counter in every check would take several times as long as a small method does.
+     * The heap is checked only this often, because reading the thread's allocation counter takes several times as long
+     * as a small method.
      */
     private static final int CHECKS_PER_HEAP_CHECK = 16;
 
-    /** Ends the code on a thread that was cancelled. It is an error, so that ordinary handlers let it pass. */
+    /**
+     * Aborts the code on a cancelled thread. It is an {@link Error}, so that ordinary exception handlers do not catch
+     * it.
+     */
     private static final class Cancelled extends Error {
         private static final long serialVersionUID = 1L;
     }
@@ -40,7 +47,7 @@ public final class MachineThread extends Thread {
         return task -> new MachineThread(name, stackBytes, task);
     }
 
-    /** Prepares the current thread, which must be one of these, for the next entry or query. */
+    /** Prepares the current thread, which must be a {@code MachineThread}, for the next entry or query. */
     static MachineThread begin() {
         MachineThread thread = (MachineThread) currentThread();
         thread.cancelled = false;
@@ -48,7 +55,7 @@ public final class MachineThread extends Thread {
         return thread;
     }
 
-    /** Runs a task on a new thread, and cancels it if it does not end in time. */
+    /** Runs a task on a new thread, and cancels it if it does not finish in time. */
     static <T> T call(Callable<T> task, Duration timeout)
             throws ExecutionException, InterruptedException, TimeoutException {
         FutureTask<T> result = new FutureTask<>(() -> {

@@ -18,35 +18,45 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs entries that call the state machine on a thread that can be given up, and waits for them. Not thread-safe,
- * except for {@link #stop} and {@link #close}.
+ * Runs the entries that call the state machine on a separate thread, and waits for them. The thread is abandoned if a
+ * call stalls. Not thread-safe, except for {@link #stop} and {@link #close}.
  */
 final class MachineWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineWorker.class);
 
-    /** Time is counted in these steps, so that a pause of the whole process counts as only one. */
+    /** Time is counted in ticks of this length, so that a pause of the whole process counts as only one tick. */
     private static final Duration TICK = Duration.ofMillis(100);
 
-    /** After this long, a call's stack is logged. All writes wait for a call, and a healthy one takes microseconds. */
+    /**
+     * The number of ticks after which a call's stack is logged. All writes wait for a call, and a healthy call takes
+     * microseconds.
+     */
     private static final long SLOW_TICKS = 10;
 
-    /** An idle thread ends after this long. */
+    /** An idle thread exits after this long. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
-    /** What a call may use before it counts as stalled. */
+    /** The time and stack that a call may use before it counts as stalled. */
     record Limits(Duration timeout, long stackBytes) {
-        /** The timeout outlasts a long collection or a stalled disk, and a client's default timeout. */
+        /**
+         * The default limits. The timeout is longer than a long garbage collection, a disk stall or a client's default
+         * timeout.
+         */
         static final Limits DEFAULT = new Limits(Duration.ofSeconds(10), MachineThread.STACK_BYTES);
 
         /**
-         * The limits for a call that is known to have ended elsewhere, perhaps on a faster machine or in compiled code.
+         * Returns the limits for a call that is known to have finished on another member, perhaps on faster hardware or
+         * in JIT-compiled code.
          */
         Limits raised() {
             return new Limits(timeout.multipliedBy(4), 4 * stackBytes);
         }
     }
 
-    /** Enough to show the code of the state machine below that of its libraries. */
+    /**
+     * The number of stack frames to log, which is enough to show the state machine's code below the frames of its
+     * libraries.
+     */
     private static final int FRAMES_LOGGED = 40;
 
     private final Limits limits;
@@ -126,7 +136,7 @@ final class MachineWorker implements AutoCloseable {
         return null;
     }
 
-    /** Loading code has a timeout of its own. */
+    /** Returns whether the same call is still running. Loading code does not count, because it has its own timeout. */
     @SuppressWarnings("ReferenceEquality") // Two equal commands are two calls.
     private static boolean isSameCall(EntryAttempt.@Nullable Call call, EntryAttempt.@Nullable Call seen) {
         return call != null && call == seen && call.kind() != EntryAttempt.Call.Kind.CODE;
@@ -147,7 +157,7 @@ final class MachineWorker implements AutoCloseable {
                 new MachineFailure(message, running == null ? new StackTraceElement[0] : running.getStackTrace()));
     }
 
-    /** Keeps the top of a stack, which after a recursion has a thousand equal frames. */
+    /** Truncates a stack trace, which has a thousand identical frames after a runaway recursion. */
     private static <T extends Throwable> T shortened(T thrown) {
         thrown.setStackTrace(
                 Stream.of(thrown.getStackTrace()).limit(FRAMES_LOGGED).toArray(StackTraceElement[]::new));
@@ -164,9 +174,7 @@ final class MachineWorker implements AutoCloseable {
         executor = newExecutor();
     }
 
-    /**
-     * Makes a call that is still running after the next tick fail. Entries that end by themselves are still applied.
-     */
+    /** Makes a call fail if it is still running after the next tick. Entries that finish sooner are still applied. */
     void stop() {
         closed = true;
     }

@@ -41,8 +41,8 @@ import org.slf4j.LoggerFactory;
  */
 final class Queries implements AutoCloseable {
     /**
-     * Shorter than the time that the client gives its first attempt, so that the client does not retry the query on the
-     * next peer.
+     * The timeout of a query. It is shorter than the timeout of the client's first attempt, so that the client does not
+     * retry the query on the next peer.
      */
     static final Duration TIMEOUT = Duration.ofSeconds(2);
 
@@ -52,7 +52,9 @@ final class Queries implements AutoCloseable {
     /** The maximum number of queries that have timed out and still run. Each can keep a core busy. */
     static final int ABANDONED_MAX = 32;
 
-    /** Leaves most of {@link #ABANDONED_MAX} to other clients. */
+    /**
+     * The maximum number of abandoned queries per client, which leaves most of {@link #ABANDONED_MAX} to other clients.
+     */
     static final int ABANDONED_PER_CLIENT_MAX = 4;
 
     /** The limit on waiting queries. A client with less than an equal share of them is admitted up to twice this limit. */
@@ -64,14 +66,14 @@ final class Queries implements AutoCloseable {
     /** Supplies the code that was active in a query's view. */
     interface Machines {
         /**
-         * Blocks while the code is loaded.
+         * Returns the instance to query. Blocks while the code is loaded.
          *
-         * @param code null if each peer runs its own instance
-         * @throws MachineStateException if there is none
+         * @param code the active code, or null if each peer runs its own instance
+         * @throws MachineStateException if there is no state machine
          */
         StateMachine resolve(@Nullable MachineCode code, Supplier<Bytes> jar);
 
-        /** Called after a query was cut short. */
+        /** Discards the instance after a query was aborted. */
         default void discard() {}
     }
 
@@ -128,7 +130,7 @@ final class Queries implements AutoCloseable {
         }
     }
 
-    /** Why a query must not start, or null. */
+    /** Returns the reason why a query must not start, or null if it may start. */
     private synchronized @Nullable String refusal(Call call) {
         if (abandoned.stream().anyMatch(run -> run.call.query().equals(call.query()))) {
             return "this query timed out before, and is still running";
@@ -164,8 +166,9 @@ final class Queries implements AutoCloseable {
     }
 
     /**
-     * Restarts the time of all running queries while one of them loads or initializes a class, since the others may be waiting for that
-     * class. Cancelling them would discard the code, so that every later query would start over and time out too.
+     * Restarts the timeouts of all running queries while one of them loads or initializes a class, since the others may
+     * be waiting for that class. Cancelling them would discard the code, so that every later query would start over and
+     * time out too.
      */
     private void excludeInitialization(long startedBefore) {
         boolean suspected =
@@ -207,12 +210,15 @@ final class Queries implements AutoCloseable {
     private final class Run implements Runnable {
         private final Call call;
 
-        /** Loading the code has a timeout of its own, so the time of the query begins only afterwards. */
+        /**
+         * Whether the query's timeout has started. It starts after the code is loaded, because loading has its own
+         * timeout.
+         */
         private volatile boolean asking;
 
         private volatile long startedNanos;
 
-        /** Both are null unless the query is running. */
+        /** This field and {@code keys} are null unless the query is running. */
         private @Nullable MachineThread thread;
 
         private @Nullable QueryKeys keys;
@@ -249,7 +255,8 @@ final class Queries implements AutoCloseable {
 
         private Outcome admit(QueryKeys opened, long revision) {
             MachineState state = opened.read(View::machineState);
-            // After a stall the data is equal on all peers, so queries go on.
+            // Reject queries only if the data has diverged. After a stall, all peers have the same data, so queries
+            // continue.
             if (state.isDiverged()) {
                 return new Outcome.Rejected(revision, Outcome.Reason.MACHINE_SUSPENDED);
             }
@@ -318,7 +325,10 @@ final class Queries implements AutoCloseable {
             abandon();
         }
 
-        /** An initializer gets as long as the creation of the state machine does. */
+        /**
+         * Returns whether the query is loading or initializing a class. This may take as long as creating the state
+         * machine.
+         */
         boolean isInitializing() {
             return asking
                     && clock.nanoTime() - call.queuedNanos() < MachineJar.LOAD_TIMEOUT.toNanos()

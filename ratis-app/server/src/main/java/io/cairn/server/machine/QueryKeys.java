@@ -15,10 +15,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One query's access to the keys, which another thread can revoke at any time. The view is in use only inside the
- * methods here, never while the machine's code runs, so a query that does not end keeps nothing open.
+ * methods here, never while the state machine's code runs, so a query that never returns keeps nothing open.
  */
 final class QueryKeys implements Keys {
-    /** A scan reads ahead of its visitor: only a little at first, since many scans need only the first keys. */
+    /**
+     * The number of keys that a scan reads ahead at first. It is small, because many scans need only the first keys.
+     */
     private static final int FIRST_PAGE_KEYS = 8;
 
     private static final int PAGE_KEYS_MAX = 1024;
@@ -64,7 +66,7 @@ final class QueryKeys implements Keys {
         });
     }
 
-    /** Keeps the view open during a step, which must not run the machine's code. */
+    /** Keeps the view open during a step, which must not run the state machine's code. */
     <T extends @Nullable Object> T read(Function<View, T> step) {
         enter();
         try {
@@ -103,7 +105,7 @@ final class QueryKeys implements Keys {
         budget.check();
     }
 
-    /** Throws what the store threw, even if the machine caught or wrapped it. */
+    /** Rethrows any fault of the store, even if the state machine caught or wrapped it. */
     void checkStore() {
         FaultException failure = fault;
         if (failure != null) {

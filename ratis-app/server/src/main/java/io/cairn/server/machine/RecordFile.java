@@ -13,9 +13,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file of fixed-size records, each with a CRC-32C. It is created by the first write. A write survives a crash of the
- * process at once, and a power loss after {@link #sync}. The records only guard against unlikely faults, so a failure
- * to write them is logged and stops nothing. Thread-safe.
+ * A file of fixed-size records, each with a CRC-32C. It is created by the first write. A write survives a process crash
+ * as soon as it returns, and survives a power loss after {@link #sync}. The records only guard against unlikely faults,
+ * so a failure to write them is only logged. Thread-safe.
  */
 final class RecordFile implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RecordFile.class);
@@ -24,14 +24,20 @@ final class RecordFile implements AutoCloseable {
     private final int fields;
     private final WarningThrottle failures = new WarningThrottle();
 
-    /** Not a channel, which an interrupt of the apply thread would close. */
+    /**
+     * The open file. It is not a {@code FileChannel}, because an interrupt of the apply thread would close a channel.
+     */
     private @Nullable RandomAccessFile file;
 
     private boolean writable;
     private boolean closed;
     private volatile boolean dirty;
 
-    /** @param fields how many numbers a record has */
+    /**
+     * Opens the file if it exists.
+     *
+     * @param fields the number of {@code long} values in a record
+     */
     RecordFile(Path path, int fields) throws IOException {
         this.path = path;
         this.fields = fields;
@@ -42,7 +48,7 @@ final class RecordFile implements AutoCloseable {
         return fields * Long.BYTES + Integer.BYTES;
     }
 
-    /** Returns zeros if the record was never written, or is damaged. */
+    /** Returns the values of a record, or zeros if the record was never written or is corrupt. */
     synchronized long[] read(long slot) {
         byte[] bytes = new byte[recordBytes()];
         ByteBuffer record = ByteBuffer.wrap(bytes);
@@ -102,7 +108,7 @@ final class RecordFile implements AutoCloseable {
         return dirty;
     }
 
-    /** Blocks, but holds up no other method. */
+    /** Syncs the file to disk. Blocks the caller, but not concurrent calls of other methods. */
     void sync() {
         if (dirty) {
             dirty = false;

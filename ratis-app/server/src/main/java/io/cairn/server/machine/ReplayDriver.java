@@ -12,13 +12,13 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the state machine while a tool replays a Raft log. Not thread-safe. */
 public final class ReplayDriver implements MachineDriver, AutoCloseable {
-    /** What is known about how the peers applied the entries. */
+    /** The available information about how the peers applied the entries. */
     public interface History {
-        /** Why the peers skipped the calls of this entry; null if they did not. */
+        /** Returns the reason why the peers skipped the calls of this entry, or null if they did not skip them. */
         @Nullable
         String skipReason(long index);
 
-        /** Whether a peer may have applied the entry, so that the replay must not skip it. */
+        /** Returns whether a peer may have applied the entry, so that the replay must not skip it. */
         boolean wasApplied(long index);
 
         /** See {@link MachineDriver#superseded}. */
@@ -39,6 +39,8 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
     private volatile boolean lacksCode;
 
     /**
+     * Creates a driver.
+     *
      * @param file the operator's own copy of the state machine; null if there is none
      * @param runsKeptCode whether the code in the store may run
      */
@@ -56,7 +58,7 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
         return machine;
     }
 
-    /** Whether the replay has failed because it was not given the code, or not allowed to run it. */
+    /** Returns whether the replay has failed because it was not given the code, or not allowed to run it. */
     public boolean lacksCode() {
         return lacksCode;
     }
@@ -108,8 +110,9 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
 
     private void requireSameEffect(long index, EntryAttempt.@Nullable Effects effects) {
         if (ranOwn && effects != null && history.contradicts(index, effects)) {
-            throw new FaultException("replayed, Raft log entry " + index
-                    + " has another effect than it had on the peer; give the --state-machine that the peer ran last");
+            throw new FaultException(
+                    "in the replay, Raft log entry " + index
+                            + " has a different effect than it had on the peer; give the --state-machine that the peer ran last");
         }
     }
 

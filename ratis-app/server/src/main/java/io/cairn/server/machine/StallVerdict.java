@@ -1,17 +1,17 @@
 package io.cairn.server.machine;
 
 /**
- * What a peer does about an entry in which a call has stalled. Whether a call stalls depends on the peer's speed, stack
- * and heap, so the members must agree. The entry is skipped only if every voter has stalled in it, because any voter
- * that has passed it may have given its result to a client. A learner is never the first to pass an entry; see
- * {@link VoterProgress}.
+ * The decision on an entry in which a call has stalled. Whether a call stalls depends on the peer's speed, stack and
+ * heap, so the members must agree. The entry is skipped only if every voter has stalled in it, because any voter that
+ * has passed it may have given its result to a client. A learner is never the first to pass an entry; see {@link
+ * VoterProgress}.
  */
 enum StallVerdict {
     /** Apply the entry without calling the state machine, and suspend the state machine. */
     SKIP,
     /** A member has passed the entry, so this peer must too. */
     PASS,
-    /** A voter is down, or has not reached the end of its attempt. */
+    /** A voter is down, or has not finished its attempt yet. */
     WAIT;
 
     static StallVerdict of(long index, MachineReports reports) {

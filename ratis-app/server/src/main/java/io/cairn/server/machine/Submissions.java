@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the commands of an embedding program to the Raft log, in the order of their submission. Early commands wait
- * for the {@link Activation}. Thread-safe.
+ * Admits the commands of an embedding application to the Raft log, in the order of their submission. Early commands
+ * wait for the {@link Activation}. Thread-safe.
  */
 final class Submissions implements AutoCloseable {
     /** The maximum number of waiting commands. The proposer would not queue more than this either. */
@@ -64,7 +64,8 @@ final class Submissions implements AutoCloseable {
 
     private CompletableFuture<Outcome> propose(Bytes command, Proposals proposals) {
         CompletableFuture<Outcome> outcome = proposals.propose(new MachineCommand(command));
-        // Only applying the command shows whether it needs space.
+        // Whether a command needs space is known only when it is applied. If the quota rejects it, propose it again
+        // without permission to add data.
         return foundNoSpace(outcome) ? proposals.propose(new MachineCommand(command, false)) : outcome;
     }
 

@@ -27,18 +27,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the state machine on a peer, and gets the peer past a call that does not end: see {@link StallVerdict}. Its
- * methods are for the apply thread, unless they say otherwise.
+ * Runs the state machine on a peer, and recovers from a call that does not return, as described in {@link
+ * StallVerdict}. Call the methods on the apply thread, unless their documentation says otherwise.
  */
 final class Supervisor implements MachineDriver, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
 
-    /** A process may be killed in an entry by chance, but hardly twice in the same entry. */
+    /**
+     * The number of process deaths in one entry after which the entry counts as stalled. A process may be killed during
+     * an entry by chance, but is unlikely to be killed twice in the same entry.
+     */
     private static final int DEATHS_MAX = 2;
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** A learner usually finds the voters a moment from the end of an entry, so its pauses begin short and double. */
+    /**
+     * A learner's first pause while it waits for the voters. The voters are usually about to finish the entry, so the
+     * pauses start short and then double.
+     */
     private static final Duration LEARNER_PAUSE_MIN = Duration.ofMillis(1);
 
     /** The other parts of the peer that the supervisor works with. */
@@ -117,11 +123,14 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         return index <= journal.passed() || awaitVoters(index) ? null : "a call stalled on the voters";
     }
 
-    /** Returns false if this peer is a learner and the entry has stalled elsewhere, so that it must await the verdict. */
+    /**
+     * Waits until this peer may run the entry. Returns false if this peer is a learner and the entry has stalled on
+     * another member, in which case this peer must await the verdict.
+     */
     private boolean awaitVoters(long index) {
         VoterProgress.State state = peer.voters().of(index);
         for (Duration pause = LEARNER_PAUSE_MIN; state == VoterProgress.State.PENDING; pause = doubled(pause)) {
-            // A learner that starts while the voters are down must open its client port all the same.
+            // A learner that starts while the voters are down must still open its client port.
             awaitsOperator = pause.equals(POLL_INTERVAL);
             pause(pause);
             state = peer.voters().of(index);
@@ -157,9 +166,9 @@ final class Supervisor implements MachineDriver, AutoCloseable {
     private void record(long index, EntryAttempt.Effects effects) {
         if (ranOwn) {
             if (journal.contradicts(index, effects)) {
-                throw refuse("the state machine has changed the past: replayed, Raft log entry " + index
+                throw refuse("the state machine behaves differently in the replay: Raft log entry " + index
                         + ", which begins with " + effects.first()
-                        + ", has another effect than it had before. Start this peer with the code that it ran last. If"
+                        + ", has a different effect than it had before. Start this peer with the code that it ran last. If"
                         + " the code is the same, it is not deterministic: delete "
                         + journal.effectsFile() + " to accept the new effect");
             }
@@ -175,14 +184,15 @@ final class Supervisor implements MachineDriver, AutoCloseable {
 
     private <T> EntryAttempt<T> recover(Stall stall, Supplier<EntryAttempt<T>> attempts) throws IOException {
         long index = stall.index();
-        LOG.warn("in Raft log entry {}, {}; asking the other members", index, stall.reason());
+        LOG.warn("in Raft log entry {}, {}; querying the other members", index, stall.reason());
         journal.stalled(stall);
         if (awaitVerdict(index) == StallVerdict.SKIP) {
             journal.skip(index);
         } else {
             journal.stalled(Stall.NONE);
         }
-        // An operator may have skipped the entry since the verdict, and cannot any more.
+        // Check the journal again, because an operator may have skipped the entry since the verdict. From here on, that
+        // is no longer possible.
         if (journal.skipReason(index) != null) {
             return skip(index, attempts);
         }
@@ -208,7 +218,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
             if (awaitsOperator) {
                 waiting.log(
                         LOG::warn,
-                        "all writes wait, because a voter that is down may have applied Raft log entry " + index
+                        "all writes are blocked, because a voter that is down may have applied Raft log entry " + index
                                 + "; start it, or run `cairn machine skip`");
             }
             pause(POLL_INTERVAL);
@@ -259,7 +269,10 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         return attempt;
     }
 
-    /** Only a member with the chosen copy gets past that entry, so a snapshot after it may come from any member. */
+    /**
+     * Stops this peer to fetch the chosen copy. Only a member with that copy gets past the entry, so a later snapshot
+     * may come from any member.
+     */
     @Override
     public void superseded(long index) {
         throw supersede(
@@ -278,7 +291,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         return awaitsOperator;
     }
 
-    /** Lets the apply thread leave a call that does not end. Thread-safe. */
+    /** Lets the apply thread abandon a call that does not return. Thread-safe. */
     void stop() {
         stopping = true;
         worker.stop();

@@ -9,14 +9,15 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Keeps a learner from calling the state machine for an entry before another member has. The voters skip an entry that
- * stalls all of them without waiting for a learner, so a learner that had run it to its end would have other data, and
- * might have shown a result that never counts. For the apply thread.
+ * Prevents a learner from calling the state machine for an entry before another member has passed that entry. If an
+ * entry stalls on all voters, they skip it without waiting for learners. A learner that had completed the entry would
+ * then have different data, and might have exposed a result that never takes effect. Use this class only on the apply
+ * thread.
  */
 final class VoterProgress {
-    /** What is known of an entry. */
+    /** The known progress of an entry. */
     enum State {
-        /** This peer is a voter, or another member has got past the entry with a result. */
+        /** This peer is a voter, or another member has passed the entry with a result. */
         RUNNABLE,
         /** The entry has stalled on another member, or was skipped. */
         STALLED,
@@ -27,19 +28,29 @@ final class VoterProgress {
     private final BooleanSupplier isVoter;
     private final Function<Predicate<MachineReport>, CompletableFuture<MachineReports>> reports;
 
-    /** From the last reports. A learner that is behind asks once for many entries. */
+    /**
+     * The highest passed index in the last reports. It is cached, so that a lagging learner needs only one round of
+     * calls for many entries.
+     */
     private long passed;
 
     private Set<Long> skipped = Set.of();
 
-    /** @param reports asks all members, and completes early once a report meets the condition; never fails */
+    /**
+     * Creates the tracker.
+     *
+     * @param reports queries all members, completes early once a report meets the condition, and never fails
+     */
     VoterProgress(
             BooleanSupplier isVoter, Function<Predicate<MachineReport>, CompletableFuture<MachineReports>> reports) {
         this.isVoter = isVoter;
         this.reports = reports;
     }
 
-    /** Blocks for one round of calls if this peer is a learner and the last reports do not cover the entry. */
+    /**
+     * Returns the state of an entry. Blocks for one round of calls if this peer is a learner and the last reports do
+     * not cover the entry.
+     */
     State of(long index) {
         if (isVoter.getAsBoolean()) {
             return State.RUNNABLE;
@@ -55,7 +66,10 @@ final class VoterProgress {
         return skipped.contains(index) ? State.STALLED : State.RUNNABLE;
     }
 
-    /** A learner that has been promoted since may be the only member left to run the entry. The others now wait for it. */
+    /**
+     * Returns the state of an entry that no member has passed. A learner that has since been promoted may be the only
+     * member left to run the entry, and the other members then wait for it.
+     */
     private static State withoutResult(long index, MachineReports now) {
         if (now.any(report -> report.getStalled() == index)) {
             return State.STALLED;

@@ -18,7 +18,10 @@ import org.slf4j.LoggerFactory;
 public final class ConnectivityWarnings implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ConnectivityWarnings.class);
 
-    /** Longer than an election, so that two checks in a row do not see the same election. */
+    /**
+     * The interval between checks. It is longer than an election, so that two consecutive checks do not see the same
+     * election.
+     */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
     /** Repeats a warning every half minute. */
@@ -29,7 +32,7 @@ public final class ConnectivityWarnings implements AutoCloseable {
     private final BooleanSupplier hasLeader;
     private final Scheduler scheduler = new PooledScheduler("connectivity");
 
-    /** Confined to the scheduler. */
+    /** The number of consecutive failed checks. Confined to the scheduler. */
     private long failedChecks;
 
     public ConnectivityWarnings(String name, Reachability reachability, BooleanSupplier hasLeader) {
@@ -69,9 +72,9 @@ public final class ConnectivityWarnings implements AutoCloseable {
 
     private String moved(String knownAddress) {
         return "this peer's URL is " + reachability.advertisedUrl() + ", but the cluster calls it at " + knownAddress
-                + ". If a member leads, run `cairn member update " + name + " --peer-urls="
+                + ". If the cluster has a leader, run `cairn member update " + name + " --peer-urls="
                 + reachability.advertisedUrl()
-                + "` against it; otherwise see \"Addresses have changed\" in docs/guides/troubleshoot.md";
+                + "` against the leader; otherwise see \"Addresses have changed\" in docs/guides/troubleshoot.md";
     }
 
     @Override

@@ -58,8 +58,8 @@ public final class LocalOverview implements Supplier<PeerOverview> {
     }
 
     /**
-     * The combined latencies of these unary methods; empty if none is served yet. All their timers have the same
-     * buckets.
+     * Returns the combined latencies of these unary methods; empty if none is served yet. All their timers have the
+     * same buckets.
      */
     private CallDurations durations(List<String> methods) {
         List<BucketTimer> timers = new ArrayList<>();

@@ -36,10 +36,16 @@ import java.util.stream.Collectors;
  * silent. Thread-safe; never blocks the caller.
  */
 public final class OverviewCollector implements Supplier<CompletableFuture<String>>, AutoCloseable {
-    /** A live peer responds in milliseconds and a dead one fails at once; this timeout is for partitioned machines. */
+    /**
+     * The timeout for a member's overview. It matters only in a network partition, because a live peer responds in
+     * milliseconds and a call to a dead peer fails immediately.
+     */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(1);
 
-    /** Each other member sends a request once a second at most, so the queue fills only when the disk hangs. */
+    /**
+     * The queue size. Each other member sends at most one request per second, so the queue fills only when the disk
+     * hangs.
+     */
     private static final int WAITING_MAX = 16;
 
     private static final long IDLE_SECONDS = 10;
@@ -84,7 +90,9 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
         }
     }
 
-    /** A {@link ClusterOverview} as JSON. Every call queries all members, so share the result. */
+    /**
+     * Returns a {@link ClusterOverview} as JSON. Every call queries all members, so callers should share the result.
+     */
     @Override
     public CompletableFuture<String> get() {
         return later(this::collect).thenCompose(response -> response);
@@ -97,7 +105,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
             names = view.members().stream().collect(Collectors.toMap(Member::id, Member::name));
             view.alarms().stream().map(alarm -> alarm.type().name()).distinct().forEach(cluster::addAlarms);
         } catch (UnavailableException noState) {
-            // Members are then shown by id, and missing alarms are the lesser problem.
+            // Without a state, show the members by ID and omit the alarms.
         }
         List<CompletableFuture<MemberOverview>> overviews = new ArrayList<>();
         for (Participant member : members()) {
@@ -115,7 +123,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
                         worker);
     }
 
-    /** Always includes this peer, even before it belongs to a cluster. */
+    /** Returns the members. The list always includes this peer, even before it belongs to a cluster. */
     private List<Participant> members() {
         List<Participant> members =
                 new ArrayList<>(network.configuration().get().current());
@@ -135,7 +143,7 @@ public final class OverviewCollector implements Supplier<CompletableFuture<Strin
                         : member.setSilence(reason(failure)).build());
     }
 
-    /** Asks a member for its overview through its peer port. */
+    /** Requests a member's overview through its peer port. */
     static CompletableFuture<PeerOverview> request(PeerNetwork network, long member) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setOverview(OverviewRequest.getDefaultInstance());
         return network.calls()

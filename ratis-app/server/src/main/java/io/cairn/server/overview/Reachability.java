@@ -24,7 +24,10 @@ import java.util.regex.Pattern;
  */
 public record Reachability(PeerNetwork network, String advertisedUrl)
         implements Supplier<CompletableFuture<ProbePeersResponse>> {
-    /** Longer than a connection attempt, so that its failure is reported; shorter than the CLI's default timeout. */
+    /**
+     * The timeout of a probe. It is longer than a connection attempt, so that a failure to connect is reported, and
+     * shorter than the CLI's default timeout.
+     */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
     /**
@@ -46,7 +49,7 @@ public record Reachability(PeerNetwork network, String advertisedUrl)
                         .build());
     }
 
-    /** Whether the cluster has an address for this peer that differs from the one in the peer's settings. */
+    /** Returns whether the cluster has an address for this peer that differs from the one in the peer's settings. */
     boolean hasMoved() {
         return network.configuration().get().current().stream()
                 .anyMatch(member -> member.id() == network.ownId() && !advertisedUrl.endsWith("//" + member.address()));
@@ -66,7 +69,10 @@ public record Reachability(PeerNetwork network, String advertisedUrl)
                                 status.map(probe::setStatus).orElse(probe).build());
     }
 
-    /** Relays the status of a member that clients cannot ask, because it has not opened its client port yet. */
+    /**
+     * Fetches a member's status through its peer port. Clients cannot query a member that has not opened its client
+     * port yet.
+     */
     private CompletableFuture<Optional<PeerStatusResponse>> status(Participant member) {
         return OverviewCollector.request(network, member.id())
                 .thenApply(overview -> Optional.of(overview.getStatus()))

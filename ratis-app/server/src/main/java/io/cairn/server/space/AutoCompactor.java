@@ -29,6 +29,8 @@ final class AutoCompactor implements AutoCloseable {
     private final Proposals proposals;
 
     /**
+     * Creates a compactor.
+     *
      * @param revision the store's current revision
      * @param leads whether this peer is the one to compact
      */
@@ -53,7 +55,7 @@ final class AutoCompactor implements AutoCloseable {
         scheduler.every(rule.pollInterval(), this::poll);
     }
 
-    /** A failed compaction is retried at the next check. */
+    /** Compacts if a compaction is due. A failed compaction is retried at the next poll. */
     private void poll() {
         long to = rule.due(clock.nanoTime(), revision.getAsLong(), leads.getAsBoolean());
         if (to != CompactionRule.NOTHING) {

@@ -9,11 +9,11 @@ sealed interface CompactionRule {
     /** Nothing to compact. */
     long NOTHING = 0;
 
-    /** The polling interval. */
+    /** Returns the polling interval. */
     Duration pollInterval();
 
     /**
-     * Call once per {@link #pollInterval}.
+     * Returns the revision to compact to, if a compaction is due. Call this method once per {@link #pollInterval}.
      *
      * @param nanos monotonic time
      * @param revision the store's current revision
@@ -41,7 +41,11 @@ sealed interface CompactionRule {
         private long lastNanos;
         private boolean compactedBefore;
 
-        /** @param nanos the current time, which starts the first period */
+        /**
+         * Creates the rule.
+         *
+         * @param nanos the current time, which starts the first period
+         */
         PeriodicRule(Duration period, long nanos) {
             this.period = period;
             this.interval = period.compareTo(INTERVAL_MAX) < 0 ? period : INTERVAL_MAX;

@@ -5,6 +5,6 @@ import java.util.concurrent.CompletableFuture;
 
 /** Reclaims the disk space of deleted data while this peer keeps serving. Thread-safe. */
 public interface Defragmentation {
-    /** Completes when all files are rewritten; fails with {@link UnavailableException}. */
+    /** Rewrites all files, and completes when that is done. Fails with {@link UnavailableException}. */
     CompletableFuture<Void> defragment();
 }

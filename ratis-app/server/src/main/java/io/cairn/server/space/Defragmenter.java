@@ -38,7 +38,10 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
 
     private static final Duration NEWER_VIEW_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Longer than most reads of clients. A corruption check or an export of a large store is not waited for. */
+    /**
+     * How long to wait for older views to close. This is longer than most client reads, but shorter than a corruption
+     * check or an export of a large store.
+     */
     private static final Duration OLDER_VIEW_TIMEOUT = Duration.ofSeconds(1);
 
     private static final Duration OLDER_VIEW_POLL_INTERVAL = Duration.ofMillis(10);
@@ -70,7 +73,10 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         });
     }
 
-    /** Deletes the record files whose records have all been trimmed, which copies nothing. Completes with false if a long read has kept some. */
+    /**
+     * Deletes the record files whose records have all been trimmed, which copies nothing. Completes with false if a
+     * long read has prevented the deletion of some files.
+     */
     CompletableFuture<Boolean> deleteUnusedRecordFiles() {
         AtomicBoolean complete = new AtomicBoolean();
         return submit(() -> complete.set(collectRecordFiles(Scope.UNUSED_FILES).complete()))
@@ -142,7 +148,7 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         }
     }
 
-    /** Waits for a running defragmentation: RocksDB would not survive being closed during one. */
+    /** Stops the thread, and waits for a running defragmentation, because closing RocksDB during one would crash it. */
     @Override
     public void close() {
         thread.shutdownNow();

@@ -32,8 +32,10 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
     private volatile boolean closed;
 
     /**
-     * @param delivered the last revision delivered to synced watches. Undelivered revisions are kept, or a compaction right
-     *     after a write would make those watches miss the write
+     * Creates a collector.
+     *
+     * @param delivered the last revision delivered to synced watches. Undelivered revisions are kept, or a compaction
+     *     right after a write would make those watches miss the write
      * @param scheduler runs the collections, which block; closed with this collector
      */
     GarbageCollector(Store store, LongSupplier delivered, FailStop failStop, Scheduler scheduler) {
@@ -73,7 +75,7 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
         }
     }
 
-    /** Returns whether there may be more to do. */
+    /** Deletes one batch of rows, and returns whether there may be more to do. */
     private boolean collectBatch() {
         dropAbandoned();
         boolean counting = countAhead();

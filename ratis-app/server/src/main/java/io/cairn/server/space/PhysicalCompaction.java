@@ -7,8 +7,9 @@ import java.util.concurrent.CompletableFuture;
 /** The background deletion of compacted rows on this peer. Safe for any thread; never blocks. */
 public interface PhysicalCompaction {
     /**
-     * Completes when no row that a compaction at the revision makes unreadable is left on this peer's disk; at once
-     * when there is none. Fails with {@link UnavailableException} when the peer stops first, or soon after the requester cancels.
+     * Completes when this peer has deleted all rows that a compaction at the revision makes unreadable, or immediately
+     * if there are none. Fails with {@link UnavailableException} if the peer stops first, or soon after the requester
+     * cancels.
      */
     CompletableFuture<Void> done(long revision, Requester requester);
 }

@@ -40,7 +40,10 @@ final class Quota implements Proposals, AutoCloseable {
     /** Minimum interval between defragmentations. */
     private static final Duration RECLAIM_INTERVAL = Duration.ofSeconds(5);
 
-    /** Limits defragmentation to a twentieth of the time, unless a compaction calls for it. */
+    /**
+     * The ratio of pause time to defragmentation time. It limits defragmentation to about a twentieth of the time,
+     * unless there has been a new compaction.
+     */
     static final int RECLAIM_PAUSE = 20;
 
     /**
@@ -57,7 +60,7 @@ final class Quota implements Proposals, AutoCloseable {
     private final FailStop failStop;
     private final Scheduler scheduler;
 
-    /** Bytes admitted that the last measurement of the store may lack. */
+    /** The admitted bytes that the last measurement of the store may not include. */
     private final AtomicLong admitted = new AtomicLong();
 
     /** Bytes admitted whose commands have no outcome yet. */
@@ -96,7 +99,11 @@ final class Quota implements Proposals, AutoCloseable {
             BooleanSupplier hasReserve,
             Defragmentation defragmentation) {}
 
-    /** @param scheduler runs the polls, which block; closed with this quota */
+    /**
+     * Creates the quota.
+     *
+     * @param scheduler runs the polls, which block, and is closed with this quota
+     */
     Quota(
             long ownId,
             long quotaBytes,
@@ -141,11 +148,12 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     /**
-     * The store applies a cursor commit during any NOSPACE alarm, so it is limited here: to an alarm that the quota explains, and to a reserve
-     * above the quota.
+     * Returns whether a command that adds data may be proposed. The store applies a cursor commit during any NOSPACE
+     * alarm, so this method restricts such commits. It admits them only if the quota is the cause of the alarm, and
+     * only up to a reserve above the quota.
      */
     private boolean admits(long growth, boolean cursorCommit) {
-        // Check the disk too, because raising the alarm takes a moment.
+        // Check the disk too, because raising the alarm takes time.
         if (inputs.disk().rejectsWrites()) {
             return false;
         }
@@ -163,8 +171,9 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     /**
-     * Admitted commands may have been rejected later, or may have replaced other data, as in a log with a retention
-     * limit. So the store is measured again before a command is refused.
+     * Returns whether the growth fits within the quota. The store is measured again before a command is rejected,
+     * because the estimate can be too high. Admitted commands may have been rejected later, or may have replaced other
+     * data, as in a log with a retention limit.
      */
     private boolean fits(long growth) {
         if (rule.isFull(used, admitted.get() + growth)) {
@@ -221,8 +230,9 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     /**
-     * A peer that went down with a full disk may never return, and one that accepts no entries never learns of its own alarm.
-     * Neither must block writes. If the cluster needs such a peer again, it raises its alarm again.
+     * Clears the alarms of members that take no part in writes, so that they do not block the cluster. A peer that went
+     * down with a full disk may never return, and a peer that accepts no entries never learns of its own alarm. If the
+     * cluster needs such a peer again, the peer raises a new alarm.
      */
     private void clearAlarmsOfAbsentMembers() throws InterruptedException {
         for (Alarm alarm : inputs.alarms().get()) {
@@ -254,8 +264,8 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     /**
-     * Whether the pause between defragmentations is over. A new compaction cuts the long pause short, because there is
-     * space to reclaim and clients are waiting for it.
+     * Returns whether the pause between defragmentations is over. A new compaction cuts the long pause short, because
+     * there is space to reclaim and clients are waiting for it.
      */
     private boolean isPauseOver() {
         if (!reclaimEnd.isDone()) {
@@ -272,15 +282,15 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     /**
-     * Defragmentation writes all new files before deleting the old ones, which snapshots retain for a while. The disk
-     * must have space for that, and there must be space to reclaim.
+     * Returns whether there is space to reclaim, and enough free disk space to do so. Defragmentation writes all new
+     * files before it deletes the old ones, and snapshots retain the old files for a while.
      */
     private boolean mayReclaim() {
         return inputs.disk().hasFree(FILES_TWICE * inputs.size().bytesOnDisk())
                 && (inputs.disk().rejectsWrites() ? hasNewCompaction() : !rule.isClear(used));
     }
 
-    /** A failure is harmless: the next check retries. */
+    /** Raises or clears a member's alarm. A failure is harmless, because the next poll retries. */
     private void set(long member, boolean active) throws InterruptedException {
         Command command = new SetAlarm(new Alarm(member, Alarm.Type.NOSPACE, true), active);
         try {
@@ -305,7 +315,10 @@ final class Quota implements Proposals, AutoCloseable {
         /** Usage must fall 10% below the quota, or the alarm would flap with every put. */
         private static final double CLEAR_BELOW = 0.9;
 
-        /** Consumers may write this much more than the quota, since their progress is what lets a retention that waits for cursors free space. */
+        /**
+         * The fraction of the quota by which consumers may exceed it. If a log's retention waits for cursors, only the
+         * consumers' progress can free space.
+         */
         private static final double RESERVE = 0.1;
 
         boolean exceedsReserve(long used, long more) {

@@ -18,10 +18,15 @@ final class ReclaimRule {
     /** The peak number of live bytes since the last rewrite. */
     private long peak;
 
-    /** The least amount by which the record files have exceeded the live records since they were last looked at; may be negative. */
+    /**
+     * The minimum amount by which the size of the record files has exceeded the size of the live records since the
+     * files were last collected. May be negative.
+     */
     private long leastExcess;
 
     /**
+     * Returns whether the tables should be rewritten now.
+     *
      * @param liveBytes the uncompressed size of the live data
      * @param tableBytes the compressed size of the tables, including dead rows
      */
@@ -35,8 +40,8 @@ final class ReclaimRule {
     }
 
     /**
-     * Whether to look for record files that hold only trimmed records. That is due whenever the files have outgrown the live records by
-     * about another file.
+     * Returns whether to look for record files that hold only trimmed records. That is due whenever the files have
+     * outgrown the live records by about another file.
      *
      * @param recordBytes the size of the live records, wherever they are stored
      */
@@ -45,19 +50,20 @@ final class ReclaimRule {
         return fileBytes > 0 && fileBytes - recordBytes - leastExcess > RECORD_FILE_GROWTH;
     }
 
-    /** Call after looking for such files. */
+    /** Records the sizes after the unused record files have been collected. */
     void collectedRecordFiles(long recordBytes, long fileBytes) {
         leastExcess = fileBytes - recordBytes;
     }
 
-    /** Call when a rewrite begins. */
+    /** Records that a rewrite begins. */
     void rewriting(long liveBytes) {
         peak = liveBytes;
     }
 
     /**
-     * How long to pause after a rewrite. One that frees more than it copies needs no pause: its cost is below that of the
-     * writes that made it necessary, and garbage would outgrow the disk if it could not keep up with them.
+     * Returns how long to pause after a rewrite. A rewrite that frees more than it copies needs no pause. It costs less
+     * than the writes that made it necessary, and garbage would fill the disk if the rewrites could not keep up with
+     * those writes.
      */
     static long pauseNanos(long tookNanos, long bytesBefore, long bytesAfter) {
         return bytesBefore - bytesAfter > bytesAfter ? 0 : Quota.RECLAIM_PAUSE * tookNanos;

@@ -92,7 +92,10 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    /** Snapshots keep the old tables on disk. The schedule replaces them only as the Raft log grows, and writes may be refused while the disk is low on space. */
+    /**
+     * Replaces the snapshots while the disk is low on space, because they keep the old tables on disk. The snapshot
+     * schedule replaces them only as the Raft log grows, which it may not do if writes are being rejected.
+     */
     private void replaceSnapshots(DiskHeadroom disk) throws ExecutionException, TimeoutException, InterruptedException {
         SnapshotControl snapshots = replicated.consensus().snapshots();
         List<SnapshotMetadata> old = snapshots.list();

@@ -32,7 +32,11 @@ public final class SpaceMaintenance implements AutoCloseable {
     private final Quota quota;
     private final @Nullable AutoCompactor autoCompactor;
 
-    /** @param watched the last revision that was delivered to watches; later ones are not collected */
+    /**
+     * Creates the components and starts the garbage collector.
+     *
+     * @param watched the last revision that was delivered to watches; later ones are not collected
+     */
     public SpaceMaintenance(
             ReplicatedStore replicated,
             Proposals proposals,
@@ -78,7 +82,7 @@ public final class SpaceMaintenance implements AutoCloseable {
         garbage.start();
     }
 
-    /** Rewriting the files before the compacted rows are deleted would keep those rows. */
+    /** Defragments the store after the compacted rows have been deleted. An earlier rewrite would keep those rows. */
     private CompletableFuture<Void> reclaim() {
         return garbage.done(read(View::compactedRevision), Requester.CLUSTER)
                 .thenCompose(deleted -> defragmenter.defragment());
@@ -90,7 +94,7 @@ public final class SpaceMaintenance implements AutoCloseable {
         }
     }
 
-    /** Whether a member is down. Only the leader knows this, so the result is always false on followers. */
+    /** Returns whether a member is down. Only the leader knows this, so the result is always false on followers. */
     private boolean isDown(long member) {
         Replica replica = replicated.consensus().replica();
         return replica.raft().leadsReady() && replica.silentMillis(member) >= DOWN_AFTER.toMillis();
@@ -113,7 +117,10 @@ public final class SpaceMaintenance implements AutoCloseable {
         return quota;
     }
 
-    /** Call once the peer has joined its cluster. */
+    /**
+     * Starts the quota checks, space reclamation and automatic compaction. Call this method once the peer has joined
+     * its cluster.
+     */
     public void start() {
         quota.start();
         reclaimer.start();
@@ -131,7 +138,7 @@ public final class SpaceMaintenance implements AutoCloseable {
         quota.close();
     }
 
-    /** Must be called before the store is closed. */
+    /** Stops all maintenance. Call this method before the store is closed. */
     @Override
     public void close() {
         CloseStack.inOrder(this::stop, defragmenter, garbage);

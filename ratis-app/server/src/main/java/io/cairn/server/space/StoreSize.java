@@ -1,13 +1,13 @@
 package io.cairn.server.space;
 
-/** How much disk the store takes. Safe for any thread; quick. */
+/** Reports the size of the store. The methods are thread-safe and fast. */
 public interface StoreSize {
-    /** Bytes that count against the quota: each value once. */
+    /** Returns the bytes that count against the quota. Each value counts once. */
     long bytes();
 
-    /** The estimated size excluding deleted data. */
+    /** Returns the estimated size excluding deleted data. */
     long bytesInUse();
 
-    /** Bytes of the live store's files, without snapshots and without the Raft log. */
+    /** Returns the size of the live store's files, excluding snapshots and the Raft log. */
     long bytesOnDisk();
 }

@@ -61,7 +61,10 @@ final class WriteSpans implements WriteTrace {
         step.setStatus(StatusCode.ERROR, reason.name()).end(now());
     }
 
-    /** Also runs after a failure, which reveals writes that were applied although the client saw a timeout. */
+    /**
+     * Ends the current span and starts the next. This also happens after a failure, which reveals writes that were
+     * applied although the client saw a timeout.
+     */
     private void next(String name, Instant time) {
         step.end(time);
         step = start(name, time);

@@ -65,7 +65,11 @@ final class Recordings<R> {
     interface Recording<R> {
         void add(Sample sample);
 
-        /** @param nanos the duration of the recording */
+        /**
+         * Returns the collected data.
+         *
+         * @param nanos the duration of the recording
+         */
         R result(long nanos);
     }
 }

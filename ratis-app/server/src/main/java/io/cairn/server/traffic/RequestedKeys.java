@@ -29,7 +29,7 @@ public record RequestedKeys(ByteString key, ByteString end) {
     private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
 
-    /** All keys and ranges in a KV, Watch or Log request; empty for any other message. */
+    /** Returns all keys and ranges in a KV, Watch or Log request; empty for any other message. */
     public static List<RequestedKeys> of(Object request) {
         List<RequestedKeys> keys = new ArrayList<>();
         collect(request, keys);
@@ -66,7 +66,7 @@ public record RequestedKeys(ByteString key, ByteString end) {
         }
     }
 
-    /** A log is treated as a key with the log's name, as it does for permissions. */
+    /** Returns a log as a key with the log's name, which is also how permissions treat a log. */
     private static RequestedKeys log(ByteString name) {
         return new RequestedKeys(name, ByteString.EMPTY);
     }
@@ -85,7 +85,7 @@ public record RequestedKeys(ByteString key, ByteString end) {
         };
     }
 
-    /** Whether this range can contain a key with the prefix. */
+    /** Returns whether this range can contain a key with the prefix. */
     boolean overlaps(ByteString prefix) {
         return key.startsWith(prefix)
                 || ORDER.compare(key, prefix) < 0 && (end.equals(NO_END) || ORDER.compare(prefix, end) < 0);

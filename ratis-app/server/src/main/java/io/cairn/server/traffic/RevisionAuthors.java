@@ -57,7 +57,7 @@ public final class RevisionAuthors {
         }
     }
 
-    /** Empty if the revision was not written through this peer, or is too old. */
+    /** Returns the author of a revision, or empty if the revision was not written through this peer or is too old. */
     public synchronized Optional<RevisionAuthor> of(long revision) {
         int slot = Math.floorMod(revision, revisions.length);
         if (revision <= 0 || revisions[slot] != revision) {

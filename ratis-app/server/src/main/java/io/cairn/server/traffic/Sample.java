@@ -58,7 +58,7 @@ public record Sample(
                     : address.getAddress().getHostAddress();
         }
 
-        /** Host and port; the port distinguishes programs on one machine. */
+        /** Returns the host and port. The port distinguishes applications on one machine. */
         String client() {
             return address == null ? "" : host() + ":" + address.getPort();
         }

@@ -45,7 +45,10 @@ final class TopTable implements Recording<TopResponse> {
         };
     }
 
-    /** A leading slash does not end a segment. A key with no other slash is its own prefix. */
+    /**
+     * Returns the key's prefix up to the requested depth. A leading slash does not end a segment, and a key with no
+     * other slash is its own prefix.
+     */
     private ByteString prefix(ByteString key) {
         int end = key.size();
         int segments = 0;

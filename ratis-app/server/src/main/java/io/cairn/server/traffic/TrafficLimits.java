@@ -28,7 +28,7 @@ public final class TrafficLimits {
 
     private TrafficLimits() {}
 
-    /** Copies, because a substring would keep all of a long name in memory. */
+    /** Returns a truncated copy of the name. A substring would keep all of a long name in memory. */
     static ByteString shortened(ByteString name) {
         return ByteString.copyFrom(name.asReadOnlyByteBuffer(), Math.min(name.size(), NAME_BYTES_MAX));
     }

@@ -21,7 +21,7 @@ public final class TrafficMonitor {
         return authors;
     }
 
-    /** Whether any recording is active. Reads two fields. */
+    /** Returns whether any recording is active. Reads two fields. */
     public boolean isRecorded() {
         return tables.isActive() || logs.isActive();
     }
@@ -31,12 +31,20 @@ public final class TrafficMonitor {
         logs.add(sample);
     }
 
-    /** @throws java.util.concurrent.RejectedExecutionException if too many others are recording */
+    /**
+     * Returns the statistics that were recorded since the last poll.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if too many others are recording
+     */
     public TopResponse poll(TopRequest request) {
         return tables.poll(request.getId(), request.getLast(), () -> new TopTable(request));
     }
 
-    /** @throws java.util.concurrent.RejectedExecutionException if too many others are recording */
+    /**
+     * Returns the requests that were recorded since the last poll.
+     *
+     * @throws java.util.concurrent.RejectedExecutionException if too many others are recording
+     */
     public RequestLogResponse poll(RequestLogRequest request) {
         return logs.poll(request.getId(), request.getLast(), () -> new RequestLog(request));
     }

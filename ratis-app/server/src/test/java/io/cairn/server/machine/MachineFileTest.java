@@ -76,7 +76,7 @@ class MachineFileTest {
     @Test
     void shouldChooseAmongTwoMachinesOnlyByTheServiceFile() throws Exception {
         Map<String, byte[]> files = MachineSource.compile("A.java", "public class A" + BODY + "} class B" + BODY + "}");
-        assertRefused("it has several: A, B", jar(files));
+        assertRefused("it has several state machines: A, B", jar(files));
 
         files.put(
                 "META-INF/services/" + StateMachine.class.getName(),

@@ -36,7 +36,7 @@ public final class PeerUnderTest implements AutoCloseable {
     private static final String JVM_VARIABLE = "CAIRN_JAVA_OPTS";
 
     /** Logged by a peer that serves its own last state because it cannot reach a majority to catch up with. */
-    private static final String ALONE = "no majority reachable: serving this peer's own last state";
+    private static final String ALONE = "no majority is reachable; serving this peer's local state, which may be stale";
 
     /** Small enough to fill quickly, yet several times what a peer stores in these runs. */
     private static final int DISK_MEBIBYTES = 256;
