@@ -99,7 +99,7 @@ public final class ApiServer implements AutoCloseable {
 
     /** Returns the entry point for proposals to the Raft log, which enforces the quotas. */
     public Proposals proposals() {
-        return backend.housekeeping().proposals();
+        return backend.spaceMaintenance().proposals();
     }
 
     /** Returns the client connections. Used only by tests. */

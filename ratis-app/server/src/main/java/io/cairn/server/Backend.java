@@ -15,7 +15,7 @@ record Backend(
         ReplicatedStore replicated,
         PeerLeases leases,
         WatchPump watches,
-        SpaceMaintenance housekeeping,
+        SpaceMaintenance spaceMaintenance,
         FullChecks checks) {
     /**
      * Creates the components.
@@ -34,7 +34,7 @@ record Backend(
         replicated.store().listen(watches);
 
         resources.push(new WatchHeartbeat(replicated.consensus(), watches));
-        SpaceMaintenance housekeeping = resources.push(new SpaceMaintenance(
+        SpaceMaintenance spaceMaintenance = resources.push(new SpaceMaintenance(
                 replicated,
                 leases.proposals(),
                 options.quotaBytes(),
@@ -43,18 +43,18 @@ record Backend(
                 failStop));
         FullChecks checks = resources.push(
                 new FullChecks(replicated, host.independentMajority(), options.corruptionChecks(), failStop));
-        return new Backend(replicated, leases, watches, housekeeping, checks);
+        return new Backend(replicated, leases, watches, spaceMaintenance, checks);
     }
 
     /** Starts the background work. Call this method once the peer has joined its cluster. */
     void start() {
-        housekeeping.start();
+        spaceMaintenance.start();
         leases.start();
         checks.start();
     }
 
     /** Stops the background work that calls in progress do not depend on. */
     void stop() {
-        CloseStack.inOrder(housekeeping::stop, checks);
+        CloseStack.inOrder(spaceMaintenance::stop, checks);
     }
 }

@@ -101,7 +101,7 @@ public final class PeerMain {
         HeapShrinker.start();
         Runtime.getRuntime().addShutdownHook(new Thread(PeerMain::stop, "stop"));
         // This also keeps the JVM alive: all other threads of an idle peer are daemons.
-        new RepairLoop((failStop, isDamaged) -> serve(config, failStop, isDamaged), PeerMain::failStop, Clock.SYSTEM)
+        new RepairLoop((failStop, isCorrupt) -> serve(config, failStop, isCorrupt), PeerMain::failStop, Clock.SYSTEM)
                 .run();
     }
 
@@ -116,7 +116,7 @@ public final class PeerMain {
         }
     }
 
-    private static RepairLoop.Running serve(PeerConfig config, FailStop failStop, BooleanSupplier isDamaged)
+    private static RepairLoop.Running serve(PeerConfig config, FailStop failStop, BooleanSupplier isCorrupt)
             throws StartRefusedException {
         Peer peer = start(config, failStop);
         RUNNING.set(peer);
@@ -124,7 +124,7 @@ public final class PeerMain {
                 "{} started, data in {}",
                 config.consensus().name(),
                 config.consensus().dataDir());
-        SystemdNotifier.sendWhen(peer::serves, isDamaged);
+        SystemdNotifier.sendWhen(peer::serves, isCorrupt);
         return new RepairLoop.Running(() -> halt(peer), peer::isReleased);
     }
 

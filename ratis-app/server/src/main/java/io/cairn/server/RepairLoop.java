@@ -36,16 +36,16 @@ public final class RepairLoop {
         /**
          * Starts the peer.
          *
-         * @param isDamaged returns whether this run has already failed, so that the starter can stop waiting for the
+         * @param isCorrupt returns whether this run has already failed, so that the starter can stop waiting for the
          *     peer
          */
-        Running start(FailStop failStop, BooleanSupplier isDamaged) throws StartRefusedException;
+        Running start(FailStop failStop, BooleanSupplier isCorrupt) throws StartRefusedException;
     }
 
     /** One run of the peer; see {@link Peer#halt} and {@link Peer#isReleased}. */
     public record Running(Runnable halt, BooleanSupplier released) {}
 
-    private record Damage(String what, Throwable cause) {
+    private record Corruption(String what, Throwable cause) {
         boolean isSuperseded() {
             return cause.getCause() instanceof FailStop.OutvotedException outvoted && outvoted.isSuperseded();
         }
@@ -70,15 +70,16 @@ public final class RepairLoop {
     public void run() throws StartRefusedException, InterruptedException {
         long restartedAt = clock.nanoTime() - RESTART_INTERVAL_MIN.toNanos();
         while (true) {
-            CompletableFuture<Damage> found = new CompletableFuture<>();
+            CompletableFuture<Corruption> found = new CompletableFuture<>();
             Running peer = starter.start((what, cause) -> onFault(found, what, cause), found::isDone);
-            Damage damage = found.join();
-            boolean tooSoon = !damage.isSuperseded() && clock.nanoTime() - restartedAt < RESTART_INTERVAL_MIN.toNanos();
-            if (tooSoon || !halt(peer, damage.cause())) {
-                exit.stop(damage.what(), damage.cause());
+            Corruption corruption = found.join();
+            boolean tooSoon =
+                    !corruption.isSuperseded() && clock.nanoTime() - restartedAt < RESTART_INTERVAL_MIN.toNanos();
+            if (tooSoon || !halt(peer, corruption.cause())) {
+                exit.stop(corruption.what(), corruption.cause());
                 return;
             }
-            restartedAt = damage.isSuperseded() ? restartedAt : clock.nanoTime();
+            restartedAt = corruption.isSuperseded() ? restartedAt : clock.nanoTime();
         }
     }
 
@@ -86,9 +87,9 @@ public final class RepairLoop {
      * Handles a fault. Once corruption has been found, further faults of the same run are ignored, because they are its
      * consequences.
      */
-    private void onFault(CompletableFuture<Damage> found, String what, Throwable cause) {
+    private void onFault(CompletableFuture<Corruption> found, String what, Throwable cause) {
         if (cause instanceof RepairableException) {
-            found.complete(new Damage(what, cause));
+            found.complete(new Corruption(what, cause));
         } else if (!found.isDone()) {
             exit.stop(what, cause);
         }

@@ -111,7 +111,7 @@ final class Services {
                 new SlowRequests(host.consensus().slowRequest(), Clock.SYSTEM),
                 budgets.spools());
         Proposals proposals = machineHost.explaining(new DuplicateWrites(
-                new MeteredProposals(backend.housekeeping().proposals(), host.metrics()),
+                new MeteredProposals(backend.spaceMaintenance().proposals(), host.metrics()),
                 replicated,
                 client -> replies.lane(Workers.Lane.SMALL, client)));
         context = new ServiceContext(
@@ -131,7 +131,7 @@ final class Services {
                 backups,
                 entries,
                 archives,
-                backend.housekeeping().size(),
+                backend.spaceMaintenance().size(),
                 members,
                 replicated.consensus().upgrades(),
                 new SharedProbe(reachability(host.consensus(), resources)),
@@ -158,7 +158,7 @@ final class Services {
 
     private List<BindableService> all(KvCounts counts, Passwords passwords, Tokens tokens, TrafficMonitor traffic) {
         ReplicatedStore replicated = backend.replicated();
-        SpaceMaintenance space = backend.housekeeping();
+        SpaceMaintenance space = backend.spaceMaintenance();
         LeaseTimes leases = backend.leases().times();
         SessionService session = new SessionService(context, space.compaction(), counts);
         return List.of(
@@ -200,7 +200,7 @@ final class Services {
                 registry,
                 context.peer(),
                 context.reads(),
-                backend.housekeeping().size(),
+                backend.spaceMaintenance().size(),
                 options.quotaBytes());
         PeerGauges.registerChecks(
                 registry, context.peer(), context.reads(), backend.checks().interval());

@@ -50,12 +50,12 @@ class RepairLoopTest implements Clock {
 
     /** Each run of the peer is found damaged after the next of these times. */
     private void run(RepairLoop.Running peer, Duration... lifetimes) throws Exception {
-        RepairLoop.Starter starter = (failStop, isDamaged) -> {
+        RepairLoop.Starter starter = (failStop, isCorrupt) -> {
             nanos += lifetimes[starts++].toNanos();
-            assertFalse(isDamaged.getAsBoolean());
+            assertFalse(isCorrupt.getAsBoolean());
             failStop.stop("damage " + starts, DAMAGE);
             failStop.stop("a consequence", new IllegalStateException());
-            assertTrue(isDamaged.getAsBoolean());
+            assertTrue(isCorrupt.getAsBoolean());
             return peer;
         };
         new RepairLoop(starter, (what, cause) -> exits.add(what), this).run();

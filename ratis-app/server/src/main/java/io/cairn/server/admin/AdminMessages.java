@@ -210,15 +210,15 @@ public final class AdminMessages {
     }
 
     static DescribeOverdueResponse overdue(View view) {
-        RestorePause hold = view.logs().hold();
+        RestorePause pause = view.logs().hold();
         Overdue overdue = view.logs().overdue(Math.max(view.timeMillis(), System.currentTimeMillis()));
         return DescribeOverdueResponse.newBuilder()
-                .setHoldsExpiry(hold.expiry())
-                .setHoldsTimers(hold.timers())
-                .setLogs(hold.expiry() ? overdue.logs() : 0)
-                .setRecords(hold.expiry() ? overdue.records() : 0)
-                .setTimers(hold.timers() ? overdue.timers() : 0)
-                .addAllNames(hold.expiry() ? overdue.names() : List.of())
+                .setHoldsExpiry(pause.expiry())
+                .setHoldsTimers(pause.timers())
+                .setLogs(pause.expiry() ? overdue.logs() : 0)
+                .setRecords(pause.expiry() ? overdue.records() : 0)
+                .setTimers(pause.timers() ? overdue.timers() : 0)
+                .addAllNames(pause.expiry() ? overdue.names() : List.of())
                 .build();
     }
 }

@@ -50,7 +50,7 @@ public final class Account {
     public void acquire(long bytes, Runnable granted) {
         hasClaimed = true;
         budget.acquire(this, client, bytes, () -> {
-            if (adopt(bytes)) {
+            if (recordGrant(bytes)) {
                 granted.run();
             } else {
                 budget.release(bytes);
@@ -58,7 +58,7 @@ public final class Account {
         });
     }
 
-    private synchronized boolean adopt(long bytes) {
+    private synchronized boolean recordGrant(long bytes) {
         held += closed ? 0 : bytes;
         return !closed;
     }

@@ -137,7 +137,7 @@ public final class HealthRules {
                         tlsReload("client"),
                         tlsReload("peer"),
                         repair(status),
-                        damage(status.getChecks()),
+                        corruption(status.getChecks()),
                         suspension(status.getMachine()),
                         stall(status.getMachine()),
                         nondeterminism(status.getMachine()),
@@ -310,7 +310,7 @@ public final class HealthRules {
                         + " ago, and will not repair itself again within a day of that"));
     }
 
-    private static Optional<Finding> damage(Checks checks) {
+    private static Optional<Finding> corruption(Checks checks) {
         return when(
                 !checks.getDamage().isEmpty(),
                 () -> Rule.DAMAGED.ofPeer(

@@ -30,7 +30,7 @@ final class CheckStatusReport {
      * How long a member has to apply the check's entry, or to respond again, before the check counts as finished
      * without that member.
      */
-    static final Duration PATIENCE = Duration.ofSeconds(10);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(10);
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(1);
 
@@ -71,34 +71,34 @@ final class CheckStatusReport {
 
     /** Describes the newest check. Never blocks, and completes within the timeout of one call to another member. */
     CompletableFuture<DescribeCheckResponse> describe() {
-        CheckVerdicts tally;
+        CheckVerdicts verdicts;
         List<Member> members;
         try (View view = views.get()) {
-            tally = CheckVerdicts.of(view);
+            verdicts = CheckVerdicts.of(view);
             members = view.members();
         }
-        CompletableFuture<Boolean> independent = tally.outvotingMajority()
+        CompletableFuture<Boolean> independent = verdicts.opposingMajority()
                 .map(independentMajority::areMajority)
                 .orElseGet(() -> CompletableFuture.completedFuture(true));
         List<CompletableFuture<MemberCheck>> parts = members.stream()
-                .filter(member -> tally.status().index() > 0
-                        && tally.configuration().memberIds().contains(member.id()))
-                .map(member -> describe(tally, member.id(), independent)
+                .filter(member -> verdicts.status().index() > 0
+                        && verdicts.configuration().memberIds().contains(member.id()))
+                .map(member -> describe(verdicts, member.id(), independent)
                         .thenApply(part ->
                                 part.setId(member.id()).setName(member.name()).build()))
                 .toList();
         return CompletableFuture.allOf(parts.toArray(CompletableFuture[]::new))
-                .thenApply(all ->
-                        join(tally, parts.stream().map(CompletableFuture::join).toList()));
+                .thenApply(all -> join(
+                        verdicts, parts.stream().map(CompletableFuture::join).toList()));
     }
 
     private CompletableFuture<MemberCheck.Builder> describe(
-            CheckVerdicts tally, long member, CompletableFuture<Boolean> independent) {
-        Optional<Report> report = tally.status().report(member);
+            CheckVerdicts verdicts, long member, CompletableFuture<Boolean> independent) {
+        Optional<Report> report = verdicts.status().report(member);
         if (report.isPresent()) {
-            return independent.thenApply(counts -> tally.describe(report.get(), counts));
+            return independent.thenApply(counts -> verdicts.describe(report.get(), counts));
         }
-        return progress(member, tally.status().index())
+        return progress(member, verdicts.status().index())
                 .thenApply(progress -> MemberCheck.newBuilder()
                         .setResult(progress.getWorking() ? Result.WORKING : Result.ABSENT)
                         .setReadBytes(progress.getReadBytes())
@@ -116,15 +116,15 @@ final class CheckStatusReport {
                 .handle((response, failure) -> failure == null ? response.getCheckProgress() : SILENT);
     }
 
-    private DescribeCheckResponse join(CheckVerdicts tally, List<MemberCheck> members) {
-        CheckStatus status = tally.status();
+    private DescribeCheckResponse join(CheckVerdicts verdicts, List<MemberCheck> members) {
+        CheckStatus status = verdicts.status();
         boolean working = members.stream().anyMatch(member -> member.getResult() == Result.WORKING);
         return DescribeCheckResponse.newBuilder()
                 .setIndex(status.index())
                 .setComplete(status.isComplete())
                 .setEnded(status.index() == 0
                         || status.isComplete()
-                        || tally.allHaveReported()
+                        || verdicts.allHaveReported()
                         || isAbandoned(status.index(), working))
                 .addAllMembers(members)
                 .build();
@@ -135,6 +135,6 @@ final class CheckStatusReport {
             idleIndex = working ? 0 : index;
             idleSince = clock.nanoTime();
         }
-        return clock.nanoTime() - idleSince >= PATIENCE.toNanos();
+        return clock.nanoTime() - idleSince >= GRACE_PERIOD.toNanos();
     }
 }

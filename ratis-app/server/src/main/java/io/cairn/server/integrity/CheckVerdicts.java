@@ -42,7 +42,7 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
     }
 
     /** Returns the majority of voters from which some member has diverged, if there is one. */
-    Optional<Set<Long>> outvotingMajority() {
+    Optional<Set<Long>> opposingMajority() {
         return status.hashes().keySet().stream()
                 .map(this::verdict)
                 .flatMap(verdict -> verdict instanceof HashVerdict.Outvoted outvoted
@@ -54,7 +54,7 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
     /**
      * Describes the result of a member that has reported.
      *
-     * @param independent false if the {@link #outvotingMajority} may consist of members that copied each other's data
+     * @param independent false if the {@link #opposingMajority} may consist of members that copied each other's data
      */
     MemberCheck.Builder describe(Report report, boolean independent) {
         MemberCheck.Builder member = MemberCheck.newBuilder().setNote(report.note());

@@ -42,7 +42,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
      * How long to keep trying to report corruption. A corrupt peer informs the other members if it can, but must stop
      * in any case.
      */
-    private static final Duration DAMAGE_REPORT_TIMEOUT = Duration.ofSeconds(2);
+    private static final Duration CORRUPTION_REPORT_TIMEOUT = Duration.ofSeconds(2);
 
     /** The pause between two attempts to propose a report. */
     private static final Duration REPORT_PAUSE = Duration.ofMillis(200);
@@ -52,7 +52,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
 
     private final ReplicatedStore replicated;
     private final long ownId;
-    private final UnrepairedCorruption damage;
+    private final UnrepairedCorruption corruption;
     private final Clock clock;
 
     /** Runs the checks. Its queue stays short, because each check cancels the previous one. */
@@ -67,10 +67,10 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
      */
     private record Job(LocalCheck check, CompletableFuture<String> ended) {}
 
-    CheckWorker(ReplicatedStore replicated, UnrepairedCorruption damage, Clock clock) {
+    CheckWorker(ReplicatedStore replicated, UnrepairedCorruption corruption, Clock clock) {
         this.replicated = replicated;
         this.ownId = replicated.consensus().replica().memberId();
-        this.damage = damage;
+        this.corruption = corruption;
         this.clock = clock;
     }
 
@@ -130,7 +130,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     private String run(LocalCheck check) {
         try {
             LocalCheck.Reading reading = check.read();
-            damage.clear();
+            corruption.clear();
             List<String> replaced = reading.replacedSnapshots();
             String note = replaced.isEmpty() ? "" : "replaced the corrupt " + String.join(", ", replaced);
             LOG.info(
@@ -141,8 +141,8 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
         } catch (FaultException fault) {
             String what = "the full check found: " + fault.getMessage();
             LOG.error(what);
-            report(check, new Report(ownId, true, 0, String.valueOf(fault.getMessage())), DAMAGE_REPORT_TIMEOUT);
-            damage.readFailed(what, fault);
+            report(check, new Report(ownId, true, 0, String.valueOf(fault.getMessage())), CORRUPTION_REPORT_TIMEOUT);
+            corruption.readFailed(what, fault);
             return what;
         } catch (RuntimeException e) {
             if (!check.isCancelled()) {
@@ -180,7 +180,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
      * Returns whether this peer's report on a check describes its current store, and not a store that has since been
      * replaced.
      */
-    boolean standsBy(CheckStatus status) {
+    boolean isReportCurrent(CheckStatus status) {
         Job current = job;
         Integer reported = status.hashes().get(ownId);
         return current != null

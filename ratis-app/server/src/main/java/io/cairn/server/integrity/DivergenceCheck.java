@@ -188,13 +188,13 @@ public final class DivergenceCheck implements AutoCloseable {
             for (long voter : voters) {
                 if (voter != network.ownId()) {
                     pending++;
-                    ask(voter);
+                    query(voter);
                 }
             }
             judge();
         }
 
-        private void ask(long voter) {
+        private void query(long voter) {
             PeerRequest.Builder request = PeerRequest.newBuilder()
                     .setChecksum(ChecksumRequest.newBuilder()
                             .setIndex(index)
@@ -231,7 +231,8 @@ public final class DivergenceCheck implements AutoCloseable {
             } else if (verdict instanceof HashVerdict.Outvoted outvoted) {
                 independentMajority
                         .areMajority(outvoted.majority())
-                        .thenAcceptAsync(independent -> weigh(outvoted.majority(), independent), scheduler);
+                        .thenAcceptAsync(
+                                independent -> handleOpposingMajority(outvoted.majority(), independent), scheduler);
             } else if (pending == 0) {
                 undecided(verdict instanceof HashVerdict.Disputed);
             }
@@ -241,13 +242,13 @@ public final class DivergenceCheck implements AutoCloseable {
          * Acts on a majority that disagrees with this peer. If its voters are not independent, waits for the remaining
          * voters, which may supply the missing independent checksums.
          */
-        private void weigh(Set<Long> majority, boolean independent) {
+        private void handleOpposingMajority(Set<Long> majority, boolean independent) {
             if (!ended && independent) {
                 ended = true;
                 if (causedByMachine && !mayRepair.getAsBoolean()) {
                     suspend(index);
                 } else {
-                    outvoted(index, majority);
+                    stopForRepair(index, majority);
                 }
             } else if (!ended && pending == 0 && majority.equals(agreeing())) {
                 undecided(true);
@@ -336,7 +337,7 @@ public final class DivergenceCheck implements AutoCloseable {
      * Stops this peer for a repair, because it has diverged from the majority. While the CORRUPT alarm is raised, the
      * peer keeps running, and an operator decides which stores to replace.
      */
-    private void outvoted(long index, Set<Long> majority) {
+    private void stopForRepair(long index, Set<Long> majority) {
         confirmByCompleteCheck();
         if (isAlarmed() || isSettled(index)) {
             return;

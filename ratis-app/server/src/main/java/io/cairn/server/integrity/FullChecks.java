@@ -56,9 +56,9 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     private final IndependentMajority independentMajority;
     private final CorruptionChecks settings;
     private final FailStop failStop;
-    private final UnrepairedCorruption damage;
+    private final UnrepairedCorruption corruption;
     private final CheckWorker worker;
-    private final CheckStatusReport survey;
+    private final CheckStatusReport statusReport;
     private final Scheduler scheduler;
 
     /** Confined to {@link #scheduler}. */
@@ -79,10 +79,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         this.scheduler = replicated.consensus().backgroundScheduler("check");
         this.settings = settings;
         this.failStop = failStop;
-        this.damage = new UnrepairedCorruption(
+        this.corruption = new UnrepairedCorruption(
                 () -> replicated.network().configuration().get().memberIds().size() == 1, failStop);
-        this.worker = new CheckWorker(replicated, damage, Clock.SYSTEM);
-        this.survey = new CheckStatusReport(
+        this.worker = new CheckWorker(replicated, corruption, Clock.SYSTEM);
+        this.statusReport = new CheckStatusReport(
                 replicated.store()::view, replicated.network(), independentMajority, worker::progress, Clock.SYSTEM);
         this.schedule = new CheckSchedule(settings, Clock.SYSTEM);
         replicated.consensus().register(worker);
@@ -111,21 +111,21 @@ public final class FullChecks implements CheckControl, AutoCloseable {
 
     private void poll() {
         worker.dropIfReported();
-        CheckVerdicts tally;
+        CheckVerdicts verdicts;
         long compacted;
         try (View view = replicated.store().view()) {
-            tally = CheckVerdicts.of(view);
+            verdicts = CheckVerdicts.of(view);
             compacted = view.compactedRevision();
         }
         try {
-            if (tally.status().index() > judged.get() && worker.standsBy(tally.status())) {
-                judge(tally);
+            if (verdicts.status().index() > judged.get() && worker.isReportCurrent(verdicts.status())) {
+                judge(verdicts);
             }
-            if (replica.raft().leadsReady() && isDue(tally, compacted) && hasEnded(tally)) {
+            if (replica.raft().leadsReady() && isDue(verdicts, compacted) && hasEnded(verdicts)) {
                 begin(Requester.CLUSTER).join();
                 schedule.begun(compacted);
             }
-            confirmCopy(tally);
+            confirmCopy(verdicts);
         } catch (IOException e) {
             LOG.warn("cannot record that a check has confirmed this peer's data: {}", e.toString());
         } catch (CompletionException e) {
@@ -133,40 +133,40 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         }
     }
 
-    private boolean isDue(CheckVerdicts tally, long compacted) {
-        boolean allRespond = tally.configuration().memberIds().stream()
+    private boolean isDue(CheckVerdicts verdicts, long compacted) {
+        boolean allRespond = verdicts.configuration().memberIds().stream()
                 .allMatch(id -> id == replica.memberId() || replica.silentMillis(id) < SILENCE_MAX.toMillis());
-        return schedule.isDue(tally.status(), compacted, replica.timeMillis(), allRespond);
+        return schedule.isDue(verdicts.status(), compacted, replica.timeMillis(), allRespond);
     }
 
     /**
      * Returns whether the check has ended. Returns false if its status has changed since the verdicts were computed, so
      * that the next poll evaluates the new status.
      */
-    private boolean hasEnded(CheckVerdicts tally) {
-        return survey.describe().join().getEnded()
-                && replicated.store().status().checks().equals(tally.status());
+    private boolean hasEnded(CheckVerdicts verdicts) {
+        return statusReport.describe().join().getEnded()
+                && replicated.store().status().checks().equals(verdicts.status());
     }
 
     /**
      * Acts on the check's verdict on this peer. While the CORRUPT alarm of a dispute is raised, no store is replaced:
      * an operator decides.
      */
-    private void judge(CheckVerdicts tally) {
-        long index = tally.status().index();
-        HashVerdict verdict = tally.verdict(replica.memberId());
+    private void judge(CheckVerdicts verdicts) {
+        long index = verdicts.status().index();
+        HashVerdict verdict = verdicts.verdict(replica.memberId());
         if (verdict instanceof HashVerdict.Unknown) {
             return;
         }
-        if (verdict instanceof HashVerdict.Confirmed || tally.disputed() || isCausedByMachine(index)) {
+        if (verdict instanceof HashVerdict.Confirmed || verdicts.disputed() || isCausedByMachine(index)) {
             judged.publish(index);
         } else if (verdict instanceof HashVerdict.Outvoted outvoted
                 && independentMajority.areMajority(outvoted.majority()).join()) {
             String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
             failStop.stop(message, new FailStop.OutvotedException(message, index, outvoted.majority()));
             scheduler.close();
-        } else if (hasEnded(tally)) {
-            dispute(tally);
+        } else if (hasEnded(verdicts)) {
+            dispute(verdicts);
             judged.publish(index);
         }
     }
@@ -175,10 +175,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      * Handles a difference without an independent majority. The alarm stops all writes, so only voters raise it, and a
      * learner only logs the problem.
      */
-    private void dispute(CheckVerdicts tally) {
+    private void dispute(CheckVerdicts verdicts) {
         String problem = "members have different data after entry "
-                + tally.status().index() + ", and no independent majority agrees";
-        if (tally.configuration().hasVoter(replica.memberId())) {
+                + verdicts.status().index() + ", and no independent majority agrees";
+        if (verdicts.configuration().hasVoter(replica.memberId())) {
             LOG.error("{}: raising the CORRUPT alarm", problem);
             replicated
                     .propose(new SetAlarm(CheckStatus.DISPUTE, true), Requester.CLUSTER)
@@ -206,16 +206,16 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      * that copied a snapshot does not count as an independent replica until a check has compared it with all other
      * members.
      */
-    private void confirmCopy(CheckVerdicts tally) throws IOException {
+    private void confirmCopy(CheckVerdicts verdicts) throws IOException {
         CopySources copySources = independentMajority.copySources();
-        CheckStatus status = tally.status();
+        CheckStatus status = verdicts.status();
         // The check may have been completed before this peer had its present store, or before it was a member.
         if (status.isComplete()
-                && worker.standsBy(status)
+                && worker.isReportCurrent(status)
                 && Set.copyOf(status.hashes().values()).size() == 1) {
             copySources.confirmed(status.index());
         }
-        if (schedule.isDueForCopy(status, copySources.copiedIndex()) && hasEnded(tally)) {
+        if (schedule.isDueForCopy(status, copySources.copiedIndex()) && hasEnded(verdicts)) {
             begin(Requester.CLUSTER).join();
             schedule.begunForCopy();
         }
@@ -230,7 +230,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
 
     @Override
     public CompletableFuture<DescribeCheckResponse> describe() {
-        return survey.describe();
+        return statusReport.describe();
     }
 
     @Override
@@ -240,7 +240,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
 
     @Override
     public String damage() {
-        return damage.description();
+        return corruption.description();
     }
 
     /**
@@ -248,7 +248,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      * is a corrupt block.
      */
     public void requestFailed(Throwable fault) {
-        damage.readFailed("serving a request", fault);
+        corruption.readFailed("serving a request", fault);
     }
 
     @Override

@@ -72,7 +72,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();
-    private final Map<Long, SubscriberState> followers = new HashMap<>();
+    private final Map<Long, SubscriberState> subscribers = new HashMap<>();
     private final Set<SubscriberState> due = new LinkedHashSet<>();
 
     /**
@@ -167,20 +167,20 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     }
 
     private void handle(FollowRequest request) {
-        SubscriberState follower = followers.get(request.getId());
+        SubscriberState subscriber = subscribers.get(request.getId());
         if (request.hasCreate()) {
-            if (follower != null) {
+            if (subscriber != null) {
                 throw EtcdError.DUPLICATE_FOLLOWER.exception();
             }
             create(request);
             return;
         }
         handled++;
-        if (follower != null && request.getCancel()) {
-            remove(follower);
-        } else if (follower != null && request.getAcknowledge()) {
-            follower.acknowledge();
-            wake(follower);
+        if (subscriber != null && request.getCancel()) {
+            remove(subscriber);
+        } else if (subscriber != null && request.getAcknowledge()) {
+            subscriber.acknowledge();
+            wake(subscriber);
         }
     }
 
@@ -195,14 +195,14 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
         Subscriptions.Subscription subscription = logs == null
                 ? null
-                : subscriptions.add(logs, caller.tenant(), () -> submit(() -> wake(followers.get(id))));
+                : subscriptions.add(logs, caller.tenant(), () -> submit(() -> wake(subscribers.get(id))));
         if (logs == null || subscription == null) {
             handled++;
             reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());
             return;
         }
-        SubscriberState follower = new SubscriberState(created, logs, subscription);
-        followers.put(id, follower);
+        SubscriberState subscriber = new SubscriberState(created, logs, subscription);
+        subscribers.put(id, subscriber);
         ReadStart start = LogRequests.start(request);
         Lane lane = logs.isPrefix() && (start instanceof ReadStart.Last || start instanceof ReadStart.Time)
                 ? Lane.SCAN
@@ -212,7 +212,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
                         context.reads().linearizable(),
                         context.replies().lane(lane, caller.client()),
                         view -> seek(view, logs, start))
-                .whenComplete((bookmark, failure) -> submit(() -> begin(follower, bookmark, failure)));
+                .whenComplete((bookmark, failure) -> submit(() -> begin(subscriber, bookmark, failure)));
     }
 
     private Bookmark seek(View view, LogSelector logs, ReadStart start) {
@@ -224,37 +224,37 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         });
     }
 
-    private void begin(SubscriberState follower, Bookmark start, @Nullable Throwable failure) {
+    private void begin(SubscriberState subscriber, Bookmark start, @Nullable Throwable failure) {
         handled++;
         if (failure == null) {
-            follower.begin(start);
-            wake(follower);
-        } else if (remove(follower)) {
-            reject(follower.id(), failure);
+            subscriber.begin(start);
+            wake(subscriber);
+        } else if (remove(subscriber)) {
+            reject(subscriber.id(), failure);
         }
     }
 
-    private void wake(@Nullable SubscriberState follower) {
-        if (follower != null && follower.equals(followers.get(follower.id())) && follower.isDue()) {
-            due.add(follower);
+    private void wake(@Nullable SubscriberState subscriber) {
+        if (subscriber != null && subscriber.equals(subscribers.get(subscriber.id())) && subscriber.isDue()) {
+            due.add(subscriber);
         }
     }
 
     /** Sends the subscriber's next response, if there is one, and returns its size in bytes. */
-    private long serve(SubscriberState follower) {
-        due.remove(follower);
+    private long serve(SubscriberState subscriber) {
+        due.remove(subscriber);
         try (ResponseWriter out = new ResponseWriter(context.replies().spools().create())) {
-            boolean isNews = follower.next(context, caller, out);
+            boolean shouldSend = subscriber.next(context, caller, out);
             Spool response = out.finish();
             long bytes = response.size();
-            if (isNews) {
+            if (shouldSend) {
                 SpooledStream.send(response, call);
             }
-            wake(follower);
+            wake(subscriber);
             return bytes;
         } catch (RuntimeException e) {
-            remove(follower);
-            reject(follower.id(), e);
+            remove(subscriber);
+            reject(subscriber.id(), e);
             return 0;
         }
     }
@@ -279,10 +279,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         call.onNext(FollowResponse.newBuilder().setId(id).setError(error).build());
     }
 
-    private boolean remove(SubscriberState follower) {
-        follower.close();
-        due.remove(follower);
-        return followers.remove(follower.id(), follower);
+    private boolean remove(SubscriberState subscriber) {
+        subscriber.close();
+        due.remove(subscriber);
+        return subscribers.remove(subscriber.id(), subscriber);
     }
 
     /**
@@ -312,13 +312,13 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private void rejectFenced() {
         List<SubscriberState> fenced;
         try (View view = context.reads().local()) {
-            fenced = followers.values().stream()
-                    .filter(follower -> follower.isFenced(view))
+            fenced = subscribers.values().stream()
+                    .filter(subscriber -> subscriber.isFenced(view))
                     .toList();
         }
-        for (SubscriberState follower : fenced) {
-            if (remove(follower)) {
-                reject(follower.id(), EtcdError.FENCED.exception());
+        for (SubscriberState subscriber : fenced) {
+            if (remove(subscriber)) {
+                reject(subscriber.id(), EtcdError.FENCED.exception());
             }
         }
     }
@@ -329,7 +329,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             long sequence = subscriptions.sequence();
             Heartbeat.Builder heartbeat = Heartbeat.newBuilder().setSequence(sequence);
             if (sequence > announcedSequence) {
-                followers.values().stream()
+                subscribers.values().stream()
                         .filter(SubscriberState::isIdle)
                         .forEach(idle -> heartbeat.addIds(idle.id()));
                 announcedSequence = sequence;
@@ -348,8 +348,8 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     private void end() {
         ended = true;
-        followers.values().forEach(SubscriberState::close);
-        followers.clear();
+        subscribers.values().forEach(SubscriberState::close);
+        subscribers.clear();
         due.clear();
     }
 }

@@ -24,7 +24,7 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
     private final LongConsumer counter;
     private final ResponseWriter out;
     private long notBeforeMillis;
-    private int passedOver;
+    private int skipped;
     private int records;
     private long bytes;
 
@@ -54,13 +54,13 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
     public boolean test(LogView.LogRecord record) {
         String name = logs.isPrefix() ? record.log() : "";
         long size = (long) record.value().length() + name.length();
-        int seen = records + passedOver;
+        int seen = records + skipped;
         if (seen == limit || seen > 0 && bytes + size > BYTES_MAX) {
             return false;
         }
         bytes += size;
         if (record.timeMillis() < notBeforeMillis) {
-            passedOver++;
+            skipped++;
             return true;
         }
         counter.accept(size);

@@ -106,10 +106,10 @@ final class SubscriberState {
                 .setChecked(reached.checked())
                 .setClusterId(context.peer().clusterId())
                 .build());
-        boolean isNews = !announced || !page.isEmpty();
+        boolean shouldSend = !announced || !page.isEmpty();
         announced = true;
         unacknowledged = id != SOLE && !page.isEmpty() && !continues;
-        return isNews;
+        return shouldSend;
     }
 
     void close() {

@@ -170,10 +170,10 @@ final class Activation {
                         .orElse(null);
     }
 
-    private @Nullable Obstacle first(Responses responses, Predicate<FeaturesResponse> inTheWay) {
+    private @Nullable Obstacle first(Responses responses, Predicate<FeaturesResponse> disagrees) {
         for (Participant member : responses.members()) {
             FeaturesResponse theirs = responses.received().get(member.id());
-            if (theirs != null && inTheWay.test(theirs)) {
+            if (theirs != null && disagrees.test(theirs)) {
                 return new Obstacle(name(member) + difference(theirs), true);
             }
         }

@@ -26,7 +26,7 @@ final class DivergenceResolver {
      * How long a member delays its fetch while a voter does not respond. That voter may be fetching the data too, or
      * may be down permanently.
      */
-    static final Duration PATIENCE = Duration.ofSeconds(30);
+    static final Duration GRACE_PERIOD = Duration.ofSeconds(30);
 
     private final Proposals proposals;
     private final FailStop failStop;
@@ -99,6 +99,6 @@ final class DivergenceResolver {
         if (waitingSince.isEmpty()) {
             waitingSince = OptionalLong.of(clock.nanoTime());
         }
-        return restartsItself && clock.nanoTime() - waitingSince.getAsLong() >= PATIENCE.toNanos();
+        return restartsItself && clock.nanoTime() - waitingSince.getAsLong() >= GRACE_PERIOD.toNanos();
     }
 }

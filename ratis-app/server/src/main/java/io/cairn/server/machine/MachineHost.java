@@ -102,7 +102,7 @@ public final class MachineHost implements AutoCloseable {
 
     // The background work that the polls have started. These fields are confined to the scheduler.
     private CompletableFuture<?> syncing = CompletableFuture.completedFuture(null);
-    private CompletableFuture<?> adopting = CompletableFuture.completedFuture(null);
+    private CompletableFuture<?> resolving = CompletableFuture.completedFuture(null);
     private @Nullable MachineCode preloaded;
 
     /**
@@ -165,8 +165,8 @@ public final class MachineHost implements AutoCloseable {
         }
         if (started) {
             activation.attempt().thenRunAsync(submissions::release, scheduler);
-            if (adopting.isDone() && store.status().machine().isDiverged()) {
-                adopting = recovery.reports().thenComposeAsync(this::adopt, scheduler);
+            if (resolving.isDone() && store.status().machine().isDiverged()) {
+                resolving = recovery.reports().thenComposeAsync(this::resolveDivergence, scheduler);
             }
         }
     }
@@ -191,7 +191,7 @@ public final class MachineHost implements AutoCloseable {
         }
     }
 
-    private CompletableFuture<?> adopt(MachineReports reports) {
+    private CompletableFuture<?> resolveDivergence(MachineReports reports) {
         try (View view = store.view()) {
             Suspension suspension = view.machineState().suspension();
             return suspension == null || !suspension.diverged()

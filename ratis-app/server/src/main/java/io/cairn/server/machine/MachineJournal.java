@@ -92,7 +92,7 @@ public final class MachineJournal implements AutoCloseable {
                 stall = Stall.parse(lines.get(0));
                 lines.stream().skip(1).map(Stall::parse).forEach(old -> skipped.put(old.index(), old.reason()));
             }
-        } catch (CorruptSnapshotException damaged) {
+        } catch (CorruptSnapshotException corrupt) {
             LOG.warn(
                     "{} is corrupt and is ignored; this peer will query the other members again if a call stalls",
                     file);

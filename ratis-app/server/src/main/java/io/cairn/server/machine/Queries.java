@@ -154,7 +154,7 @@ final class Queries implements AutoCloseable {
         synchronized (this) {
             excludeInitialization(startedBefore);
             late = running.stream()
-                    .filter(run -> run.asking && run.startedNanos - startedBefore <= 0)
+                    .filter(run -> run.timeoutStarted && run.startedNanos - startedBefore <= 0)
                     .toList();
             late.forEach(running::remove);
             abandoned.addAll(late);
@@ -171,8 +171,8 @@ final class Queries implements AutoCloseable {
      * time out too.
      */
     private void excludeInitialization(long startedBefore) {
-        boolean suspected =
-                initializing || running.stream().anyMatch(run -> run.asking && run.startedNanos - startedBefore <= 0);
+        boolean suspected = initializing
+                || running.stream().anyMatch(run -> run.timeoutStarted && run.startedNanos - startedBefore <= 0);
         boolean wasInitializing = initializing;
         initializing = suspected && running.stream().anyMatch(Run::isInitializing);
         if (initializing || wasInitializing) {
@@ -214,7 +214,7 @@ final class Queries implements AutoCloseable {
          * Whether the query's timeout has started. It starts after the code is loaded, because loading has its own
          * timeout.
          */
-        private volatile boolean asking;
+        private volatile boolean timeoutStarted;
 
         private volatile long startedNanos;
 
@@ -269,7 +269,7 @@ final class Queries implements AutoCloseable {
             }
             MachineCode code = state.active();
             try {
-                return ask(
+                return runQuery(
                         machines.resolve(
                                 code,
                                 () -> opened.read(view -> view.machine().code().jar(Objects.requireNonNull(code)))),
@@ -280,10 +280,10 @@ final class Queries implements AutoCloseable {
             }
         }
 
-        private Outcome ask(StateMachine machine, QueryKeys opened, long revision) {
+        private Outcome runQuery(StateMachine machine, QueryKeys opened, long revision) {
             Thread.currentThread().setContextClassLoader(machine.getClass().getClassLoader());
             startedNanos = clock.nanoTime();
-            asking = true;
+            timeoutStarted = true;
             try {
                 Bytes result = Objects.requireNonNull(machine.query(call.query(), opened), "query returned null");
                 opened.checkBudget();
@@ -330,7 +330,7 @@ final class Queries implements AutoCloseable {
          * machine.
          */
         boolean isInitializing() {
-            return asking
+            return timeoutStarted
                     && clock.nanoTime() - call.queuedNanos() < MachineJar.LOAD_TIMEOUT.toNanos()
                     && Stream.of(stack())
                             .anyMatch(frame -> frame.getMethodName().equals("<clinit>")

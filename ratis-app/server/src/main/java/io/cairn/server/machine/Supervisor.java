@@ -60,7 +60,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
     private final Context peer;
     private final MachineJournal journal;
     private final MachineWorker worker;
-    private final MachineWorker patientWorker;
+    private final MachineWorker retryWorker;
     private final Clock clock;
     private final WarningThrottle waiting = new WarningThrottle();
     private volatile boolean stalled;
@@ -76,7 +76,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         this.peer = peer;
         this.journal = peer.journal();
         this.worker = new MachineWorker(limits);
-        this.patientWorker = new MachineWorker(limits.raised());
+        this.retryWorker = new MachineWorker(limits.raised());
         this.clock = clock;
     }
 
@@ -199,7 +199,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
         if (journal.deaths(index) <= DEATHS_MAX) {
             LOG.warn("a member has applied Raft log entry {}: running it again, with more time and stack", index);
             EntryAttempt<T> attempt = attempts.get();
-            if (run(patientWorker, index, attempt) == null) {
+            if (run(retryWorker, index, attempt) == null) {
                 journal.sync();
                 return attempt;
             }
@@ -295,12 +295,12 @@ final class Supervisor implements MachineDriver, AutoCloseable {
     void stop() {
         stopping = true;
         worker.stop();
-        patientWorker.stop();
+        retryWorker.stop();
     }
 
     @Override
     public void close() {
         stop();
-        CloseStack.inOrder(worker, patientWorker);
+        CloseStack.inOrder(worker, retryWorker);
     }
 }

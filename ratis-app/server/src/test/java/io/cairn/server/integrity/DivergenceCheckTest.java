@@ -193,7 +193,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldStopOnlyTheOutvotedPeerWithinTwoSecondsOfAnIdleCluster() throws IOException {
+    void shouldStopOnlyTheDivergedPeerWithinTwoSecondsOfAnIdleCluster() throws IOException {
         cluster(3, 0);
         diverge(2L);
         time.advance(PROMISED);
@@ -272,7 +272,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldRaiseTheAlarmInsteadOfLettingACopyAndItsSourceOutvoteAPeer() throws IOException {
+    void shouldRaiseTheAlarmInsteadOfLettingACopyAndItsSourceFormAMajority() throws IOException {
         cluster(3, 0);
         node(3).copySources.copying(1, Set.of(2L));
         diverge(1L);
@@ -286,7 +286,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldCountACopyWhoseSourceIsOutvoted() throws IOException {
+    void shouldCountACopyWhoseSourceHasDiverged() throws IOException {
         cluster(3, 0);
         node(3).copySources.copying(1, Set.of(1L));
         diverge(1L);
@@ -295,7 +295,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldWaitForFurtherWitnessesIfTheFirstMajorityHasACopy() throws IOException {
+    void shouldWaitForFurtherChecksumsIfTheFirstMajorityHasACopy() throws IOException {
         cluster(5, 0);
         node(3).copySources.copying(1, Set.of(2L));
         diverge(1L);
@@ -394,7 +394,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldReportTheFirstResultThatDiffersAndGoOnIfTheDataIsEqual() throws IOException {
+    void shouldReportTheFirstResultThatDiffersAndContinueIfTheDataIsEqual() throws IOException {
         cluster(3, 0);
         long first = runMachine(1L, 2L);
         write(PROMISED);
@@ -434,7 +434,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldRepairThePeerOnWhichTheMachineIsOutvoted() throws IOException {
+    void shouldRepairThePeerOnWhichTheMachineHasDiverged() throws IOException {
         cluster(3, 0);
         divergeByMachine(2L);
         time.advance(PROMISED);
@@ -452,7 +452,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldReportTheCommandOnTheOthersEvenIfTheOutvotedPeerStopsBeforeTheyAsk() throws IOException {
+    void shouldReportTheCommandOnTheOthersEvenIfTheDivergedPeerStopsBeforeTheyAsk() throws IOException {
         cluster(3, 0);
         node(2).silent = true;
         divergeByMachine(2L);

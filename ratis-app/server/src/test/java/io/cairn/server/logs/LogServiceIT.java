@@ -453,7 +453,7 @@ class LogServiceIT {
     }
 
     @Test
-    void shouldEndFollowersOnCancelAndOnShutdown() {
+    void shouldEndSubscribersOnCancelAndOnShutdown() {
         followEmpty(1, new Metadata()).call.cancel("gone", null);
         Await.until("no follower", () -> run.server.subscriptions.count() == 0);
 
@@ -463,7 +463,7 @@ class LogServiceIT {
     }
 
     @Test
-    void shouldRefuseOnlyTheFollowerThatIsOneTooMany() {
+    void shouldRejectOnlyTheSubscriberThatIsOneTooMany() {
         Following following = followEmpty(1, new Metadata());
         LongStream.range(1, MemoryPlan.DEFAULT.followers())
                 .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), Tenant.ADMIN, () -> {}));
@@ -595,7 +595,7 @@ class LogServiceIT {
     }
 
     @Test
-    void shouldEndAFollowerWhenThePermissionIsRevoked() {
+    void shouldEndASubscriberWhenThePermissionIsRevoked() {
         Following following = followEmpty(0, readerOfL());
 
         auth().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("root")))

@@ -86,15 +86,15 @@ class DivergenceResolverTest {
     void shouldWaitOnlySoLongForAMemberThatIsSilent() {
         DivergenceResolver divergenceResolver = divergenceResolver(true);
         assertEquals(List.of(), step(divergenceResolver, 10, 20, 0));
-        time.advance(DivergenceResolver.PATIENCE);
+        time.advance(DivergenceResolver.GRACE_PERIOD);
         assertEquals(List.of(Set.of(1L)), step(divergenceResolver, 10, 20, 0));
     }
 
     @Test
-    void shouldNotCostTheMajorityIfItCannotComeBackByItself() {
+    void shouldNotCostTheMajorityIfItCannotRestartAutomatically() {
         DivergenceResolver divergenceResolver = divergenceResolver(false);
         step(divergenceResolver, 10, 20, 0);
-        time.advance(DivergenceResolver.PATIENCE);
+        time.advance(DivergenceResolver.GRACE_PERIOD);
         assertEquals(List.of(), step(divergenceResolver, 10, 20, 0));
     }
 

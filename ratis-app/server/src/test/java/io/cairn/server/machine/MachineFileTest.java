@@ -110,7 +110,7 @@ class MachineFileTest {
     }
 
     @Test
-    void shouldRefuseAJarWithAnotherDigest() throws Exception {
+    void shouldRejectAJarWithAnotherDigest() throws Exception {
         MachineFile one = load("public class A" + BODY + "}");
         MachineFile other = load("public class A" + BODY + "int field; }");
         assertThrows(MachineFailure.class, () -> new CodeCache(null).get(one.code(), other::packed));
@@ -152,7 +152,7 @@ class MachineFileTest {
     }
 
     @Test
-    void shouldRefuseAJarThatIsTooLargeOnlyWithTheLibrariesThatAPeerAdds() throws Exception {
+    void shouldRejectAJarThatIsTooLargeOnlyWithTheLibrariesThatAPeerAdds() throws Exception {
         Map<String, byte[]> files =
                 MachineSource.compile("A.java", "public class A" + BODY + "io.cairn.json.JsonCodec<String> codec; }");
         files.put("libraries", new byte[MachineJar.BYTES_MAX - (1 << 20)]);
@@ -173,7 +173,7 @@ class MachineFileTest {
 
     /** If the JVM itself refused the allocation, a peer would exit. */
     @Test
-    void shouldRefuseAnAllocationThatDoesNotFitBeforeTheJvmDoes() throws Exception {
+    void shouldRejectAnAllocationThatDoesNotFitBeforeTheJvmDoes() throws Exception {
         List<String> allocations = List.of(
                 "new long[n]",
                 "new String[n]",

@@ -122,7 +122,7 @@ class QueriesTest {
     }
 
     @Test
-    void shouldTakeTheKeysOfARunawayAndRefuseTheSameQueryUntilItEnds() throws ExecutionException {
+    void shouldTakeTheKeysOfARunawayAndRejectTheSameQueryUntilItEnds() throws ExecutionException {
         abandon("ana", "slow");
 
         assertThrows(IllegalStateException.class, () -> started.get("slow").get(Bytes.utf8("key")));
@@ -132,7 +132,7 @@ class QueriesTest {
     }
 
     @Test
-    void shouldRefuseAClientWithFourRunaways() throws ExecutionException {
+    void shouldRejectAClientWithFourRunaways() throws ExecutionException {
         for (int i = 0; i < 4; i++) {
             abandon("ana", "slow" + i);
         }
@@ -142,7 +142,7 @@ class QueriesTest {
     }
 
     @Test
-    void shouldRefuseEveryClientWhileThereAre32Runaways() throws ExecutionException {
+    void shouldRejectEveryClientWhileThereAre32Runaways() throws ExecutionException {
         for (int i = 0; i < 32; i++) {
             abandon("user" + i, "slow" + i);
         }

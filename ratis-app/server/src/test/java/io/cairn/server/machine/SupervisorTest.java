@@ -179,7 +179,7 @@ class SupervisorTest {
 
     /** The call would end on this learner, which would then have data that the voters never get. */
     @Test
-    void shouldNotRunAnEntryOnALearnerThatTheVotersGoOnToSkip() throws Exception {
+    void shouldNotRunAnEntryOnALearnerThatTheVotersLaterSkip() throws Exception {
         voters = Set.of(2L, 3L);
         code = transaction -> transaction.put(Bytes.utf8("key"), Bytes.EMPTY);
         CompletableFuture<Outcome> outcome = submitInBackground();
@@ -331,7 +331,7 @@ class SupervisorTest {
     }
 
     @Test
-    void shouldRefuseAReplayWithAnotherEffect() throws Exception {
+    void shouldRejectAReplayWithAnotherEffect() throws Exception {
         code = transaction -> transaction.put(Bytes.utf8("key"), Bytes.utf8("deposit"));
         submit();
         start();
