@@ -110,9 +110,9 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
 
     private void requireSameEffect(long index, EntryAttempt.@Nullable Effects effects) {
         if (ranOwn && effects != null && history.contradicts(index, effects)) {
-            throw new FaultException(
-                    "in the replay, Raft log entry " + index
-                            + " has a different effect than it had on the peer; give the --state-machine that the peer ran last");
+            throw new FaultException("in the replay, Raft log entry " + index
+                    + " has a different effect than it had on the peer; give the"
+                    + " --state-machine that the peer ran last");
         }
     }
 

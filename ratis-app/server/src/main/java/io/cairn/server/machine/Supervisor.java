@@ -168,7 +168,8 @@ final class Supervisor implements MachineDriver, AutoCloseable {
             if (journal.contradicts(index, effects)) {
                 throw refuse("the state machine behaves differently in the replay: Raft log entry " + index
                         + ", which begins with " + effects.first()
-                        + ", has a different effect than it had before. Start this peer with the code that it ran last. If"
+                        + ", has a different effect than it had before. Start this peer with the code"
+                        + " that it ran last. If"
                         + " the code is the same, it is not deterministic: delete "
                         + journal.effectsFile() + " to accept the new effect");
             }

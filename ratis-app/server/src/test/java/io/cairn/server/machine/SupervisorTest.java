@@ -345,7 +345,7 @@ class SupervisorTest {
 
         assertThat(stopped.getNow(null))
                 .isInstanceOf(StartRefusedException.class)
-                .hasMessageContaining("Raft log entry 3, which begins with the command 'work', has another effect");
+                .hasMessageContaining("Raft log entry 3, which begins with the command 'work', has a different effect");
         assertEquals(INDEX - 1, member.store.lastEntry().index());
     }
 
