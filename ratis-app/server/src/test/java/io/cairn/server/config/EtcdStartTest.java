@@ -16,6 +16,8 @@ import java.util.Map;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** An etcd command line, environment or config file starts a peer. */
 final class EtcdStartTest {
@@ -276,6 +278,18 @@ final class EtcdStartTest {
                         .api()
                         .corruptionChecks());
         assertEquals(List.of("the feature gate LeaseCheckpoint (from ETCD_FEATURE_GATES) has no effect"), warnings);
+    }
+
+    /** A generated etcd configuration contains 0s, which is etcd's default, and that must not disable Cairn's daily check. */
+    @ParameterizedTest
+    @CsvSource({"0, 24", "0s, 24", "0h, 0"})
+    void shouldDisablePeriodicChecksOnlyWithZeroHours(String value, int hours) throws Exception {
+        assertEquals(
+                Duration.ofHours(hours),
+                read(Map.of(), "--corrupt-check-time=" + value)
+                        .api()
+                        .corruptionChecks()
+                        .interval());
     }
 
     @Test
