@@ -1,8 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
-  A peer logs to standard error. With -Dcairn.log.file=FILE, which start-cluster.sh sets, it logs to that file instead:
-  a new one at 16 MiB, at most four old ones (FILE.1 is the newest) beside it, so some 80 MiB in all. Written at once and
-  not through a queue, so that the line that explains a fail-stop is never lost.
+  A peer logs to standard error. With -Dcairn.log.file=FILE, which start-cluster.sh sets, it logs to that file instead.
+  The file is rotated at 16 MiB, and four old files are kept (FILE.1 is the newest), for about 80 MiB in total. Logging
+  is synchronous, so that the line that explains a fatal error is never lost.
 -->
 <configuration>
   <variable name="PATTERN" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{0} [%thread] %msg%n" />
@@ -38,7 +38,7 @@
     </else>
   </if>
 
-  <!-- Elections and role changes are worth a line each; otherwise Ratis logs only warnings and errors. -->
+  <!-- Ratis logs elections and role changes, and otherwise only warnings and errors. -->
   <logger name="org.apache.ratis" level="WARN" />
   <logger name="org.apache.ratis.server.impl.RoleInfo" level="INFO" />
 

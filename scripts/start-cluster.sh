@@ -1,16 +1,31 @@
 #!/usr/bin/env bash
-# Starts peers on loopback: start-cluster.sh [--state-machine=FILE] [--secure] [--from-etcd FILE [--exact]] [N | NAME...]
-# Builds if needed, then starts the peers that are not running yet: the first N of n1 to n5 (3 by default), or those
-# named. Waits until they are ready and shows the cluster. Safe to repeat. Data, logs and pids are in data/, or in
-# CAIRN_DATA. CAIRN_MEMORY_LIMIT=256MiB sets the memory of each peer.
-# --state-machine names a jar or a .java file with a state machine for the peers to run. Later starts remember it.
-# --secure creates a cluster with TLS, client certificates and users. Client credentials are written to data/tls.
-# --from-etcd creates a cluster from an etcd or Cairn snapshot written by 'etcdctl snapshot save FILE'. FILE may also be
-# the data directory of a stopped etcd.
-# --exact preserves revisions, so that 'scripts/cairn migrate' can follow the old cluster. Otherwise the revision is
-# bumped so that none is reused.
-# Peers that are not members of a running cluster yet are added: 'start-cluster.sh 5' grows three peers to five, and
-# 'stop-cluster.sh --remove n4 n5' shrinks them again.
+# Usage: start-cluster.sh [OPTION...] [N | NAME...]
+#
+# Starts a local cluster on the loopback interface. The script builds Cairn if necessary, starts the peers that are not
+# running, waits until they are ready, and prints the cluster's status. It is safe to run repeatedly.
+#
+# Select the first N of the peers n1 to n5, or name the peers. The default is the members of the existing cluster, or
+# three peers for a new cluster. A peer that is not yet a member is added to the running cluster.
+#
+# Options:
+#   --state-machine=FILE  Run the state machine in this jar or .java file. Later runs remember the file.
+#   --secure              Create the cluster with TLS, client certificates and authentication. The client
+#                         credentials are written to data/tls.
+#   --from-etcd FILE      Create the cluster from an etcd or Cairn snapshot that 'etcdctl snapshot save FILE' wrote,
+#                         or from the data directory of a stopped etcd.
+#   --exact               With --from-etcd, preserve revisions, so that 'scripts/cairn migrate' can follow the old
+#                         cluster. By default, the revision is increased so that no revision is reused.
+#   -h, --help            Print this help.
+#
+# Environment:
+#   CAIRN_DATA            The directory for data, log and pid files (default: data/).
+#   CAIRN_MEMORY_LIMIT    The memory limit of each peer, such as 256MiB.
+#
+# Examples:
+#   scripts/start-cluster.sh        # start three peers, or restart the stopped members
+#   scripts/start-cluster.sh n2     # start only n2
+#   scripts/start-cluster.sh 5      # grow to five peers ('stop-cluster.sh --remove n4 n5' undoes this)
+#   scripts/start-cluster.sh --state-machine=conf/examples/Bank.java
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -21,7 +36,7 @@ source "$CAIRN_HOME/scripts/lib/peers.sh"
 # shellcheck source=lib/lock.sh
 source "$CAIRN_HOME/scripts/lib/lock.sh"
 
-# Talk to the local peers, whatever cluster the caller's environment points to.
+# Always connect to the local peers, even if the caller's environment points to another cluster.
 unset CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
 
 readonly DEFAULT_PEERS=3
@@ -29,7 +44,7 @@ readonly MAX_PEERS=5
 readonly PROGRESS_SECONDS=5
 readonly MACHINE_FILE=$CAIRN_DATA/state-machine
 
-# Sets names from the arguments; empty if they select no peers.
+# Parses the arguments. Leaves names empty if they select no peers.
 read_arguments() {
   names=()
   secure=
@@ -83,12 +98,12 @@ select_machine() {
   local name
   if [[ -z $machine ]]; then
     [[ ! -r $MACHINE_FILE ]] || machine=$(<"$MACHINE_FILE")
-    # The cluster keeps the code, but a wiped or new peer would refuse to start with a file that is gone.
+    # The cluster keeps the code, but a wiped or new peer would fail to start if the file no longer exists.
     [[ -f $machine ]] || machine=
   else
     for name in "${names[@]}"; do
       [[ " ${missing[*]} " == *" $name "* ]] \
-        || warn "$name is running and keeps what it was started with; to change that: scripts/stop-cluster.sh $name, and repeat this"
+        || warn "$name is already running and keeps its state machine; to change it, run 'scripts/stop-cluster.sh $name' and repeat this command"
     done
   fi
   machine_flags=(${machine:+"--state-machine=$machine"})
@@ -129,9 +144,9 @@ peer_url() { local_url "$(peer_port "$1")"; }
 bootstrap_cluster() {
   local name
   if [[ -e $INITIAL_CLUSTER ]]; then
-    [[ -z $snapshot ]] || die "there is a cluster in $CAIRN_DATA already; to create another one: \
+    [[ -z $snapshot ]] || die "$CAIRN_DATA already contains a cluster; to create another one, run: \
 scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --from-etcd $snapshot${restore_flags[*]:+ --exact}" 2
-    [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was created without TLS; to create another one: \
+    [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was created without TLS; to create another one, run: \
 scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --secure" 2
     for name in "${names[@]}"; do
       is_initial_member "$name" || [[ -d $CAIRN_DATA/$name ]] || add_member "$name"
@@ -169,19 +184,20 @@ pairs() {
   (IFS=, && printf '%s\n' "${pairs[*]}")
 }
 
-# add_member NAME: unless it has been added by hand.
+# add_member NAME: adds the peer to the running cluster, unless it was already added manually.
 add_member() {
   local url members
   url=$(peer_url "$1")
   members=$(is_running && "$CAIRN_HOME/scripts/cairn" member list 2>/dev/null) \
-    || die "$1 cannot join the cluster in $CAIRN_DATA, which does not respond; start that first: scripts/start-cluster.sh" 2
+    || die "$1 cannot join the cluster in $CAIRN_DATA, which does not respond; start the cluster first with scripts/start-cluster.sh" 2
   if [[ $members != *"$url"* ]]; then
     "$CAIRN_HOME/scripts/cairn" member add "$1" --peer-urls="$url" >/dev/null
     say "added $1 to the cluster"
   fi
 }
 
-# True if the peer has no cluster in its data directory, while the cluster was already running without it. It may have been added again.
+# Succeeds if the peer's data directory does not belong to a cluster yet, but other members are already running. Such a
+# peer must join instead of bootstrapping, because it may have been removed and added again.
 returns_empty() {
   local name
   [[ ! -e $CAIRN_DATA/$1/identity ]] || grep -qx phase=NEW "$CAIRN_DATA/$1/identity" || return 1
@@ -228,7 +244,7 @@ wait_until_ready() {
   done
 }
 
-# What the peers that were just started found on their disks, or fetched from the others.
+# Prints the log line in which each newly started peer reports how it recovered its data.
 print_recoveries() {
   local name
   for name in "${missing[@]}"; do
@@ -258,7 +274,7 @@ TEXT
 print_secure_next_steps() {
   cat <<TEXT
 
-Try (your certificate makes you Cairn's user root):
+Try (your client certificate authenticates you as root):
   scripts/cairn put greeting hello       # finds the certificates automatically
   etcdctl --endpoints=https://127.0.0.1:$(client_port "$first") --cacert=$dir/tls/ca.pem \\
     --cert=$dir/tls/client.pem --key=$dir/tls/client.key get greeting
@@ -311,12 +327,13 @@ for name in "${missing[@]}"; do
   await_process "$name"
   say "started $name, client port $(client_port "$name"), log ${CAIRN_DATA/#"$PWD"\//}/$name.log"
 done
-# Every peer now has a valid pid. Release the lock: they may be waiting for a peer from another start.
+# Every peer now has a valid pid. Release the lock, because these peers may be waiting for a peer that another run of
+# this script has yet to start.
 release_lock
 wait_until_ready
 [[ -z $existed ]] || print_recoveries
 [[ -z $machine ]] || printf '%s\n' "$machine" >"$MACHINE_FILE"
 ! is_secure || enable_users
 # Status may fail because another peer is down. The peers started here were confirmed ready above.
-"$CAIRN_HOME/scripts/cairn" status -w table || [[ -z $snapshot ]] || say "If users came with the snapshot, log in to see it: scripts/cairn --user=NAME status"
+"$CAIRN_HOME/scripts/cairn" status -w table || [[ -z $snapshot ]] || say "If the snapshot has authentication enabled, log in to see the status: scripts/cairn --user=NAME status"
 [[ -n $existed ]] || print_next_steps

@@ -1,10 +1,19 @@
 #!/usr/bin/env bash
-# Runs one peer in the foreground. All flags except --supervise go to the peer: start-peer.sh --help
-#   --supervise      restart the peer after a fail-stop, at once and then backing off from 1 s to 30 s; on a full disk, retry until
-#                    there is space. No restart after a clean stop, a kill, invalid settings, or removal from
-#                    the cluster
-#   CAIRN_JAVA_OPTS  extra JVM flags; for more or less memory, use --memory-limit
-#   CAIRN_GC         the JVM flags that select and tune the garbage collector
+# Usage: start-peer.sh [--supervise] [FLAG...]
+#
+# Runs one peer in the foreground. All flags except --supervise are passed to the peer. 'start-peer.sh --help' lists them.
+#
+# Options:
+#   --supervise      Restart the peer after a fatal error. The first restart is immediate, and later ones back off
+#                    from 1 s to 30 s. If the disk is full, retry until there is space. The peer is not restarted after
+#                    a graceful shutdown, a kill, invalid settings, or its removal from the cluster.
+#
+# Environment:
+#   CAIRN_JAVA_OPTS  Additional JVM flags. To change the amount of memory, use --memory-limit instead.
+#   CAIRN_GC         JVM flags that replace the default garbage collector flags.
+#
+# Example:
+#   scripts/start-peer.sh --supervise --config-file=conf/peer.properties
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -17,9 +26,9 @@ readonly HEALTHY_SECONDS=60
 readonly EXIT_INVALID_SETTINGS=2
 readonly EXIT_REMOVED=4
 readonly EXIT_DISK_FULL=5
-# 128 + the signal: INT, KILL, TERM. A crash of the JVM itself (ABRT, SEGV) is not among them.
-# A killed peer is not restarted, because the operator may be about to delete its directory. The kernel's out-of-memory killer
-# looks the same, so use a service manager to restart a peer in that case.
+# The exit codes after SIGINT, SIGKILL and SIGTERM (128 + the signal). A JVM crash (SIGABRT, SIGSEGV) is not included. A
+# killed peer is not restarted, because the operator may be about to delete its directory. A kill by the kernel's
+# out-of-memory killer looks the same, so use a service manager to restart a peer in that case.
 readonly EXITS_KILLED=" 130 137 143 "
 
 supervise=${CAIRN_SUPERVISE:-}

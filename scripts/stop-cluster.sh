@@ -1,7 +1,21 @@
 #!/usr/bin/env bash
-# Stops local peers: stop-cluster.sh [NAME...] [--purge | --remove]
-# Stops all peers if none is named. Each hands over leadership, takes a snapshot and exits. --purge then permanently
-# deletes their data and logs. --remove does that too, after it has removed the named peers from the running cluster.
+# Usage: stop-cluster.sh [NAME...] [--purge | --remove]
+#
+# Stops the named local peers, or all of them. Each peer transfers leadership if it is the leader, takes a snapshot and
+# exits.
+#
+# Options:
+#   --purge     Also delete the peers' data and log files permanently.
+#   --remove    Remove the named peers from the running cluster, then stop and purge them.
+#   -h, --help  Print this help.
+#
+# Environment:
+#   CAIRN_DATA  The directory that start-cluster.sh used (default: data/).
+#
+# Examples:
+#   scripts/stop-cluster.sh                   # stop all peers and keep their data
+#   scripts/stop-cluster.sh --purge           # delete the whole cluster
+#   scripts/stop-cluster.sh --remove n4 n5    # shrink the cluster from five peers to three
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -10,7 +24,7 @@ source "$CAIRN_HOME/scripts/lib/lock.sh"
 # shellcheck source=lib/tls.sh
 source "$CAIRN_HOME/scripts/lib/tls.sh"
 
-# A clean stop hands over leadership and takes a snapshot; that has its own, shorter deadline in the peer.
+# A graceful shutdown transfers leadership and takes a snapshot. The peer has its own, shorter deadline for that.
 readonly STOP_SECONDS=30
 
 # A removed initial member cannot bootstrap again; it must join like any other peer.
@@ -21,15 +35,16 @@ forget_initial_member() {
   fi
 }
 
-# CAIRN_DATA may name a directory that holds other things, so only what a peer or start-cluster.sh made is deleted.
+# Succeeds if the directory is safe to delete. CAIRN_DATA may contain unrelated files, so only those that a peer or
+# start-cluster.sh created are deleted.
 is_peer_data() {
   [[ ! -e $1 || -f $1/identity ]] || [[ -d $1 && -z $(find -H "$1" -mindepth 1 ! -name lock ! -name identity.tmp ! -name lost+found -print -quit) ]]
 }
 
-# Talks to the local peers, whatever cluster the caller's environment points to.
+# Runs the CLI against the local peers, even if the caller's environment points to another cluster.
 cairn() { env -u CAIRN_ENDPOINTS -u CAIRN_USER -u CAIRN_CACERT -u CAIRN_CERT -u CAIRN_KEY "$CAIRN_HOME/scripts/cairn" "$@"; }
 
-# Ends the script if the cluster refuses, before any data is deleted.
+# Removes the named peers from the cluster. If the cluster rejects that, the script exits before it deletes any data.
 remove_members() {
   local name members
   is_running || die "the cluster in $CAIRN_DATA is not running, so no member can be removed" 2
@@ -72,7 +87,7 @@ for word in "$@"; do
       ;;
   esac
 done
-[[ -z $remove || ${#names[@]} -gt 0 ]] || die "--remove needs the names of the peers" 2
+[[ -z $remove || ${#names[@]} -gt 0 ]] || die "--remove requires the names of the peers to remove" 2
 [[ ! -d $CAIRN_DATA ]] || acquire_lock
 [[ -z $remove ]] || remove_members
 if ((${#names[@]} == 0)); then

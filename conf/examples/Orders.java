@@ -73,7 +73,7 @@ public final class Orders {
         }
     }
 
-    /** The worker: an invoice and an event for each new order. */
+    /** The billing worker. Writes an invoice and a Billed event for each new order. */
     private static List<Op> bill(List<LogRecord> events) {
         List<Op> writes = new ArrayList<>();
         for (LogRecord event : events) {
@@ -85,7 +85,7 @@ public final class Orders {
         return writes;
     }
 
-    /** The projection: one key with the totals of all orders. */
+    /** The projection. Updates one key that holds the totals of all orders. */
     private static List<Op> project(List<LogRecord> events) {
         Totals totals = client.kv().typed(TOTALS).get("totals").orElse(new Totals(0, 0, 0));
         for (LogRecord event : events) {
@@ -94,7 +94,7 @@ public final class Orders {
         return List.of(Op.put("totals", totals, TOTALS));
     }
 
-    /** Positions make every order safe to repeat, also one whose response was lost, as in a restore. */
+    /** The expected position makes an order safe to retry even if its response was lost, for example in a restore. */
     private static boolean isRetryable(CairnException e) {
         return e.isTransient() || e.kind() == CairnException.Kind.RESPONSE_LOST;
     }

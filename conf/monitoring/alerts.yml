@@ -1,7 +1,11 @@
-# Alert rules for Prometheus. The peers of a cluster share the label job, and on Kubernetes also namespace.
-# "and cairn_ready" keeps a rule with etcd's metric names away from an etcd that the same Prometheus scrapes.
-# Each peer judges its own health, as `cairn doctor` and the page show it, and exports the result as cairn_finding. What is overdue
-# counts only if all peers find so, because one that lags may not know of the latest backup or check. A peer that abstains exports NaN.
+# Prometheus alert rules for Cairn. The peers of a cluster must share the label job, and on Kubernetes also namespace.
+#
+# Rules that use etcd's metric names include "and cairn_ready", so that they do not fire for an etcd cluster that the
+# same Prometheus scrapes.
+#
+# Each peer evaluates its own health and exports the result as cairn_finding. `cairn doctor` and the status page show
+# the same findings. An alert about an overdue backup or check fires only if all peers report it, because a lagging peer
+# may not know of the latest one. A peer that abstains exports NaN.
 groups:
   - name: cairn
     rules:
@@ -26,7 +30,7 @@ groups:
         for: 10m
         labels: {severity: critical}
         annotations:
-          summary: "Writes to {{ $labels.job }} stop when one more peer fails."
+          summary: "{{ $labels.job }} loses its quorum if one more voter fails."
           runbook: docs/reference/alerts.md#cairnnofailuretolerated
 
       - alert: CairnMemberOutOfSync
@@ -34,7 +38,7 @@ groups:
         for: 10m
         labels: {severity: warning}
         annotations:
-          summary: "A member led by {{ $labels.instance }} cannot take new entries."
+          summary: "A member led by {{ $labels.instance }} cannot accept new entries."
           runbook: docs/reference/alerts.md#cairnmemberoutofsync
 
       - alert: CairnDiskStalled
@@ -147,7 +151,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.instance }} has repaired damaged data; check its disk and memory."
+          summary: "{{ $labels.instance }} has repaired corrupt data. Check its disk and memory."
           runbook: docs/reference/alerts.md#cairnpeerrepaired
 
       - alert: CairnMachineSuspended
@@ -163,7 +167,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} applies nothing, because its state machine has stalled."
+          summary: "{{ $labels.instance }} is not applying entries, because its state machine has stalled."
           runbook: docs/reference/alerts.md#cairnmachinestalled
 
       - alert: CairnMachineNondeterministic
@@ -187,7 +191,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The time of {{ $labels.job }} stands still, so timers and retention by age wait."
+          summary: "The cluster time of {{ $labels.job }} has stalled, so timers and retention by age are delayed."
           runbook: docs/reference/alerts.md#cairntimestandsstill
 
       - alert: CairnOverdueHeld
@@ -195,7 +199,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "{{ $labels.job }} has held back overdue records or timers since it was restored."
+          summary: "Overdue timers or retention of {{ $labels.job }} have been paused since a restore."
           runbook: docs/reference/alerts.md#cairnoverdueheld
 
       - alert: CairnCursorNeedsReset
@@ -211,7 +215,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "{{ $labels.instance }} has damaged data, and no other member to repair it from."
+          summary: "{{ $labels.instance }} has corrupt data and no other member to repair it from."
           runbook: docs/reference/alerts.md#cairnstoredamaged
 
       - alert: CairnCheckOverdue
@@ -219,7 +223,7 @@ groups:
         for: 3h
         labels: {severity: warning}
         annotations:
-          summary: "The data of {{ $labels.job }} has not been checked completely for two intervals."
+          summary: "The data of {{ $labels.job }} has had no full check for two intervals."
           runbook: docs/reference/alerts.md#cairncheckoverdue
 
       - alert: CairnDataDisputed
@@ -227,7 +231,7 @@ groups:
         for: 1m
         labels: {severity: critical}
         annotations:
-          summary: "Peers of {{ $labels.job }} have different data, so writes are refused."
+          summary: "Peers of {{ $labels.job }} have different data, so writes are rejected."
           runbook: docs/reference/alerts.md#cairndatadisputed
 
       - alert: CairnCertificateExpiring

@@ -6,7 +6,7 @@ readonly CAIRN_HOME
 readonly OLDEST_JDK=17
 readonly LOCAL_PEERS="n1 n2 n3 n4 n5"
 
-# In an unpacked distribution everything is beside this directory; in a checkout Maven puts it together.
+# An unpacked distribution has lib/ at its top level. In a checkout, Maven assembles the distribution under target/.
 if [[ -d $CAIRN_HOME/lib ]]; then
   CAIRN_DIST=$CAIRN_HOME
 else
@@ -37,7 +37,8 @@ help_of() { awk 'NR > 1 { if (!/^#/) exit; sub(/^# ?/, ""); print }' "$1"; }
 
 # ---- Java ----
 
-# The major version of the Java in a directory, or 0. Reading its release file is faster than starting it.
+# java_major HOME: prints the major version of a Java installation, or 0. Reading its release file is faster than
+# starting it.
 java_major() {
   local home=$1 version=
   if [[ -r $home/release ]]; then
@@ -62,14 +63,14 @@ java_homes() {
   done
 }
 
-# Sets JAVA_HOME and JAVA_MAJOR to the newest suitable Java. An existing JAVA_HOME takes precedence.
-# find_java java|javac: javac when something must be compiled.
+# find_java java|javac: sets JAVA_HOME and JAVA_MAJOR to the newest Java that has this tool. An existing JAVA_HOME takes
+# precedence.
 find_java() {
   local tool=$1 home major
   if [[ -n ${JAVA_HOME:-} ]]; then
     [[ -x $JAVA_HOME/bin/$tool ]] || die "JAVA_HOME is $JAVA_HOME, but there is no bin/$tool in it; point it to a JDK $OLDEST_JDK or newer"
     JAVA_MAJOR=$(java_major "$JAVA_HOME")
-    ((JAVA_MAJOR >= OLDEST_JDK)) || die "JAVA_HOME is $JAVA_HOME, a Java $JAVA_MAJOR; point it to a JDK $OLDEST_JDK or newer, or unset it"
+    ((JAVA_MAJOR >= OLDEST_JDK)) || die "JAVA_HOME is $JAVA_HOME, which is Java $JAVA_MAJOR; point it to a JDK $OLDEST_JDK or newer, or unset it"
     return
   fi
   JAVA_MAJOR=0
@@ -94,9 +95,10 @@ class_archives() {
   CLI_ARCHIVE=$CAIRN_DIST/cairn-cli-${PEER_ARCHIVE##*-}
 }
 
-# is_current ARCHIVE [JARS]: true if no jar was replaced since the archive was created. Java 25 does not check, and would run
-# stale classes. Uses the inode change time: size proves nothing, and our jars have a fixed mtime. Native libraries
-# are not in the archive, and `perf record` changes that time of theirs by linking them into its cache.
+# is_current ARCHIVE [JARS]: succeeds if no jar was replaced since the archive was created. Java 25 does not check this,
+# and would run stale classes. The test uses the inode change time, because a changed jar can have the same size and
+# Cairn's jars have a fixed mtime. Native libraries are skipped: they are not in the archive, and `perf record` updates
+# their change time when it links them into its cache.
 is_current() {
   [[ -r $1 && -z $(find "${2:-$CAIRN_DIST/lib}" -name native -prune -o -newercm "$1" -print -quit) ]]
 }
@@ -232,10 +234,10 @@ stop_peer() {
   fi
 }
 
-# True if the peer has learned that it was removed, and so has no cluster to return to.
+# Succeeds if the peer has recorded that it was removed from its cluster.
 was_removed() { grep -qx 'phase=REMOVED' "$CAIRN_DATA/$1/identity" 2>/dev/null; }
 
-# The peers that have ever been started here, one per line.
+# Prints the peers that have a data directory or a pid file in CAIRN_DATA, one per line.
 local_peers() {
   local name
   for name in $LOCAL_PEERS; do
@@ -245,7 +247,8 @@ local_peers() {
   done
 }
 
-# Whether a peer of this cluster is running. Otherwise, whatever responds on its ports is another cluster.
+# Succeeds if a peer of this cluster is running. If none is, a process that responds on its ports belongs to another
+# cluster.
 is_running() {
   local name
   for name in $(local_peers); do

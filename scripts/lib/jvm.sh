@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The flags of Cairn's JVMs: the same in a checkout, a package and the image. Sourced; needs JAVA_MAJOR, and no program but bash.
+# Defines the JVM flags for a checkout, the packages and the image. Source this file. It requires JAVA_MAJOR, and runs
+# no external programs.
 
 # shellcheck disable=SC2034 # used by the scripts that source this
 readonly PEER_CLASS=io.cairn.server.PeerMain CLI_CLASS=io.cairn.cli.Cairn
@@ -7,38 +8,43 @@ readonly PEER_CLASS=io.cairn.server.PeerMain CLI_CLASS=io.cairn.cli.Cairn
 # shellcheck source=memory.sh
 source "${BASH_SOURCE[0]%/*}/memory.sh"
 
-# docs/internals/decisions.md lists what else was tried.
-# G1 frees old log entries without a full collection. The heap grows under load, so that large entries die young.
-# An entry of up to 2 MiB needs no region of its own, which only a marking cycle would free.
-# A peer has no classes to unload, and looking for them makes each of the frequent marking cycles pause for 15 ms instead of 1.
-# With the default of 40% free, a small heap stays so full that one marking cycle follows another.
-# A peer changes few old objects, so it needs no refinement thread, which would wake 15 times per second even when the peer is idle.
+# The garbage collector's flags. docs/internals/decisions.md lists the alternatives that were measured.
+# G1 frees old Raft log entries without a full collection. The heap grows under load, so that large entries are
+# collected in the young generation.
+# With 4 MiB regions, an entry of up to 2 MiB is not a humongous object, which only a marking cycle would free.
+# A peer has no classes to unload, and searching for them lengthens each marking pause from 1 ms to 15 ms.
+# With the default of 40% free, a small heap stays so full that marking cycles run continuously.
+# A peer modifies few old objects, so it needs no refinement thread, which would wake 15 times per second even when the
+# peer is idle.
 readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:-ClassUnloadingWithConcurrentMark -XX:MinHeapFreeRatio=65 -XX:G1ConcRefinementThreads=0'
 # In a small heap a full collection is short, and G1 would round each large value up to whole regions.
 readonly SMALL_GC='-XX:+UseSerialGC -XX:MaxNewSize=16m'
-# Shallow inlining cuts the CPU time of the optimizing compiler (C2), which competes with requests after every start.
+# Shallow inlining cuts the CPU time of the optimizing compiler (C2), which competes with requests after each startup.
 readonly INLINING=(-XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800)
-# The optimizing compiler starts at ten times its usual thresholds, so that it leaves the code of a start alone.
+# Raises the optimizing compiler's thresholds tenfold, so that it does not compile code that runs only at startup.
 readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
   -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
 # The JDK uses the processor's AES and SHA instructions only in optimized code. With the quick compiler alone, AES-GCM ran at 7 MB/s instead
 # of 380 MB/s, and SHA-256 at a quarter of its speed.
 readonly EARLY_CRYPTOGRAPHY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{com.sun.crypto,sun.security}'.provider.*::*,0.01')
-# With an archive of Java 25, the quick compiler (C1) omits the slow profiling code for each method that the archive lists. It compiles
-# such a method after 512 calls instead of 128, which halves its work during a start. It begins to profile it after 2,048 calls, so the
-# optimizing compiler need not be delayed, except for the loops of a start. Profiling later makes a start faster, but leaves the code
-# that runs once for each entry slow for minutes.
-# The archive is mapped at its own address, so that its pages stay clean. Two flags are diagnostic, and other versions may not have them.
-# Do not add a CompileCommand: the JVM matches its patterns against every queued method before each compilation, which doubled C1's work.
+# With a Java 25 AOT cache, the quick compiler (C1) omits the slow profiling code for each method that the cache lists.
+# It compiles such a method after 512 calls instead of 128, which halves its work at startup. Profiling begins after
+# 2,048 calls, so the optimizing compiler needs no further delay, except for loops that run at startup. Later profiling
+# would speed up startup, but would leave the code that runs once per entry slow for minutes.
+# The cache is mapped at its preferred address, so that its pages stay clean. Two flags are diagnostic, and other Java
+# versions may not have them.
+# Do not add a CompileCommand. The JVM matches its patterns against every queued method before each compilation, which
+# doubled C1's work.
 readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2ProfileDelayFactor=10
   -XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=600 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000
   -XX:ArchiveRelocationMode=0)
 
-# For the run that records the archive, from Java 25 on. A method that was compiled in that run is compiled early in later ones, and
-# spared the slow profiling code until it has become hot. So the run compiles all that it calls often, and optimizes nothing:
-# later starts would repeat that at once, when they can least afford it.
+# Flags for the training run that records the AOT cache on Java 25 and later. A method that was compiled in that run is
+# compiled early in later runs, and has no slow profiling code until it is hot. The training run therefore compiles all
+# frequently called methods with C1 and none with C2. Later runs would repeat C2's work at startup, when CPU time is
+# scarcest.
 readonly NEVER=2000000000
-# Code that runs once for each request is recorded after a fifth as many calls.
+# The scaling of 0.2 records code that runs once per request after a fifth of the usual number of calls.
 readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2'
   -XX:Tier4{Invocation,MinInvocation,Compile,BackEdge}Threshold="$NEVER")
@@ -46,19 +52,21 @@ readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThresh
 # A Java agent or remote JMX adds its module, and the JVM drops an archive that was created with other modules.
 readonly AGENT_MODULES=--add-modules=java.instrument,jdk.management.agent
 
-# What a start would otherwise search for in every jar, load for a profiler that is not there, and generate for each reflective call.
+# Speeds up startup. The JVM does not search every jar for an SLF4J provider, load Netty's Flight Recorder events, or
+# generate classes for reflective calls.
 readonly QUICK_START=(-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN
   -Dio.netty.jfr.enabled=false -Djdk.reflect.useNativeAccessorOnly=true)
 # Netty would record a stack trace for one buffer in 128.
 readonly NO_LEAK_DETECTION=-Dio.netty.leakDetection.level=disabled
 
-# Sets QUIET_FLAGS: from 24 on, what Netty and Maven do with Unsafe is warned about unless it is allowed.
+# Sets QUIET_FLAGS. Java 24 and later warn about the use of Unsafe by Netty and Maven unless it is explicitly allowed.
 quiet_jvm_flags() {
   QUIET_FLAGS=()
   ((JAVA_MAJOR < 24)) || QUIET_FLAGS=(--sun-misc-unsafe-memory-access=allow)
 }
 
-# Sets PEER_FLAGS: the same, and permission for the native library of RocksDB and for one write to a final field (docs/internals/ratis.md).
+# Sets PEER_FLAGS to QUIET_FLAGS plus the permissions for RocksDB's native library and for one write to a final field
+# (see docs/internals/ratis.md).
 peer_jvm_flags() {
   quiet_jvm_flags
   PEER_FLAGS=("${QUIET_FLAGS[@]}")
@@ -82,8 +90,8 @@ class_archive() {
   fi
 }
 
-# peer_jvm HOME DIST ARCHIVE ARGUMENT...: sets PEER_JVM for a peer with these arguments, all flags but the class path. HOME has conf/,
-# DIST has lib/.
+# peer_jvm HOME DIST ARCHIVE ARGUMENT...: sets PEER_JVM to all JVM flags, except the class path, for a peer with these
+# arguments. HOME contains conf/, and DIST contains lib/.
 peer_jvm() {
   local archive more gc=$DEFAULT_GC jit=("${LATE_OPTIMIZER[@]}") trim=()
   memory_limit "${@:4}"
@@ -120,10 +128,12 @@ encrypts_bulk_data() {
   [[ $words =~ $bulk || ($words == *" append "* && (-p /dev/stdin || -f /dev/stdin)) ]]
 }
 
-# cli_jvm HOME DIST ARCHIVE ARGUMENT...: sets CLI_JVM for a command with these arguments, all flags but the class path.
-# A command is too short-lived for the optimizing compiler, unless it encrypts bulk data. The class archive saves most of its startup time.
-# Only the benchmark and the commands that open a store load native libraries. Without an archive, the others are not given native
-# access, which would prevent the JVM from using its default archive. With one, all commands need the flags that it was created with.
+# cli_jvm HOME DIST ARCHIVE ARGUMENT...: sets CLI_JVM to all JVM flags, except the class path, for a command.
+# A command is too short-lived for the optimizing compiler, unless it encrypts bulk data. The class archive saves most
+# of its startup time.
+# Only the benchmark and the commands that open a store load native libraries. Without an archive, the other commands
+# get no native access, because that flag would prevent the JVM from using its default archive. With an archive, all
+# commands need the flags that it was created with.
 cli_jvm() {
   local home=$1 dist=$2 archive more jit=(-XX:TieredStopAtLevel=1)
   class_archive "$3"

@@ -2,7 +2,7 @@
 # Serializes starts and stops in a data directory: concurrent ones would treat each other's pids as stale. Sourced after
 # common.sh.
 
-# A start builds and prepares under the lock, which takes a slow machine minutes the first time.
+# start-cluster.sh holds the lock while it builds Cairn and its class archives, which can take minutes the first time.
 readonly LOCK_SECONDS=600
 readonly LOCK_FILE=$CAIRN_DATA/.lock
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Derives the JVM's flags from --memory-limit. The peer budgets the rest itself (MemoryPlan), and
-# validates the limit. Sourced; needs no program but bash.
+# Derives the JVM flags from --memory-limit. The peer validates the limit and divides the remaining memory (see
+# MemoryPlan). Source this file. It runs no external programs.
 
 readonly MEMORY_MIN_MIB=256 MEMORY_DEFAULT_MIB=1024
 # Below this, the JVM runs without G1 and the optimizing compiler, whose own memory would not fit.
@@ -8,7 +8,8 @@ readonly MEMORY_SMALL_MIB=512
 # A larger heap would need wider pointers, and could not use the class archive.
 readonly HEAP_MAX_MIB=30720
 
-# setting KEY ARGUMENT...: sets SETTING to what a peer with these arguments reads for this key; empty for the default.
+# setting KEY ARGUMENT...: sets SETTING to the value that a peer with these arguments would read for the key, from its
+# flags, the environment or its configuration file. SETTING is empty if the default applies.
 setting() {
   local key=$1 variable=${1^^} line
   variable=${variable//-/_}
@@ -31,8 +32,9 @@ setting() {
   done <"$file"
 }
 
-# cgroup_memory ROOT: sets CGROUP_BYTES to the lowest limit of this process's cgroup and its ancestors; empty without one.
-# In a container the path may be the host's, while only its last part is mounted: then the search finds the limit at the top.
+# cgroup_memory ROOT: sets CGROUP_BYTES to the lowest memory limit of this process's cgroup and its ancestors, or to
+# empty if there is no limit. A container may see the host's cgroup path although only its own cgroup is mounted. The
+# search then finds the limit at the root of the mount.
 cgroup_memory() {
   local root=$1 controllers path file bytes
   CGROUP_BYTES=
@@ -76,19 +78,21 @@ memory_limit() {
 memory_flags() {
   local heap=$(((MEMORY_MIB - 64) / 2))
   ((heap <= HEAP_MAX_MIB)) || heap=$HEAP_MAX_MIB
-  # The budgets bound direct memory far below this. Netty keeps a chunk of 2 MiB in each arena, and by default has two arenas per core.
+  # The peer's own budgets keep direct memory far below this maximum. Netty keeps a 2 MiB chunk in each arena, and by
+  # default has two arenas per core.
   MEMORY_FLAGS=(-Xms48m "-Xmx${heap}m" "-XX:MaxDirectMemorySize=$((MEMORY_MIB - heap))m"
     "-Dio.netty.allocator.numDirectArenas=$((MEMORY_MIB / MEMORY_MIN_MIB))")
-  # Memory that was freed in one of glibc's arenas is of no use to the others, and by default it has eight per core.
+  # glibc cannot reuse memory that was freed in one arena for another, and by default it has eight arenas per core.
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-$((MEMORY_MIB / 128))}
   if ((MEMORY_MIB < MEMORY_SMALL_MIB)); then
     MEMORY_FLAGS+=(-XX:TieredStopAtLevel=1)
-    # Otherwise glibc learns to keep freed blocks of the size of large values.
+    # Without a fixed threshold, glibc raises it dynamically and then retains the freed blocks of large values.
     export MALLOC_MMAP_THRESHOLD_=131072
   fi
 }
 
-# share_memory PEERS: if nothing sets their limit, keeps peers that run in one cgroup from each taking all of it.
+# share_memory PEERS: divides the cgroup's memory limit among the local peers, unless a limit is configured. Otherwise
+# each peer would size itself for the whole cgroup.
 share_memory() {
   # shellcheck disable=SC2119 # local peers get the limit from variables only
   memory_limit

@@ -8,7 +8,7 @@ readonly INITIAL_CLUSTER=$CAIRN_DATA/cluster
 readonly READY_SECONDS=120
 declare -A starting=()
 
-# The names of the initial members, one per line; nothing if there is no cluster here.
+# Prints the names of the initial members, one per line, or nothing if CAIRN_DATA has no cluster.
 initial_members() {
   [[ -r $INITIAL_CLUSTER ]] || return 0
   tr ',' '\n' <"$INITIAL_CLUSTER" | sed -n 's/=.*//p'

@@ -1,7 +1,8 @@
 # shellcheck shell=bash
 # Finds and probes local listening ports. Sourced after common.sh. Needs no curl, ss or root.
 
-# A killed peer can keep its ports for a moment after it looks gone. A port that is really taken is reported after this long.
+# A killed peer can keep its ports briefly after its process disappears. A port is reported as taken only after this
+# many seconds.
 PORT_RELEASE_SECONDS=5
 
 # http_ok PORT PATH: whether a GET returns 200 within two seconds.
@@ -17,7 +18,7 @@ http_ok() {
   [[ $status == "HTTP/1."[01]" 200"* ]]
 }
 
-# The inodes of sockets that listen on a port.
+# listening_inodes PORT: prints the inodes of the sockets that listen on the port.
 listening_inodes() {
   local hex
   printf -v hex '%04X' "$1"
@@ -31,7 +32,7 @@ socket_owner() {
   [[ -z $pid ]] || printf 'pid %s (%s)' "$pid" "$(cat "/proc/$pid/comm" 2>/dev/null)"
 }
 
-# require_free_port PORT NAME
+# require_free_port PORT NAME: exits with an error if another process listens on a port that the peer NAME needs.
 require_free_port() {
   local inode holder deadline=$((SECONDS + PORT_RELEASE_SECONDS))
   while inode=$(listening_inodes "$1" | sed -n 1p) && [[ -n $inode ]]; do

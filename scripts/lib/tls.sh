@@ -17,7 +17,7 @@ local_url() {
 peer_tls() {
   tls_flags=()
   is_secure || return 0
-  # shellcheck disable=SC2034 # start_peer gives it to the peer
+  # shellcheck disable=SC2034 # start_peer passes it to the peer
   tls_flags=(--cert-file="$TLS/peer.pem" --key-file="$TLS/peer.key" --trusted-ca-file="$TLS/ca.pem" --client-cert-auth
     --peer-cert-file="$TLS/peer.pem" --peer-key-file="$TLS/peer.key" --peer-trusted-ca-file="$TLS/ca.pem"
     --peer-cert-allowed-cn=cairn-peer)
@@ -45,7 +45,7 @@ make_certificates() {
       && "${cert[@]}" peer --dir="$dir" --hosts=127.0.0.1,::1,localhost \
       && "${cert[@]}" client --dir="$dir" --for-user=root \
       && head -c 18 /dev/urandom | base64 >"$dir/root.password"
-  ) >/dev/null || die "cannot make certificates in $dir"
+  ) >/dev/null || die "cannot create certificates in $dir"
   mv "$dir" "$TLS"
 }
 
@@ -57,7 +57,7 @@ enable_users() {
   [[ -n ${snapshot:-} || $status != *'Status: true'* ]] || return 0
   users=$("${cairn[@]}" user list)
   if grep -qx root <<<"$users"; then
-    # A root user that came from the snapshot keeps its password. Any other is from an interrupted start.
+    # A root user from the snapshot keeps its password. Without a snapshot, an interrupted run has created the user.
     [[ -z ${snapshot:-} ]] || rm -f "$TLS/root.password"
   elif [[ -e $TLS/root.password ]]; then
     "${cairn[@]}" user add root --interactive=false <"$TLS/root.password" >/dev/null

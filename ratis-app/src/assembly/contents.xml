@@ -35,7 +35,7 @@
         <include>*.jar</include>
       </includes>
     </fileSet>
-    <!-- These import nothing of etcd's, so the code that is generated from them can be linked with etcd's own clients. -->
+    <!-- These files import no etcd protos, so code generated from them can be linked with etcd's own clients. -->
     <fileSet>
       <directory>api/src/main/protobuf</directory>
       <outputDirectory>proto/cairn/v1</outputDirectory>
@@ -45,7 +45,7 @@
         <include>machine_admin.proto</include>
       </includes>
     </fileSet>
-    <!-- Only the release profile makes these. -->
+    <!-- Only the release profile generates these files. -->
     <fileSet>
       <directory>${project.build.directory}</directory>
       <outputDirectory>.</outputDirectory>
@@ -68,7 +68,7 @@
         <exclude>org.reactivestreams:*</exclude>
       </excludes>
     </dependencySet>
-    <!-- Without its classifier, so that it replaces the jar of an earlier build. -->
+    <!-- The file name omits the classifier, so that it replaces the jar of an earlier build. -->
     <dependencySet>
       <outputDirectory>lib</outputDirectory>
       <outputFileNameMapping>cairn-client-${project.version}.jar</outputFileNameMapping>
@@ -77,7 +77,7 @@
         <include>io.cairn:cairn-client:jar:unshaded</include>
       </includes>
     </dependencySet>
-    <!-- Only scripts/cairn uses them, and only for s3:// addresses. -->
+    <!-- Only scripts/cairn uses these jars, and only for s3:// addresses. -->
     <dependencySet>
       <outputDirectory>lib/s3</outputDirectory>
       <scope>runtime</scope>
@@ -87,7 +87,7 @@
         <include>org.reactivestreams:*</include>
       </includes>
     </dependencySet>
-    <!-- Otherwise every start of a peer unpacks 17 MB from the jar. Other systems still do. -->
+    <!-- Saves unpacking 17 MB from the jar at each startup. Peers on other platforms still unpack their library. -->
     <dependencySet>
       <outputDirectory>lib/native</outputDirectory>
       <useProjectArtifact>false</useProjectArtifact>

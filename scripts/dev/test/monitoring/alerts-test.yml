@@ -46,7 +46,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, severity: critical}
             exp_annotations:
-              summary: Writes to bad stop when one more peer fails.
+              summary: bad loses its quorum if one more voter fails.
               runbook: docs/reference/alerts.md#cairnnofailuretolerated
 
   - interval: 1m
@@ -60,7 +60,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: A member led by a cannot take new entries.
+              summary: A member led by a cannot accept new entries.
               runbook: docs/reference/alerts.md#cairnmemberoutofsync
 
   - interval: 1m
@@ -250,7 +250,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
-              summary: The data of bad has not been checked completely for two intervals.
+              summary: The data of bad has had no full check for two intervals.
               runbook: docs/reference/alerts.md#cairncheckoverdue
 
   - interval: 1m
@@ -263,7 +263,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: critical}
             exp_annotations:
-              summary: a has damaged data, and no other member to repair it from.
+              summary: a has corrupt data and no other member to repair it from.
               runbook: docs/reference/alerts.md#cairnstoredamaged
 
   - interval: 1m
@@ -277,7 +277,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, severity: critical}
             exp_annotations:
-              summary: Peers of bad have different data, so writes are refused.
+              summary: Peers of bad have different data, so writes are rejected.
               runbook: docs/reference/alerts.md#cairndatadisputed
 
   - interval: 1m
@@ -318,7 +318,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: warning}
             exp_annotations:
-              summary: a has repaired damaged data; check its disk and memory.
+              summary: a has repaired corrupt data. Check its disk and memory.
               runbook: docs/reference/alerts.md#cairnpeerrepaired
 
   - interval: 1m
@@ -358,7 +358,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, instance: a, severity: critical}
             exp_annotations:
-              summary: a applies nothing, because its state machine has stalled.
+              summary: a is not applying entries, because its state machine has stalled.
               runbook: docs/reference/alerts.md#cairnmachinestalled
 
   - interval: 1m
@@ -397,7 +397,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
-              summary: The time of bad stands still, so timers and retention by age wait.
+              summary: The cluster time of bad has stalled, so timers and retention by age are delayed.
               runbook: docs/reference/alerts.md#cairntimestandsstill
 
   - interval: 1m
@@ -410,7 +410,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
-              summary: bad has held back overdue records or timers since it was restored.
+              summary: Overdue timers or retention of bad have been paused since a restore.
               runbook: docs/reference/alerts.md#cairnoverdueheld
 
   - interval: 1m

@@ -23,8 +23,8 @@ async function call(path, request, token) {
 const put = (key, value) => call("kv/put", { key: base64(key), value: base64(value) });
 
 async function seesTheCluster(page) {
-  await says(page, "#verdict", /^n[123] leads$/);
-  await says(page, "#outlook", "3 of 3 peers respond. Writes continue if any one peer fails.");
+  await says(page, "#verdict", /^n[123] is the leader$/);
+  await says(page, "#outlook", "3 of 3 peers respond. The cluster tolerates the failure of 1 voter.");
   await says(page, "#writes", /^[\d,]+$/);
   assert.equal(await page.locator("#findings li").count(), 0, await page.locator("#findings").innerText());
   assert.equal(await page.locator("#peers tr").count(), 3);
@@ -33,7 +33,7 @@ async function seesTheCluster(page) {
 
 async function fitsAPhoneInTheDark(chrome) {
   const page = await open(chrome, address("n2"), { viewport: { width: 360, height: 740 }, colorScheme: "dark" });
-  await says(page, "#verdict", /leads$/);
+  await says(page, "#verdict", / is the leader$/);
   const [width, ground] = await page.evaluate(() => [document.documentElement.scrollWidth, getComputedStyle(document.body).backgroundColor]);
   assert.ok(width <= 360, `the page is ${width} wide`);
   const brightness = Math.max(...ground.match(/\d+/g).map(Number));
@@ -123,7 +123,7 @@ async function findsAKeyWithTheKeyboard(page) {
 async function readsTheEndOfALog(chrome) {
   const page = await open(chrome, address("n2"));
   await says(page, "#logs-figure", "114 records");
-  await says(page, "#check-figure", "one every");
+  await says(page, "#check-figure", "runs every");
   await page.locator("nav a[href='#logs']").click();
   await says(page, "#logs-found", "The first 100 logs");
   assert.equal((await call("log/list", { limit: 3 })).logs.length, 3);
@@ -176,7 +176,7 @@ async function seesOnlyWhatAliceMay(chrome, name) {
   assert.deepEqual(page.complaints, []);
   await page.locator("input[name=prefix]").fill("/other/");
   await page.keyboard.press("Enter");
-  await says(page, "#keys-notice", "You may not read all of these keys");
+  await says(page, "#keys-notice", "You do not have permission to read all of these keys");
   await page.locator("nav a[href='#logs']").click();
   await says(page, "#logs-found", /^1 log$/);
   await says(page, "#cursors", /^billing on \/app\/\*: 10 records behind, for \d+ s$/);
@@ -227,17 +227,17 @@ try {
 
   step("the leader is killed, and the page shows the new leader");
   const page = await open(chrome, address(last));
-  await says(page, "#verdict", `${leader} leads`);
+  await says(page, "#verdict", `${leader} is the leader`);
   kill(leader);
-  await says(page, "#verdict", new RegExp(`^(${next}|${last}) leads$`));
-  await says(page, "#outlook", "2 of 3 peers respond. Writes stop when one more peer fails.");
+  await says(page, "#verdict", new RegExp(`^(${next}|${last}) is the leader$`));
+  await says(page, "#outlook", "2 of 3 peers respond. The cluster loses its quorum if one more voter fails.");
   await says(page, "#findings", `${leader} does not respond`);
 
   step("a page that is opened without a leader reports that");
   kill(next);
   await says(page, "#verdict", "No leader: writes are unavailable");
   const late = await open(chrome, address(last));
-  await says(late, "#outlook", "1 of 3 peers responds. A majority, 2 of 3, must reach each other.");
+  await says(late, "#outlook", "1 of 3 peers responds. Electing a leader requires 2 of 3 voters.");
   assert.deepEqual(late.complaints, []);
   assert.deepEqual(page.complaints, []);
 

@@ -7,7 +7,7 @@ const [playwright, address, path, seconds = "60", colorScheme = "light", width =
 const chrome = await startChrome(playwright);
 try {
   const page = await open(chrome, address, { colorScheme, viewport: { width: Number(width), height: 400 } });
-  await says(page, "#verdict", /leads$/);
+  await says(page, "#verdict", / is the leader$/);
   await new Promise((resolve) => setTimeout(resolve, 1000 * Number(seconds)));
   await page.screenshot({ path, fullPage: true });
 } finally {

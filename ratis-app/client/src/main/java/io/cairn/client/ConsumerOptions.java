@@ -31,7 +31,8 @@ public final class ConsumerOptions {
     private ConsumerOptions(
             int batchSize, int maxAttempts, Duration maxBackoff, String deadLetterLog, Duration takeoverTimeout) {
         if (batchSize < 1 || maxAttempts < 1 || maxBackoff.toMillis() < 1 || takeoverTimeout.toMillis() < 1) {
-            throw new IllegalArgumentException("the sizes and times of a consumer must be positive");
+            throw new IllegalArgumentException(
+                    "a consumer's batch size and attempts must be at least 1, and its durations at least 1 ms");
         }
         this.batchSize = batchSize;
         this.maxAttempts = maxAttempts;

@@ -176,7 +176,7 @@ public final class CursorConsumer implements AutoCloseable {
             if (e.kind() == Kind.FENCED) {
                 standBy();
             } else if (!isStopping()) {
-                LOG.log(Level.WARNING, "the consumer " + name + " cannot go on, and will try again: " + e);
+                LOG.log(Level.WARNING, "the consumer " + name + " encountered an error, and will retry: " + e);
                 pause(options.backoff(++outages));
             }
         }
@@ -235,7 +235,11 @@ public final class CursorConsumer implements AutoCloseable {
                 return;
             }
             if (cursor.isFenced()) {
-                throw new CairnException(Kind.FENCED, CairnException.Applied.NO, "the cursor was taken or reset", null);
+                throw new CairnException(
+                        Kind.FENCED,
+                        CairnException.Applied.NO,
+                        "the cursor was acquired by another consumer, or reset",
+                        null);
             }
         }
     }
@@ -333,7 +337,7 @@ public final class CursorConsumer implements AutoCloseable {
      * lease, which the cluster would reject while its quota is full.
      */
     private void standBy() {
-        LOG.log(Level.INFO, "the consumer " + name + " has lost its cursor, and stands by");
+        LOG.log(Level.INFO, "the consumer " + name + " has lost its cursor, and is now on standby");
         long after = -1;
         int polls = 0;
         while (polls < POLLS_PER_TAKEOVER && pause(takeoverTimeout.dividedBy(POLLS_PER_TAKEOVER))) {

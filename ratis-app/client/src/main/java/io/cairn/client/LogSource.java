@@ -189,7 +189,7 @@ public abstract sealed class LogSource permits Log, Logs {
      */
     public final void resetCursor(String name, Start start) {
         if (start.isAfter(Instant.now())) {
-            throw new IllegalArgumentException("a cursor cannot be put at a time in the future");
+            throw new IllegalArgumentException("a cursor cannot be reset to a time in the future");
         }
         long after = resolve(start.skippingRemoved()).request().getAfter();
         calls.acquire(

@@ -29,7 +29,7 @@ public final class CloseStack implements AutoCloseable {
             try {
                 step.close();
             } catch (Exception | Error e) {
-                LOG.error("a step of the shutdown failed", e);
+                LOG.error("a shutdown step failed", e);
             }
         }
     }

@@ -97,13 +97,13 @@ public final class DurableFiles {
         }
     }
 
-    /** The absolute path of the directory that contains {@code path}; a root is its own parent. */
+    /** Returns the absolute path of the directory that contains {@code path}. A root is its own parent. */
     public static Path parent(Path path) {
         Path absolute = path.toAbsolutePath();
         return Objects.requireNonNullElse(absolute.getParent(), absolute);
     }
 
-    /** The entries of a directory, sorted. */
+    /** Returns the entries of a directory, sorted. */
     public static List<Path> list(Path directory) throws IOException {
         try (Stream<Path> entries = Files.list(directory)) {
             return entries.sorted().toList();
@@ -112,14 +112,14 @@ public final class DurableFiles {
         }
     }
 
-    /** The names in a directory, sorted. */
+    /** Returns the file names in a directory, sorted. */
     public static List<String> names(Path directory) throws IOException {
         return list(directory).stream()
                 .map(entry -> String.valueOf(entry.getFileName()))
                 .toList();
     }
 
-    /** The total size of the files directly in a directory; 0 if it does not exist. */
+    /** Returns the total size of the files directly in a directory, or 0 if it does not exist. */
     public static long totalSize(Path directory) throws IOException {
         long total = 0;
         if (Files.isDirectory(directory)) {
@@ -130,12 +130,12 @@ public final class DurableFiles {
         return total;
     }
 
-    /** Does not follow a symbolic link. */
+    /** Returns whether the path exists. Does not follow a symbolic link. */
     public static boolean exists(Path path) {
         return Files.exists(path, LinkOption.NOFOLLOW_LINKS);
     }
 
-    /** Does not follow a symbolic link. */
+    /** Reads the attributes of a file. Does not follow a symbolic link. */
     public static BasicFileAttributes attributes(Path path) throws IOException {
         return Files.readAttributes(path, BasicFileAttributes.class, LinkOption.NOFOLLOW_LINKS);
     }

@@ -50,7 +50,10 @@ public final class GoDuration {
         return Duration.ofNanos(nanos);
     }
 
-    /** Returns more than {@link #MAX_NANOS} for a number that is too large. Avoids BigDecimal if it can, which takes 30 ms to initialize. */
+    /**
+     * Converts a number of units to nanoseconds. Returns more than {@link #MAX_NANOS} if the number is too large.
+     * Avoids BigDecimal where possible, because that class takes 30 ms to initialize.
+     */
     private static long nanos(String number, long unit) {
         if (number.length() <= SAFE_DIGITS && !number.contains(".")) {
             return Long.parseLong(number) * unit;

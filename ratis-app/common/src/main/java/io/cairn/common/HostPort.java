@@ -50,17 +50,20 @@ public record HostPort(String host, int port, boolean secure) {
         return new HostPort(host, Integer.parseInt(parts.group("port")), secure);
     }
 
-    /** The URL as written in a flag: {@code http://127.0.0.1:2379}, {@code http://[::1]:2379}. */
+    /** Returns the URL as written in a flag: {@code http://127.0.0.1:2379}, {@code http://[::1]:2379}. */
     public String url() {
         return (secure ? "https://" : "http://") + hostPort();
     }
 
-    /** The address without a scheme: {@code 127.0.0.1:2379}, {@code [::1]:2379}. */
+    /** Returns the address without a scheme: {@code 127.0.0.1:2379}, {@code [::1]:2379}. */
     public String hostPort() {
         return (host.contains(":") ? "[" + host + "]" : host) + ":" + port;
     }
 
-    /** Whether this is a loopback address. False for any name but localhost, since a name may resolve to anything. */
+    /**
+     * Returns whether this is a loopback address. The only host name that counts is localhost, because other names may
+     * resolve to anything.
+     */
     public boolean loopback() {
         if (host.equalsIgnoreCase("localhost")) {
             return true;
@@ -69,14 +72,15 @@ public record HostPort(String host, int port, boolean secure) {
         return address != null && address.isLoopbackAddress();
     }
 
-    /** Whether this is the wildcard address, which others cannot connect to. */
+    /** Returns whether this is the wildcard address, which others cannot connect to. */
     public boolean wildcard() {
         InetAddress address = literal();
         return address != null && address.isAnyLocalAddress();
     }
 
     /**
-     * Whether every client that can reach the other listening address can reach this address's host in the same way.
+     * Returns whether this listening address is at least as exposed as the other. That is the case if both have the
+     * same scheme, and every client that can reach the other host can also reach this one.
      */
     public boolean isAsOpenAs(HostPort other) {
         return secure == other.secure && (wildcard() || host.equals(other.host) || other.loopback());

@@ -14,7 +14,10 @@ public final class Majority {
         return count >= of(voters);
     }
 
-    /** Returns how many of the {@code available} voters can fail without losing the majority, or 0 if it is already lost. */
+    /**
+     * Returns how many of the {@code available} voters can fail without losing the majority, or 0 if it is already
+     * lost.
+     */
     public static int toleratedFailures(int available, int voters) {
         return Math.max(0, available - of(voters));
     }

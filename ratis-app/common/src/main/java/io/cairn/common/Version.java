@@ -18,8 +18,8 @@ public final class Version {
     private Version() {}
 
     /**
-     * The release, with the commit as SemVer build metadata: {@code 1.1.0+1a2b3c4d5e}, followed by {@code .dirty} if
-     * the tree had uncommitted changes. Returns only the release if the build did not know its commit.
+     * Returns the release with the commit as SemVer build metadata, such as {@code 1.1.0+1a2b3c4d5e}. The suffix {@code
+     * .dirty} marks uncommitted changes. Returns only the release if the commit is unknown.
      */
     public static String current() {
         try (InputStream in = Version.class.getResourceAsStream(RESOURCE)) {

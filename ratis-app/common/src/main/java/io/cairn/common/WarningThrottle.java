@@ -32,7 +32,7 @@ public final class WarningThrottle {
     }
 
     /**
-     * Passes the message to the logger as a single line, unless the limit is reached. The next line that passes says
+     * Passes the message to the logger as a single line, unless the limit is reached. The next line that passes reports
      * how many were suppressed.
      *
      * @return whether the logger was called

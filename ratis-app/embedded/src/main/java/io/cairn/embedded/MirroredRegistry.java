@@ -100,7 +100,7 @@ final class MirroredRegistry extends MetricRegistry implements AutoCloseable {
         try {
             change.run();
         } catch (RuntimeException e) {
-            LOG.warn("cannot add or remove {} in the program's metric registry: {}", name, e.toString());
+            LOG.warn("cannot add or remove {} in the application's metric registry: {}", name, e.toString());
         }
     }
 

@@ -200,7 +200,7 @@ public final class MachineTester implements AutoCloseable {
      */
     public void advance(Duration duration) {
         if (duration.isNegative()) {
-            throw new IllegalArgumentException("the clock cannot go back: " + duration);
+            throw new IllegalArgumentException("the clock cannot move backward: " + duration);
         }
         time = time.plus(duration);
         Optional<AssertionError> failedTimer = checked(peer -> peer.advanceTo(time));

@@ -108,7 +108,7 @@ final class OfflinePeer implements AutoCloseable {
         for (long due = store.nextDueMillis(); due <= time.toEpochMilli(); due = store.nextDueMillis()) {
             entriesAtThisTime = due > nowMillis ? 1 : entriesAtThisTime + 1;
             if (entriesAtThisTime > ENTRIES_PER_INSTANT_MAX) {
-                return Optional.of(new AssertionError("timers keep scheduling timers that are due at once"));
+                return Optional.of(new AssertionError("timers keep scheduling timers that are due immediately"));
             }
             nowMillis = Math.max(nowMillis, due);
             apply(new Command.Tick());

@@ -27,7 +27,7 @@ class ReplayTransaction implements Transaction {
         private static final long serialVersionUID = 1L;
 
         UnrecordedRead(Bytes key) {
-            super("read the key '" + key + "', which the other did not");
+            super("read the key '" + key + "', which the first JVM did not read");
         }
     }
 

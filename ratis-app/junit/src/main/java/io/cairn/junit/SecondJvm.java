@@ -116,7 +116,7 @@ final class SecondJvm {
             running = jvm;
             return effects;
         } catch (IOException | ClassNotFoundException e) {
-            throw new AssertionError("the second JVM ended or hung while it replayed " + call, e);
+            throw new AssertionError("the second JVM exited or hung while it replayed " + call, e);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IllegalStateException("interrupted while the second JVM started", e);

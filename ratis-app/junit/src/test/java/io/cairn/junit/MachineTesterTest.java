@@ -154,7 +154,7 @@ class MachineTesterTest {
         assertInstanceOf(ArithmeticException.class, failed.getCause());
         tester.advance(Duration.ofSeconds(1));
         assertEquals(
-                "timers keep scheduling timers that are due at once",
+                "timers keep scheduling timers that are due immediately",
                 assertThrows(AssertionError.class, () -> tester.submit("every 0"))
                         .getMessage());
     }

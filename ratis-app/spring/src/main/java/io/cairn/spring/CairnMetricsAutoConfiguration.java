@@ -26,7 +26,7 @@ public final class CairnMetricsAutoConfiguration {
     @ConditionalOnMissingBean
     CallObserver cairnCallObserver(MeterRegistry registry) {
         return (method, outcome, took) -> Timer.builder("cairn.client.calls")
-                .description("calls to the cluster; retries count")
+                .description("Calls to the cluster. Each retry counts as a call.")
                 .tags("method", method, "outcome", outcome)
                 .register(registry)
                 .record(took);

@@ -81,10 +81,10 @@ public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long 
     }
 
     /**
-     * The entries of this file.
+     * Verifies and parses the content of this file.
      *
-     * @throws IOException if the content is damaged, truncated, or from another file; the message does not name the
-     *     file
+     * @throws IOException if the content is corrupt, truncated, or from another file. The message does not name the
+     * file
      */
     public CommittedEntries decode(byte[] content) throws IOException {
         if (crc32c(content) != crc32c) {
@@ -93,7 +93,7 @@ public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long 
         try {
             CommittedEntries entries = CommittedEntries.parseFrom(content);
             if (!equals(of(entries, content))) {
-                throw new IOException("it holds other entries than its name says");
+                throw new IOException("its entries do not match its file name");
             }
             return entries;
         } catch (InvalidProtocolBufferException e) {

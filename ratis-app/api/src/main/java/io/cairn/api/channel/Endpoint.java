@@ -32,7 +32,7 @@ public record Endpoint(String text, String scheme, String host, int port) {
         throw new IllegalArgumentException("endpoint " + text + ": want host:port");
     }
 
-    /** The host and port, without a scheme. */
+    /** Returns the host and port, without a scheme. */
     public String address() {
         return host + ":" + port;
     }

@@ -22,7 +22,7 @@ import java.util.regex.Pattern;
 
 /**
  * Reads certificates and unencrypted keys in PKCS#8, PKCS#1 or SEC 1. The JDK reads only PKCS#8, and Bouncy Castle
- * would add 9 MB to every program that uses the client.
+ * would add 9 MB to every application that uses the client.
  */
 final class PemFile {
     private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END");
@@ -63,19 +63,19 @@ final class PemFile {
                 all.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
             }
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(path + " holds a malformed certificate", e);
+            throw new IOException(path + " contains a malformed certificate", e);
         }
         if (all.isEmpty()) {
-            throw new IOException(path + " holds no certificate in PEM");
+            throw new IOException(path + " contains no PEM certificate");
         }
         return List.copyOf(all);
     }
 
-    /** The first private key, which must have the algorithm of the given public key. */
+    /** Returns the first private key, which must have the algorithm of the given public key. */
     PrivateKey privateKey(PublicKey publicKey) throws IOException {
         Matcher block = KEY.matcher(text);
         if (!block.find()) {
-            throw new IOException(path + " holds no unencrypted private key in PEM");
+            throw new IOException(path + " contains no unencrypted PEM private key");
         }
         try {
             byte[] der = Base64.getMimeDecoder().decode(block.group(2));
@@ -84,7 +84,7 @@ final class PemFile {
                     : element(SEQUENCE, VERSION_0, algorithmOf(publicKey), element(OCTET_STRING, der));
             return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(path + " holds no valid key for " + publicKey.getAlgorithm(), e);
+            throw new IOException(path + " contains no valid key for " + publicKey.getAlgorithm(), e);
         }
     }
 

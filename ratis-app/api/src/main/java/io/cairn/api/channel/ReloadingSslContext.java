@@ -16,8 +16,8 @@ import javax.net.ssl.SSLSessionContext;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads the TLS files for every new connection, so that a client outlives its certificate and its CA. While a file is
- * missing or half replaced, its last good contents apply. Thread-safe.
+ * Rereads the TLS files for every new connection, so that a running client picks up a renewed certificate or CA. While
+ * a file is missing or partly written, its last valid contents are used. Thread-safe.
  */
 final class ReloadingSslContext extends SslContext {
     private static final System.Logger LOG = System.getLogger(ReloadingSslContext.class.getName());
@@ -66,7 +66,10 @@ final class ReloadingSslContext extends SslContext {
         return builder.build();
     }
 
-    /** A new context has no sessions to resume, so the next handshake presents the new certificate. */
+    /**
+     * Returns the context for the current files. A new context has no TLS sessions to resume, so the next handshake
+     * presents the new certificate.
+     */
     private synchronized SslContext reloaded() {
         String fault = "";
         try {

@@ -9,8 +9,8 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which connections of a client use TLS, from the user's settings alone, and is the only source of channels to peers. A URL that
- * a server has returned can raise the security of a connection, but never lower it. Thread-safe.
+ * Decides which connections of a client use TLS, from the user's settings alone, and is the only source of channels to
+ * peers. A URL that a server has returned can raise the security of a connection, but never lower it. Thread-safe.
  */
 public final class TransportSecurity {
     private final @Nullable SslContext configured;
@@ -36,17 +36,23 @@ public final class TransportSecurity {
         enabled = tls != null || !allPlaintext;
     }
 
-    /** Whether the user has TLS settings or an {@code https://} endpoint. */
+    /** Returns whether the user has configured TLS or listed an {@code https://} endpoint. */
     public boolean isEnabled() {
         return enabled;
     }
 
-    /** Whether a connection to this endpoint uses TLS. One without a scheme does if TLS is enabled, unless the user has listed it without. */
+    /**
+     * Returns whether a connection to this endpoint uses TLS. An endpoint without a scheme uses TLS if TLS is enabled,
+     * unless the user has listed its address as plaintext.
+     */
     public boolean usesTls(Endpoint endpoint) {
         return endpoint.isSecure(configured != null || enabled && !plaintext.contains(endpoint.address()));
     }
 
-    /** Whether the client may connect. If any of its endpoints uses TLS, it sends plaintext only to addresses that the user has listed so. */
+    /**
+     * Returns whether the client may connect to this endpoint. If any listed endpoint uses TLS, plaintext is allowed
+     * only for addresses that the user has listed as plaintext.
+     */
     public boolean allows(Endpoint endpoint) {
         return allPlaintext || usesTls(endpoint) || plaintext.contains(endpoint.address());
     }

@@ -158,6 +158,6 @@ final class ContenderQueue {
         Throwable why = own.ended().getNow(Optional.empty()).orElse(null);
         String reason = why == null ? "its key " + own.key() + " is gone" : String.valueOf(why.getMessage());
         return new CairnException(
-                Kind.TIMEOUT, Applied.NO, "lost its place in the queue for " + name + ": " + reason, why);
+                Kind.TIMEOUT, Applied.NO, "lost its position in the queue for " + name + ": " + reason, why);
     }
 }

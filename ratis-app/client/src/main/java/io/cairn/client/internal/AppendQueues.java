@@ -18,8 +18,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins a client's appends into batches, with a queue for each log. Each append succeeds or fails as it would if it were
- * sent alone, in its turn. Thread-safe.
+ * Batches a client's appends, with one queue per log. Each append has the outcome that it would have if the appends
+ * were sent individually and in order. Thread-safe.
  */
 public final class AppendQueues {
     /**
@@ -28,21 +28,19 @@ public final class AppendQueues {
      */
     static final int RECORD_OVERHEAD = 64;
 
-    /** The most requests in a batch whose responses a session can still remember. */
+    /** The maximum number of requests per batch. A session cannot remember the responses to more. */
     private static final int REQUESTS_MAX = 60;
 
-    /** The failures that one append can cause for its whole batch. */
+    /** The errors with which a single append can make its whole batch fail. */
     private static final Set<Kind> OWN_FAILURES = EnumSet.of(Kind.WRONG_POSITION, Kind.REJECTED, Kind.INVALID_REQUEST);
 
-    /** Applies all requests or none, and retries as far as that is safe. */
+    /** Sends requests as one atomic write, and retries when that is safe. */
     public interface Sender {
         CompletableFuture<List<AppendResponse>> send(
                 List<AppendRequest> requests, SessionPool.Series series, Deadline deadline);
     }
 
-    /**
-     * One call; see {@code AppendRequest} in {@code log.proto}.
-     */
+    /** The arguments of one append. See {@code AppendRequest} in {@code log.proto}. */
     public record Append(List<Bytes> records, long expected, long expectedSequence, String key) {
         /** @throws IllegalArgumentException if there are no records */
         public Append {
@@ -61,7 +59,9 @@ public final class AppendQueues {
             return expectedSequence != 0 || !key.isEmpty();
         }
 
-        /** Whether this succeeds exactly if the append before it does. */
+        /**
+         * Returns whether this append succeeds if and only if the previous one does, so that both can share a request.
+         */
         private boolean continues(Append before) {
             return !needsOwnRequest()
                     && !before.needsOwnRequest()
@@ -112,7 +112,7 @@ public final class AppendQueues {
 
     private record Batch(
             Sender sender, String log, List<Append> appends, SessionPool.Series series, Deadline deadline) {
-        /** Sends at most this many of the first appends. If one of them fails, tries again with fewer. */
+        /** Sends up to {@code count} appends from the start of the batch. If one of them fails, retries with fewer. */
         CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> send(int count) {
             List<List<Append>> runs = runs(count);
             return sender.send(runs.stream().map(this::request).toList(), series, deadline)
@@ -120,7 +120,7 @@ public final class AppendQueues {
                     .exceptionallyCompose(failure -> isolate(runs, Calls.cause(failure)));
         }
 
-        /** Groups the appends that can be one request. */
+        /** Splits the first {@code count} appends into runs, each of which can be sent as one request. */
         private List<List<Append>> runs(int count) {
             List<List<Append>> runs = new ArrayList<>();
             int start = 0;
@@ -180,13 +180,19 @@ public final class AppendQueues {
                                             .sum());
         }
 
-        /** A full store and a suspended state machine still answer a repeated append with an idempotency key, but only if it is sent alone. */
+        /**
+         * Returns whether a duplicate append in this batch might succeed if it were sent alone. A full store or a
+         * suspended state machine still responds to an append whose idempotency key it already knows.
+         */
         private boolean sparesRepeats(CairnException failure) {
             return (failure.kind() == Kind.NO_SPACE || failure.kind() == Kind.FAILED_PRECONDITION)
                     && appends.stream().anyMatch(append -> !append.key().isEmpty());
         }
 
-        /** How many appends fail with the first, because they too expect another position than the log's next. */
+        /**
+         * Returns the number of appends that fail with the wrong position: the first, and those directly after it that
+         * also expect a position other than {@code next}.
+         */
         private int missing(long next) {
             return 1
                     + (int) appends.stream()

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** One request to one endpoint, without retries. Knows whether the request was ever sent. */
+/** One request to one endpoint, without retries. Tracks whether the request was sent. */
 final class Attempt<Q, A> extends ClientCall.Listener<A> {
     private final Channel channel;
     private final MethodDescriptor<Q, A> method;
@@ -26,7 +26,7 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
     private @Nullable A response;
 
     /**
-     * @param whenDone a callback that is called once: on a network thread or, if the call fails at once, on the
+     * @param whenDone a callback that is called once: on a network thread or, if the call fails immediately, on the
      *     caller's thread
      */
     Attempt(
@@ -56,7 +56,7 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
         running = call;
     }
 
-    /** Does nothing until {@link #send} has returned. */
+    /** Cancels the call. Has no effect until {@link #send} has returned. */
     void cancel() {
         ClientCall<Q, A> call = running;
         if (call != null) {
@@ -64,7 +64,7 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
         }
     }
 
-    /** Ends this attempt as timed out if its request is still waiting for a connection after this long. */
+    /** Fails this attempt as timed out if its request is still waiting for a connection after this long. */
     void abandonUnlessSentWithin(long nanos) {
         if (sent) {
             return;
@@ -77,7 +77,7 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
         });
     }
 
-    /** Whether the request may have reached a server. */
+    /** Returns whether the request may have reached a server. */
     boolean sent() {
         return sent;
     }

@@ -12,9 +12,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Back-pressure: a bounded number of calls is in flight, a bounded number waits in order, and the rest is rejected.
- * Needs no timer, since all calls have the same timeout: the calls ahead of a waiting call end before its deadline.
- * Thread-safe.
+ * Applies backpressure to a client's calls. A bounded number of calls are in flight, a bounded number wait in order,
+ * and further calls are rejected. The queue needs no timer, because all calls have the same timeout, so the calls ahead
+ * of a waiting call complete before its deadline. Thread-safe.
  */
 public final class CallQueue {
     /** Enough calls in flight to fill Raft log entries. A client at this limit uses 1/64 of the cluster's sessions. */
@@ -83,12 +83,12 @@ public final class CallQueue {
         });
     }
 
-    /** Whether too little of the timeout is left to send a call. */
+    /** Returns whether too little of the timeout is left to send a call. */
     static boolean isLate(Deadline deadline, Duration timeout) {
         return deadline.left().toNanos() < timeout.toNanos() / MIN_TIME_LEFT_DIVISOR;
     }
 
-    /** A call that fails to start must still release its slot. */
+    /** Starts the call. Converts an exception to a failed future, so that the call still releases its slot. */
     private static <A> CompletableFuture<A> send(Function<Deadline, CompletableFuture<A>> call, Deadline deadline) {
         try {
             return call.apply(deadline);
@@ -104,7 +104,10 @@ public final class CallQueue {
         drain();
     }
 
-    /** One thread drains in a loop: calls that fail immediately would otherwise recurse and overflow the stack. */
+    /**
+     * Starts waiting calls while slots are free. A single thread does this in a loop, because calls that fail
+     * immediately would otherwise recurse and overflow the stack.
+     */
     private void drain() {
         synchronized (this) {
             if (draining) {

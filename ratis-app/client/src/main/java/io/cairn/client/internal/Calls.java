@@ -33,12 +33,15 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
                         () -> new IllegalStateException("the client is closed")));
     }
 
-    /** Begins a read for the application; see {@link AsyncCalls#start}. Every future that the application gets must come from here or from {@link #startWrite}. */
+    /**
+     * Starts a read for the application (see {@link AsyncCalls#start}). Every future that the application receives must
+     * come from this method or from {@link #startWrite}.
+     */
     public <A, R> CompletableFuture<R> startRead(Supplier<CompletableFuture<A>> call, Function<A, R> map) {
         return application.start(false, () -> mapped(call.get(), map), Function.identity());
     }
 
-    /** Like {@link #startRead}, for a call that could change anything. */
+    /** Starts a call that may modify data. Otherwise the same as {@link #startRead}. */
     public <A, R> CompletableFuture<R> startWrite(Supplier<CompletableFuture<A>> call, Function<A, R> map) {
         return application.start(true, () -> mapped(call.get(), map), Function.identity());
     }
@@ -54,7 +57,7 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
                 () -> anywhere(method, request, Metadata::new, Failover.Effect.EACH_TIME, requestTimeout), map);
     }
 
-    /** Calls any endpoint, and retries as far as the effect allows. */
+    /** Calls any endpoint, and retries when {@code effect} makes that safe. */
     public <Q, A> CompletableFuture<A> anywhere(
             MethodDescriptor<Q, A> method,
             Q request,
@@ -92,7 +95,9 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
         return changes ? startWrite(call, map) : startRead(call, map);
     }
 
-    /** Like {@link #at}, for the client itself. The result completes on a network thread. */
+    /**
+     * Calls one endpoint like {@link #at}, but for the client's internal use. The result completes on a network thread.
+     */
     <Q, A> CompletableFuture<A> only(
             String endpoint, MethodDescriptor<Q, A> method, Q request, boolean changes, Duration timeout) {
         Endpoint target = Endpoint.parse(endpoint);
@@ -129,7 +134,7 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
         });
     }
 
-    /** Blocks until the call has ended, which its own deadline guarantees. */
+    /** Blocks until the call completes, which its deadline guarantees. */
     public static <T> T await(CompletableFuture<T> call) {
         try {
             return get(call);
@@ -178,6 +183,8 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
      * Returns the error status for a call that had no response. OK becomes INTERNAL, since it means a broken server.
      */
     public static Status lost(Status status) {
-        return status.isOk() ? Status.INTERNAL.withDescription("the server ended the call without a response") : status;
+        return status.isOk()
+                ? Status.INTERNAL.withDescription("the server closed the call without a response")
+                : status;
     }
 }

@@ -13,15 +13,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Joins a client's commands for the state machine into batches, and keeps their order. Thread-safe. */
+/** Batches a client's state machine commands, and preserves their order. Thread-safe. */
 public final class CommandQueue {
     /**
-     * The bytes counted for each command in addition to its length, so that a batch has at most the 256 that peers
-     * accept.
+     * The bytes counted for each command in addition to its length. This limits a batch to 256 commands, the most that
+     * peers accept.
      */
     private static final int COMMAND_OVERHEAD = WriteQueues.BATCH_BYTES_MAX / 256;
 
-    /** Sends one request, and retries it as far as that is safe. */
+    /** Sends one request, and retries it when that is safe. */
     public interface Sender {
         <Q, A> CompletableFuture<A> write(
                 MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline deadline);
@@ -82,7 +82,8 @@ public final class CommandQueue {
         }
 
         /**
-         * A command that has an error of its own has changed nothing, unless the error says that its result was lost.
+         * Converts the result of one command in a batch. A failed command has changed nothing, unless its error reports
+         * that the result was lost.
          */
         private static CompletableFuture<Sequenced<Bytes>> result(SubmitResult result) {
             if (result.getCode() == Status.Code.OK.value()) {

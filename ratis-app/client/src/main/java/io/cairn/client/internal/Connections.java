@@ -27,21 +27,23 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection per endpoint, opened on first use. All calls go to the same endpoint until it fails, or until
- * {@link LeaderSearch} finds a better one. The first
- * endpoint is chosen at random, so that clients spread over the peers.
+ * Keeps one connection per endpoint, opened on first use. All calls go to the same endpoint until it fails, or until
+ * {@link LeaderSearch} finds the leader. The first endpoint is chosen at random, so that clients spread over the peers.
  */
 public final class Connections implements AutoCloseable {
     /** Time until a silent connection is probed. Servers accept pings every 5 s. */
     private static final int KEEPALIVE_SECONDS = 30;
 
     /**
-     * The minimum time between forced reconnects. By itself, gRPC would wait up to two minutes before it reconnects to
-     * an endpoint that was down for long.
+     * The minimum time between forced reconnects. Without them, gRPC would wait up to two minutes before it reconnects
+     * to an endpoint after a long outage.
      */
     private static final Duration RECONNECT_INTERVAL = Duration.ofMillis(500);
 
-    /** The same at the beginning of an outage, since a restarted peer is usually back within {@link #RESTART_TIME}. */
+    /**
+     * The minimum time between forced reconnects early in an outage. It is shorter because a peer usually restarts
+     * within {@link #RESTART_TIME}.
+     */
     private static final Duration EARLY_RECONNECT_INTERVAL = Duration.ofMillis(100);
 
     private static final Duration RESTART_TIME = Duration.ofSeconds(5);
@@ -87,22 +89,22 @@ public final class Connections implements AutoCloseable {
         return endpoints;
     }
 
-    /** Runs the application's code, which must never run on a network thread. */
+    /** Returns the executor for the application's code, which must never run on a network thread. */
     public CallbackExecutor callbacks() {
         return callbacks;
     }
 
-    /** Index of the endpoint that calls use now. */
+    /** Returns the index of the endpoint that calls currently use. */
     public int current() {
         return current.get();
     }
 
-    /** Whether a call that failed with this status may succeed on a retry, which logs in again. */
+    /** Returns whether a call that failed with this status may succeed on a retry, which logs in again. */
     public boolean mayReauthenticate(Status status) {
         return login != null && Login.isLoggedOut(status);
     }
 
-    /** Whether a watch rejected for this reason may succeed after a new login. If so, discards the token. */
+    /** Returns whether a watch rejected for this reason may succeed after a new login. If so, discards the token. */
     public boolean mayReauthenticate(String reason) {
         if (login == null || !Login.isLoggedOut(reason)) {
             return false;
@@ -112,8 +114,8 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * The exception for a call that failed at an endpoint; see {@link Errors#of}. A learner's refusal is transient if there
-     * is another endpoint to ask, as in etcd's client.
+     * Creates the exception for a call that failed at an endpoint (see {@link Errors#of}). As in etcd's client, a
+     * rejection by a learner is transient if there is another endpoint to try.
      */
     public CairnException failureAt(int position, Status status, boolean sent, boolean write) {
         if (endpoints.size() > 1 && LEARNER_TEXT.equals(status.getDescription())) {
@@ -129,7 +131,7 @@ public final class Connections implements AutoCloseable {
         reconnect();
     }
 
-    /** Makes calls use another endpoint, unless they no longer use the given one. */
+    /** Switches to the endpoint {@code to}, if {@code from} is still the current endpoint. */
     void move(int from, int to) {
         current.compareAndSet(from, to);
     }
@@ -152,9 +154,9 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * The connection to {@code endpoint}, which need not be one that the client was created with.
+     * Returns the connection to {@code endpoint}, which need not be one of the client's configured endpoints.
      *
-     * @throws CairnException if the connection would lower the security that the user asked for
+     * @throws CairnException if the connection would lower the security that the user configured
      */
     public ManagedChannel to(Endpoint endpoint) {
         String key = (security.usesTls(endpoint) ? "https://" : "http://") + endpoint.address();
@@ -183,7 +185,7 @@ public final class Connections implements AutoCloseable {
                 .build();
     }
 
-    /** The last one sees a call first. */
+    /** Returns the interceptors. gRPC calls them in reverse order. */
     private List<ClientInterceptor> interceptors() {
         return Stream.of(
                         login,

@@ -8,7 +8,7 @@ public record Deadline(long nanos) {
         return new Deadline(System.nanoTime() + timeout.toNanos());
     }
 
-    /** The time until the deadline; zero once the deadline has passed. */
+    /** Returns the time until the deadline, or zero if it has passed. */
     public Duration left() {
         return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
     }

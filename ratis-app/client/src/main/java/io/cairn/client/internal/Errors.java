@@ -47,8 +47,7 @@ public final class Errors {
             entry("etcdserver: permission denied", Kind.PERMISSION_DENIED),
             // grpc-java can report a broken connection this way, with code UNKNOWN.
             entry("channel closed", Kind.UNAVAILABLE),
-            // This arrives with code CANCELLED, although it is the server that ended the call, as a stopping peer may
-            // do.
+            // This error has the code CANCELLED although the server closed the call, for example during shutdown.
             entry("RST_STREAM closed stream. HTTP/2 error code: CANCEL", Kind.UNAVAILABLE));
 
     /** The errors of {@code log.proto}, by their text before the semicolon. */
@@ -70,8 +69,8 @@ public final class Errors {
     private Errors() {}
 
     /**
-     * Adds what Cairn's trailers say about one of etcd's errors: why a membership change was refused, or that a write that
-     * timed out found no leader and never left the peer.
+     * Refines an etcd error with Cairn's trailers. They report why a membership change was rejected, or that a write
+     * that timed out found no leader and was never forwarded.
      */
     static Status refined(Status status, Metadata trailers) {
         byte[] detail = trailers.get(DETAIL);
@@ -102,15 +101,18 @@ public final class Errors {
     }
 
     /**
-     * The exception for a closed client in background work, which has no caller to receive an
-     * {@link IllegalStateException}.
+     * Creates the exception that background work reports when the client is closed. Such work has no caller to receive
+     * an {@link IllegalStateException}.
      */
     public static CairnException closed(@Nullable Throwable cause) {
         String text = cause == null ? null : cause.getMessage();
         return new CairnException(Kind.CANCELLED, Applied.NO, text == null ? "the client is closed" : text, cause);
     }
 
-    /** The failure of a reader whose cluster has changed. Continuing would mix the records of two histories. */
+    /**
+     * Creates the exception for a reader whose cluster was restored or replaced. Continuing would mix the records of
+     * two histories.
+     */
     public static CairnException otherCluster() {
         return new CairnException(
                 Kind.OTHER_HISTORY,
@@ -144,7 +146,7 @@ public final class Errors {
         };
     }
 
-    /** Whether the error proves that the write was not applied and never will be. */
+    /** Returns whether the error proves that the write was not applied and never will be. */
     private static boolean isDefiniteRejection(String text, Kind kind) {
         return switch (kind) {
             case COMPACTED,
@@ -170,13 +172,13 @@ public final class Errors {
         };
     }
 
-    /** Whether a session remembers this failure, so that every copy of the write, earlier or later, ends the same way. */
+    /** Returns whether a session records this failure, so that every duplicate of the write has the same outcome. */
     static boolean isRemembered(Kind kind) {
         return BY_BEGINNING.containsValue(kind) || kind == Kind.REJECTED || kind == Kind.MACHINE_FAILED;
     }
 
     /**
-     * Whether the error says that a request exceeded the server's message size limit, which Go and Java servers word
+     * Returns whether a request exceeded the server's message size limit. Go and Java servers word this error
      * differently. A limit of 2147483647 is the client's own.
      */
     private static boolean exceedsMessageLimit(String text) {
@@ -212,14 +214,14 @@ public final class Errors {
         return text == null ? "" : text.lines().findFirst().orElse("");
     }
 
-    /** The same failure with a different {@code applied} state. */
+    /** Returns a copy of the failure with a different {@code applied} state. */
     static CairnException with(CairnException failure, Applied known) {
         return known == failure.applied()
                 ? failure
                 : new CairnException(failure.kind(), known, String.valueOf(failure.getMessage()), failure.getCause());
     }
 
-    /** The same failure with the stack trace of the current thread. */
+    /** Returns a copy of the failure with the stack trace of the current thread. */
     public static CairnException rethrown(CairnException failure) {
         return new CairnException(failure.kind(), failure.applied(), String.valueOf(failure.getMessage()), failure);
     }

@@ -18,10 +18,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call that fails over between endpoints until it succeeds or its deadline passes. A write is retried only if the
- * last attempt certainly changed nothing, or if the cluster recognizes copies of it, so it is never applied twice.
+ * last attempt certainly changed nothing, or if the cluster recognizes duplicates of it, so it is never applied twice.
  */
 public final class Failover<Q, A> {
-    /** Pause after all endpoints have failed: short compared with an election, long compared with a call. */
+    /**
+     * The pause after all endpoints have failed. It is short compared with an election, and long compared with a call.
+     */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /** Minimum time for the last attempt. If the deadline cut it short, "not applied" would become "unknown". */
@@ -107,7 +109,8 @@ public final class Failover<Q, A> {
             running = attempt;
             attempt.send(request, headers.get());
             if (effect == Effect.EACH_TIME && untried > 1) {
-                // Once sent, such a write has all the time. Until then, a frozen peer gets only its share.
+                // A write that cannot be retried gets the whole timeout once it is sent. Connecting gets only this
+                // endpoint's share, so that a frozen peer does not use up the timeout.
                 attempt.abandonUnlessSentWithin(timeoutNanos / untried);
             }
             if (result.isCancelled()) {
@@ -119,18 +122,21 @@ public final class Failover<Q, A> {
         }
     }
 
-    /** The endpoints that this round has yet to try, including the current one. */
+    /** Returns the number of endpoints that this round has not tried, including the current one. */
     private int untriedEndpoints() {
         int endpoints = connections.endpoints().size();
         return endpoints - attempts.get() % endpoints;
     }
 
-    /** Timeout for this attempt. Retryable calls split the remaining time among this round's untried endpoints. */
+    /**
+     * Returns the timeout of this attempt. Retryable calls split the remaining time among this round's untried
+     * endpoints.
+     */
     private long attemptNanos(int untried) {
         long left = Math.max(1, deadlineNanos - System.nanoTime());
         long most = untried == 1 ? left : left / 3 * 2;
         return switch (effect) {
-            // A query that never ends must time out at its peer, or it would occupy a thread on every peer.
+            // A query that never returns must time out on its peer, or retries would occupy a thread on every peer.
             case NONE -> method.equals(MachineGrpc.getQueryMethod()) ? most : left / untried;
             // A retry also goes through the Raft log, so on a slow cluster it is no faster than the first attempt.
             case ONCE -> most;
@@ -178,7 +184,8 @@ public final class Failover<Q, A> {
     }
 
     /**
-     * Whether too little time is left for another attempt, or no endpoint could be reached within the connect timeout.
+     * Returns whether too little time is left for another attempt, or no endpoint was reached within the connect
+     * timeout.
      */
     private boolean outOfTime() {
         long now = System.nanoTime();

@@ -28,17 +28,24 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one call that carries all followers of a client, so that any number of them leave its other calls alone. It is open
- * while there are followers, and moves to another endpoint when it breaks or falls silent. Thread-safe.
+ * Multiplexes all log subscriptions of a client over one gRPC stream, so that their number does not affect the client's
+ * other calls. The stream is open while there are subscriptions. It moves to another endpoint when it fails or
+ * heartbeats stop. Thread-safe.
  */
 public final class FollowStream implements AutoCloseable {
     /** Peers send a heartbeat this often. */
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
-    /** How late a heartbeat may be at most, since a hung peer delays records by this long. Longer than an election. */
+    /**
+     * The maximum delay of a heartbeat, and therefore the time by which a hung peer can delay records. It is longer
+     * than an election.
+     */
     private static final Duration GRACE_MAX = Duration.ofSeconds(5);
 
-    /** The pause before the next endpoint: short compared with an election, long compared with connecting. */
+    /**
+     * Pauses before the next endpoint is tried. The pause is short compared with an election, and long compared with
+     * connecting.
+     */
     private static final Executor AFTER_PAUSE = Delays.after(100, TimeUnit.MILLISECONDS);
 
     private static final Executor AFTER_SECOND = Delays.after(1, TimeUnit.SECONDS);
@@ -49,12 +56,12 @@ public final class FollowStream implements AutoCloseable {
     private final Map<Long, Subscription> subscriptions = new LinkedHashMap<>();
     private long lastId;
 
-    /** Null while there are no followers, and between two endpoints. */
+    /** The current call, or null while there are no subscriptions and during a failover. */
     private @Nullable Call call;
 
     private boolean reopening;
 
-    /** Whether a new login was tried since a follower was last accepted. Prevents an endless login loop. */
+    /** Whether a new login was tried since a subscription was last accepted. Prevents an endless login loop. */
     private boolean reauthenticated;
 
     public FollowStream(Connections connections, Duration requestTimeout) {
@@ -62,12 +69,15 @@ public final class FollowStream implements AutoCloseable {
         this.requestTimeout = requestTimeout;
     }
 
-    /** Does not block. */
+    /** Subscribes to the records that the request selects. Does not block. */
     public Subscription subscribe(ReadRequest request) {
         return subscribe(request, "", 0);
     }
 
-    /** Follows for the consumer of a cursor, and fails once the cursor has another epoch. Does not block. */
+    /**
+     * Subscribes on behalf of a cursor's consumer. The subscription fails when the cursor's epoch changes. Does not
+     * block.
+     */
     public Subscription subscribe(ReadRequest request, String cursor, long epoch) {
         lock.lock();
         try {
@@ -123,7 +133,7 @@ public final class FollowStream implements AutoCloseable {
         locked(() -> endAll(Errors.closed(null)));
     }
 
-    /** The records of one follower, a page at a time. */
+    /** Delivers the records of one subscriber, one page at a time. */
     public final class Subscription {
         private final long id;
         private final String cursor;
@@ -131,21 +141,21 @@ public final class FollowStream implements AutoCloseable {
         private final Condition changed = lock.newCondition();
         private final Deadline acceptedBy = Deadline.after(requestTimeout);
 
-        /** Asks for what comes after the records that were received. */
+        /** The request that resumes after the last received record. */
         private ReadRequest request;
 
         /** The records that were received and not yet taken. */
         private List<StoredRecord> page = new ArrayList<>();
 
-        /** Whether the peer sends no more records until these are acknowledged. */
+        /** Whether the peer is waiting for an acknowledgment before it sends more records. */
         private boolean unacknowledged;
 
-        /** The cluster that has accepted this follower; 0 until one has. */
+        /** The ID of the cluster that accepted this subscription, or 0 before that. */
         private long clusterId;
 
         private int failedCalls;
 
-        /** The call on which it was last created; null if that has refused it. */
+        /** The call on which this subscription was last created, or null if that call rejected it. */
         private @Nullable Call created;
 
         private @Nullable CairnException failure;
@@ -158,9 +168,9 @@ public final class FollowStream implements AutoCloseable {
         }
 
         /**
-         * Waits for the next page, and asks for the one after it. Returns no records if none arrive in time.
+         * Waits for the next page, and requests the following one. Returns no records if none arrive in time.
          *
-         * @throws CairnException once the follower has failed and its records are taken
+         * @throws CairnException if the subscription has failed and all its records were taken
          */
         public List<StoredRecord> take(Duration timeout) throws InterruptedException {
             lock.lock();
@@ -192,7 +202,10 @@ public final class FollowStream implements AutoCloseable {
             }
         }
 
-        /** A follower that still has a page is created when that is taken, so that it never holds more. */
+        /**
+         * Creates the subscription on the call. If a page is still buffered, {@link #take} does this later, so that the
+         * subscription never buffers more than one page.
+         */
         private void create(Call current) {
             if (page.isEmpty()) {
                 created = current;
@@ -226,7 +239,10 @@ public final class FollowStream implements AutoCloseable {
             advance(Math.max(request.getAfter(), sequence), Math.max(request.getChecked(), sequence));
         }
 
-        /** A follower that has come from another peer waits until this one has room for it. */
+        /**
+         * Handles a rejection. After a failover, a transient error makes the subscription wait until the new peer has
+         * capacity. Otherwise the subscription fails.
+         */
         private void refused(CairnException why) {
             if (clusterId != 0 && why.isTransient()) {
                 created = null;
@@ -235,7 +251,10 @@ public final class FollowStream implements AutoCloseable {
             }
         }
 
-        /** Without this, a wrong endpoint would look like a log to which nobody appends. */
+        /**
+         * Fails a subscription that no endpoint has accepted within the timeout. Otherwise a wrong endpoint would look
+         * like an idle log.
+         */
         private void endUnlessAccepted(CairnException why) {
             if (clusterId == 0
                     && ++failedCalls >= connections.endpoints().size()
@@ -257,7 +276,9 @@ public final class FollowStream implements AutoCloseable {
             }
         }
 
-        /** Whether the peer has reported that the cursor has another epoch, even if records are left to take. */
+        /**
+         * Returns whether the peer has reported that the cursor's epoch changed, even if records are still buffered.
+         */
         public boolean isFenced() {
             lock.lock();
             try {
@@ -285,7 +306,7 @@ public final class FollowStream implements AutoCloseable {
         }
     }
 
-    /** One attempt at one endpoint. It ignores everything once it is no longer the current call. */
+    /** One stream to one endpoint. It ignores all events once it is no longer the current call. */
     private final class Call extends ClientCall.Listener<FollowResponse> {
         private final int position;
         private final ClientCall<FollowRequest, FollowResponse> stream;
@@ -302,7 +323,7 @@ public final class FollowStream implements AutoCloseable {
         void start() {
             call = this;
             stream.start(this, new Metadata());
-            // Each follower gets one page at a time, so the client always reads.
+            // Each subscription receives one page at a time, so the stream needs no flow control of its own.
             stream.request(Integer.MAX_VALUE);
             List.copyOf(subscriptions.values()).forEach(subscription -> subscription.create(this));
             watch();
@@ -316,7 +337,7 @@ public final class FollowStream implements AutoCloseable {
 
         void cancel() {
             call = null;
-            stream.cancel("the client has stopped following here", null);
+            stream.cancel("the client closed the subscription stream", null);
         }
 
         private Deadline nextSilence() {

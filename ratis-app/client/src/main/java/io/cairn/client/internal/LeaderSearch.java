@@ -9,10 +9,10 @@ import java.util.stream.IntStream;
 
 /**
  * Moves a client that keeps appending or submitting to the leader's endpoint, which saves each write two network hops
- * and a copy. It asks beside the writes, so an endpoint that hangs delays none of them. Thread-safe.
+ * and a copy. The search runs in parallel with the writes, so an endpoint that hangs does not delay them. Thread-safe.
  */
 public final class LeaderSearch {
-    /** A client with fewer writes than this has too little to gain for connecting to the other peers. */
+    /** The number of writes before a search. With fewer, connecting to the other peers is not worth the cost. */
     private static final int WRITES_MIN = 32;
 
     /** A new leader is found within this time, at the cost of one small call. */
@@ -26,7 +26,7 @@ public final class LeaderSearch {
         this.calls = calls;
     }
 
-    /** Called for each write. Does not block. */
+    /** Counts a write, and starts a search if one is due. Does not block. */
     public void written() {
         if (calls.connections().endpoints().size() > 1 && isDue()) {
             int current = calls.connections().current();
@@ -44,7 +44,10 @@ public final class LeaderSearch {
         return true;
     }
 
-    /** A peer that is cut off may still take itself for the leader, so the current peer's word counts. */
+    /**
+     * Switches to the endpoint of the leader that the current peer reports. Another peer's claim alone is not enough,
+     * because a partitioned peer may still consider itself the leader.
+     */
     private void search(int current, StatusResponse ours) {
         long leader = ours.getLeader();
         if (leader == 0 || leader == ours.getHeader().getMemberId()) {
@@ -59,7 +62,7 @@ public final class LeaderSearch {
                 }));
     }
 
-    /** A failure only leaves the client where it is. */
+    /** Requests the status of an endpoint. If the request fails, the client keeps its current endpoint. */
     private CompletableFuture<StatusResponse> status(int position) {
         String endpoint = calls.connections().endpoints().get(position).text();
         try {

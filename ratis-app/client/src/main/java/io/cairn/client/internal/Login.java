@@ -52,12 +52,14 @@ public final class Login implements ClientInterceptor {
         this.timeout = timeout;
     }
 
-    /** Whether the call may succeed with a new token. If so, it was not applied. */
+    /** Returns whether the call may succeed with a new token. If so, it was not applied. */
     static boolean isLoggedOut(Status status) {
         return status.getDescription() != null && isLoggedOut(status.getDescription());
     }
 
-    /** The same check for a watch's cancel reason, which ends with the error message. */
+    /**
+     * Returns whether a watch may succeed with a new token, given its cancel reason, which ends with the error message.
+     */
     static boolean isLoggedOut(String reason) {
         return LOGGED_OUT.stream().anyMatch(reason::endsWith);
     }
@@ -99,7 +101,7 @@ public final class Login implements ClientInterceptor {
         if (first != null) {
             return first;
         }
-        // Another login may have ended since the first check.
+        // Another login may have completed since the first check.
         known = token.get();
         if (known == null) {
             logIn(channel, mine);

@@ -24,8 +24,8 @@ record ObservedCalls(CallObserver observer, Executor executor) implements Client
     }
 
     /**
-     * The method's name without its package: {@code etcdserverpb.KV/Put} is {@code KV/Put}, and so is a put in a
-     * session.
+     * Returns the method's name without its package. For example, {@code etcdserverpb.KV/Put} and a put in a session
+     * are both {@code KV/Put}.
      */
     private static String name(MethodDescriptor<?, ?> method) {
         if (SessionGrpc.SERVICE_NAME.equals(method.getServiceName()) && method != SessionGrpc.getOpenMethod()) {

@@ -14,7 +14,7 @@ public final class PendingCall<T> extends CompletableFuture<T> {
         this.write = write;
     }
 
-    /** Whether the call is known to be read-only. */
+    /** Returns whether the call is known to be read-only. */
     static boolean isRead(CompletableFuture<?> call) {
         return call instanceof PendingCall<?> pending && !pending.write
                 || call instanceof CallbackFuture<?, ?> started && !started.isWrite();

@@ -8,7 +8,12 @@ import java.util.function.Function;
 public final class Results {
     private Results() {}
 
-    /** @throws CairnException if the result cannot be decoded. It says that the command was applied, so that the caller does not repeat it */
+    /**
+     * Decodes the result of a command.
+     *
+     * @throws CairnException if the result cannot be decoded. The exception reports that the command was applied, so
+     * that the caller does not retry it
+     */
     public static <R> R ofCommand(Bytes result, Function<Bytes, R> decoder) {
         try {
             return decoder.apply(result);

@@ -12,7 +12,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** The sessions of a client that have no write in flight. {@link CallQueue} bounds their number. Thread-safe. */
+/** Pools the sessions of a client that have no write in flight. {@link CallQueue} bounds their number. Thread-safe. */
 public final class SessionPool {
     /**
      * How often to probe a cluster without sessions, which may gain them in a rolling upgrade. etcd never supports
@@ -31,7 +31,7 @@ public final class SessionPool {
 
     /** @param sequence sequence number of the session's next write */
     public record Session(String id, long sequence) {
-        /** The session that {@link #headers} has named; null if there is none. */
+        /** Parses the session from headers that {@link #headers} created. Returns null if they name no session. */
         static @Nullable Session of(Metadata headers) {
             String requestId = headers.get(REQUEST_ID);
             int slash = requestId == null ? -1 : requestId.lastIndexOf('/');
@@ -55,7 +55,7 @@ public final class SessionPool {
         this.calls = calls;
     }
 
-    /** False once the cluster has rejected sessions. Probes again periodically without delaying any write. */
+    /** Returns false if the cluster has rejected sessions. Probes again periodically, without delaying any write. */
     public boolean isSupported() {
         Deadline due = nextProbe.get();
         if (due != null && due.left().isZero() && nextProbe.compareAndSet(due, Deadline.after(PROBE_INTERVAL))) {
@@ -95,8 +95,8 @@ public final class SessionPool {
     }
 
     /**
-     * Writes that are sent one at a time and must not overtake each other. After a failure the next write uses the same
-     * session, so the cluster ignores a copy of the failed write that arrives after the next write.
+     * A series of writes that are sent one at a time and must not be reordered. After a failure, the next write uses
+     * the same session, so the cluster ignores a delayed duplicate of the failed write.
      */
     public final class Series {
         private volatile @Nullable Session kept;
@@ -118,7 +118,7 @@ public final class SessionPool {
             }
         }
 
-        /** Whether an earlier write may still be applied. */
+        /** Returns whether an earlier write may still be applied. */
         public boolean isInDoubt() {
             return kept != null;
         }

@@ -23,14 +23,17 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Joins a client's writes into batches. Each queue has one batch in flight, which keeps the order of calls.
+ * Batches a client's writes. Each queue has one batch in flight, which preserves the order of the writes.
  * Thread-safe.
  *
  * @param <W> a write, such as an append
  * @param <R> its result
  */
 final class WriteQueues<W, R> {
-    /** The maximum size of a batch: enough to outweigh the fixed cost of a Raft log entry, and below the peers' default limit. */
+    /**
+     * The maximum size of a batch. It is large enough to amortize the fixed cost of a Raft log entry, and below the
+     * peers' default request size limit.
+     */
     static final int BATCH_BYTES_MAX = 1 << 20;
 
     /**
@@ -44,25 +47,25 @@ final class WriteQueues<W, R> {
 
     /**
      * The maximum number of idle queues that are tracked as in doubt, equal to the cluster's session limit. A bound is
-     * needed because a program may use each name only once, so that no later write resolves the doubt.
+     * needed because an application may use each name only once, so that no later write resolves the doubt.
      */
     private static final int IN_DOUBT_MAX = 16_384;
 
-    /** One kind of write. */
+    /** Defines how one kind of write is measured and sent. */
     interface Protocol<W, R> {
-        /** The size that counts against the limits of a batch and of the queues. */
+        /** Returns the size that counts against the limits of a batch and of the queues. */
         long bytes(W write);
 
-        /** Whether the write could make its whole batch fail, so that it must be sent alone. */
+        /** Returns whether the write could make its whole batch fail, so that it must be sent alone. */
         default boolean isConditional(W write) {
             return false;
         }
 
         /**
-         * Sends one batch, and retries it as far as that is safe.
+         * Sends one batch, and retries it when that is safe.
          *
-         * @return a completed future for each of the first writes, and at least for one. The other writes were not
-         *     applied
+         * @return one completed future per write for a non-empty prefix of the batch. The remaining writes were not
+         * applied
          */
         CompletableFuture<List<CompletableFuture<R>>> send(
                 String queue, List<W> batch, SessionPool.Series series, Deadline deadline);
@@ -149,12 +152,14 @@ final class WriteQueues<W, R> {
         private final SessionPool.Series series;
         private final Deque<Write<W, R>> waiting = new ArrayDeque<>();
 
-        /** How many more writes are expected in return for the last batch, and by when. */
+        /** The number of writes that the callers of the last batch are still expected to send by {@code returnBy}. */
         private int awaited;
 
         private Deadline returnBy = Deadline.after(Duration.ZERO);
 
-        /** Whether those writes all came in time, as they do from a caller that keeps a fixed number in flight. */
+        /**
+         * Whether all expected writes arrived in time, as they do from a caller that keeps a fixed number in flight.
+         */
         private boolean returned;
 
         private CompletableFuture<Void> gathered = CompletableFuture.completedFuture(null);
@@ -164,7 +169,7 @@ final class WriteQueues<W, R> {
             this.series = Objects.requireNonNullElseGet(inDoubt.remove(name), newSeries);
         }
 
-        /** Call with the lock held, and run the result without it. */
+        /** Adds a write. Call this with the lock held, and run the returned task after releasing the lock. */
         Runnable add(Write<W, R> write) {
             waiting.add(write);
             if (awaited == 0 || --awaited > 0) {
@@ -176,8 +181,8 @@ final class WriteQueues<W, R> {
         }
 
         /**
-         * Sends batches until the queue is empty. Uses a loop, since batches that fail at once would otherwise recurse
-         * and overflow the stack.
+         * Sends batches until the queue is empty. Uses a loop, because batches that fail immediately would otherwise
+         * recurse and overflow the stack.
          */
         private void drain() {
             for (List<Write<W, R>> batch = take(); !batch.isEmpty(); batch = take()) {
@@ -190,9 +195,10 @@ final class WriteQueues<W, R> {
         }
 
         /**
-         * Completes when the callers of a batch have written again, or after half its round trip. Without this wait, callers
-         * that write in a loop would stay split into two groups that take turns. Callers that do not block are waited for only
-         * if they returned the last time. Call this before waking the callers.
+         * Returns a future that completes when the callers of a batch have written again, or after half the batch's
+         * round trip (at most 2 ms). Without this wait, callers that write in a loop would stay split into two
+         * alternating batches. Asynchronous callers are awaited only if they wrote again in time after the previous
+         * batch. Call this before completing the callers' futures.
          */
         private CompletableFuture<Void> gather(List<Write<W, R>> batch, long tookNanos) {
             lock.lock();
@@ -249,8 +255,8 @@ final class WriteQueues<W, R> {
         }
 
         /**
-         * Whether {@code next} can join the batch. A write that could fail for its own reason is sent alone: a
-         * conditional one, or one that is about to time out.
+         * Returns whether {@code next} can join the batch. A write that is conditional or about to time out is sent
+         * alone, so that its failure does not affect other writes.
          */
         private boolean joins(Write<W, R> first, long bytes, Write<W, R> next) {
             return !protocol.isConditional(first.request)
@@ -295,7 +301,7 @@ final class WriteQueues<W, R> {
                     && failure instanceof CairnException known
                     && known.kind() == Kind.TOO_LARGE
                     && known.applied() == Applied.NO) {
-                // A write that is too large by itself ends up in its own batch.
+                // A write that is too large even alone ends up in its own batch.
                 putBack(batch, bytes(batch) / 2);
             } else {
                 batch.forEach(write -> write.result.completeExceptionally(failure));

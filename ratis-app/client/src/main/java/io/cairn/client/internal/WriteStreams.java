@@ -21,15 +21,21 @@ import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the small appends and commands that a session makes in quick succession over one stream, as {@code
- * session.proto} defines it. Starting a call for each would take a tenth of a lone write's time. To its caller, each
- * write is still a unary call. There is one instance for each connection. Thread-safe.
+ * Sends a session's small appends and commands over one stream if they follow each other quickly (see {@code
+ * session.proto}). Starting a call for each write would account for a tenth of its latency. To its caller, each write
+ * is still a unary call. There is one instance per connection. Thread-safe.
  */
 final class WriteStreams implements ClientInterceptor {
-    /** Set on a call whose request may join a stream. Runs if it does, since no tracer then sees it leave. */
+    /**
+     * Marks a call that may use a stream. The callback runs if the call joins an open stream, because no stream tracer
+     * then reports that the request was sent.
+     */
     static final CallOptions.Key<Runnable> ON_JOIN = CallOptions.Key.create("on-join");
 
-    /** Peers always have memory for a request of this size. A larger one must be able to wait for it. */
+    /**
+     * The largest request that is sent on a stream. Peers always have memory for this size. A larger request needs its
+     * own call, which can wait for memory.
+     */
     static final int REQUEST_BYTES_MAX = 1 << 10;
 
     /** How long a stream accepts writes. It is short, so that a peer that stops need not wait for idle streams. */
@@ -42,7 +48,7 @@ final class WriteStreams implements ClientInterceptor {
             LogGrpc.getAppendMethod(), LogGrpc.getAppendStreamMethod(),
             MachineGrpc.getSubmitMethod(), MachineGrpc.getSubmitStreamMethod());
 
-    /** The streams that wait for a write, by the id of their session. Whoever removes one may send on it. */
+    /** The idle streams, by session ID. The thread that removes a stream from this map may send on it. */
     private final Map<String, Stream<?, ?>> idle = new ConcurrentHashMap<>();
 
     @Override
@@ -52,7 +58,7 @@ final class WriteStreams implements ClientInterceptor {
                 : next.newCall(method, options);
     }
 
-    /** Like any call, it is used by one thread at a time, except that any thread may cancel it. */
+    /** One write. Like any gRPC call, it is used by one thread at a time, except that any thread may cancel it. */
     private final class Write<Q, A> extends ClientCall<Q, A> {
         private final MethodDescriptor<Q, A> method;
         private final CallOptions options;
@@ -112,7 +118,10 @@ final class WriteStreams implements ClientInterceptor {
         }
     }
 
-    /** Its lock guards its fields and the calls to gRPC. Listeners run without it, unless gRPC calls them at once. */
+    /**
+     * One stream of writes. Its monitor guards its fields and the calls to gRPC. Listeners run without the monitor,
+     * unless gRPC calls them synchronously.
+     */
     private final class Stream<Q, A> extends ClientCall.Listener<A> {
         private final MethodDescriptor<Q, A> method;
         private final io.grpc.Deadline deadline;
@@ -174,7 +183,7 @@ final class WriteStreams implements ClientInterceptor {
             }
         }
 
-        /** The peer ends the stream once it has responded to the write that may be running. */
+        /** Stops accepting writes. The peer closes the stream after it has responded to the write in flight, if any. */
         synchronized void retire() {
             if (!retired) {
                 retired = true;
@@ -196,14 +205,17 @@ final class WriteStreams implements ClientInterceptor {
         public void onClose(Status status, Metadata trailers) {
             Write<Q, A> write = take(true);
             if (write != null && status.getCode() == Status.Code.UNIMPLEMENTED) {
-                // The peer may be of a build without streams.
+                // The peer may run an older version that has no write streams.
                 write.sendAlone();
             } else if (write != null) {
                 write.listener.onClose(status, trailers);
             }
         }
 
-        /** Ends the running write, and makes this stream available before that write's caller sends the next. */
+        /**
+         * Removes and returns the write in flight. The stream becomes idle first, so that the caller's next write can
+         * use it.
+         */
         private synchronized @Nullable Write<Q, A> take(boolean closed) {
             Write<Q, A> write = running;
             running = null;

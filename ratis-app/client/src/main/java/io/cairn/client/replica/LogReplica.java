@@ -113,7 +113,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     public Bytes submit(Bytes command) {
         if (StateId.decode(command).isPresent()) {
             throw new IllegalArgumentException(
-                    "the command has the form of the record with a state's name and version");
+                    "the command has the format that is reserved for recording the state's name and version");
         }
         local.announce(commands::append);
         return local.resultOf(() -> commands.append(command));
@@ -177,7 +177,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
             if (!e.isTransient() && !DISCONTINUED.contains(e.kind())) {
                 throw e;
             }
-            LOG.log(Level.WARNING, "the replica of " + name + " starts over: " + e.getMessage());
+            LOG.log(Level.WARNING, "the replica of " + name + " is reloading its state: " + e.getMessage());
         }
     }
 

@@ -93,7 +93,7 @@ record SavedState(Seal seal, List<Bytes> pieces) {
         try (DataInputStream in = new DataInputStream(new SequenceInputStream(Collections.enumeration(streams)))) {
             empty.load(in);
             if (in.read() >= 0) {
-                throw new IOException("load read less than save wrote");
+                throw new IOException("load() read fewer bytes than save() wrote");
             }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot load the saved state", e);

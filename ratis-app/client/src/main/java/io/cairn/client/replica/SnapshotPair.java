@@ -93,7 +93,7 @@ final class SnapshotPair<S extends MemoryState> {
     private Optional<SavedState> intact(SnapshotLog log) {
         Optional<SavedState> saved = log.download().filter(found -> isContinued(found.seal()));
         if (saved.isEmpty() && log.seal().isPresent()) {
-            LOG.log(Level.WARNING, "ignoring the snapshot in " + log.name() + ", which is damaged or out of date");
+            LOG.log(Level.WARNING, "ignoring the snapshot in " + log.name() + ", which is corrupt or out of date");
         }
         return saved;
     }

@@ -8,7 +8,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The calls of one client or embedded peer. Keeps their callbacks off the threads that serve them, and drains them on closing. Thread-safe. */
+/**
+ * Tracks the asynchronous calls of one client or embedded peer. Runs their callbacks off the threads that serve the
+ * calls, and waits for them at shutdown. Thread-safe.
+ */
 public final class AsyncCalls {
     private final CallbackExecutor callbacks;
     private final Duration timeout;
@@ -18,7 +21,7 @@ public final class AsyncCalls {
     private volatile boolean closed;
 
     /**
-     * @param timeout the time within which a call ends
+     * @param timeout the maximum duration of a call
      * @param closedFailure creates the failure of a call that begins after {@link #drain}
      */
     public AsyncCalls(CallbackExecutor callbacks, Duration timeout, Supplier<RuntimeException> closedFailure) {
@@ -28,7 +31,7 @@ public final class AsyncCalls {
     }
 
     /**
-     * Begins a call, and returns its {@link CallbackFuture}. Waits first if the application's callbacks are far behind.
+     * Starts a call, and returns its {@link CallbackFuture}. Blocks first if too many callbacks are queued.
      *
      * @param write whether the call could change anything, so that {@link #drain} waits for it
      * @param map converts the result; may be the application's code
@@ -56,8 +59,9 @@ public final class AsyncCalls {
     }
 
     /**
-     * Refuses further calls, and waits until the writes in flight have ended and the callbacks have returned. Each of the two takes at most
-     * the timeout. Returns early if the thread is interrupted. May be called from a callback.
+     * Rejects further calls, and waits until the writes in flight have completed and the callbacks have returned. Each
+     * of the two waits takes at most the timeout. Returns early if the thread is interrupted. May be called from a
+     * callback.
      */
     public void drain() {
         boolean first = !closed;

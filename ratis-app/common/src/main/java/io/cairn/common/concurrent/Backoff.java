@@ -2,7 +2,10 @@ package io.cairn.common.concurrent;
 
 import java.time.Duration;
 
-/** Exponential backoff: the first retry is quick, since most waits are short, and later ones put little load on the other side. Not thread-safe. */
+/**
+ * Exponential backoff: the first retry is quick, since most waits are short, and later ones put little load on the
+ * other side. Not thread-safe.
+ */
 public final class Backoff {
     private static final Duration FIRST = Duration.ofMillis(10);
 
@@ -14,7 +17,9 @@ public final class Backoff {
         this.max = max;
     }
 
-    /** Returns the delay before the next attempt: 10 ms at first, and then twice the previous delay, up to the maximum. */
+    /**
+     * Returns the delay before the next attempt: 10 ms at first, and then twice the previous delay, up to the maximum.
+     */
     public Duration next() {
         Duration delay = next;
         Duration doubled = delay.multipliedBy(2);

@@ -16,21 +16,24 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs an application's callbacks, so that they cannot hold up a network thread or the apply thread. Callbacks run one at a time and in
- * order, as long as they are short. If one blocks, another thread continues with the next. A limit on
- * these threads could turn that into a deadlock, so only their rate is limited, to ten a second. It needs no closing, since its threads end when
- * they are idle. Thread-safe.
+ * Runs an application's callbacks, so that they cannot block a network thread or the apply thread. Short callbacks run
+ * one at a time and in order. If a callback blocks, a new thread continues with the next one. Limiting the number of
+ * threads could cause a deadlock, so only their creation is limited, to ten per second. The executor does not need to
+ * be closed, because idle threads terminate. Thread-safe.
  */
 public final class CallbackExecutor implements Executor {
     private static final Logger LOG = System.getLogger(CallbackExecutor.class.getName());
 
-    /** A callback that waits for this long is taken to be blocked. A short call to the cluster takes much less. */
+    /** A callback that waits for this long is considered blocked. A short call to the cluster takes much less. */
     private static final Duration BLOCKED_AFTER = Duration.ofMillis(50);
 
-    /** A thread that looks busy gets this many times as long, since it may only lack a core. It may also be blocked in I/O. */
+    /**
+     * A runnable thread gets this many times as long before it is considered blocked. It may only be waiting for a CPU,
+     * but it may also be blocked in I/O.
+     */
     private static final int RUNNABLE_FACTOR = 20;
 
-    /** As many calls as a client lets wait. */
+    /** The backlog at which backpressure begins. It equals the number of calls that a client can queue. */
     static final int BACKLOG_MAX = 65_536;
 
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(5);
@@ -59,7 +62,7 @@ public final class CallbackExecutor implements Executor {
         this.name = name;
     }
 
-    /** Never blocks. */
+    /** Queues the callback. Never blocks. */
     @Override
     public void execute(Runnable callback) {
         lock.lock();
@@ -143,7 +146,7 @@ public final class CallbackExecutor implements Executor {
         }
     }
 
-    /** Applies backpressure: waits while too many callbacks are queued, unless the caller is one. */
+    /** Applies backpressure. Waits while too many callbacks are queued, unless the caller is itself a callback. */
     public void awaitCapacity(Duration timeout) {
         if (full) {
             awaitProgress(() -> !full || busy.contains(Thread.currentThread()), timeout);

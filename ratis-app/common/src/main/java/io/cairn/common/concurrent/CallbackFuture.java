@@ -9,12 +9,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * The future that an application gets for a call. It completes on an executor for callbacks, and not on the thread that ends the call. A
- * thread that waits for it completes it instead, which saves a thread switch and lets one callback wait for the result of another call.
- * Cancelling it cancels the call.
+ * The future that an application gets for a call. Cancelling it cancels the call.
+ *
+ * <p>It completes on the callback executor, not on the thread that completes the call. If a thread is waiting for it,
+ * that thread completes it instead. This saves a thread switch, and lets a callback wait for another call's result.
  *
  * @param <A> the result of the call
- * @param <T> what the application gets
+ * @param <T> the result that the application receives
  */
 public final class CallbackFuture<A, T> extends CompletableFuture<T> {
     private final CompletableFuture<A> call;
@@ -22,7 +23,7 @@ public final class CallbackFuture<A, T> extends CompletableFuture<T> {
     private final boolean write;
     private final AtomicInteger waiters = new AtomicInteger();
 
-    /** Completes when the call has ended, or the application has completed this future. */
+    /** Completes when the call has completed, or the application has completed this future. */
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
 
     CallbackFuture(CompletableFuture<A> call, Function<A, T> map, boolean write) {
@@ -31,12 +32,16 @@ public final class CallbackFuture<A, T> extends CompletableFuture<T> {
         this.write = write;
     }
 
-    /** Returns a future with the outcome of an event that is no call. */
+    /** Returns a future that delivers the outcome of an event other than a call on the callback executor. */
     public static <T> CompletableFuture<T> of(CompletableFuture<T> event, Executor callbacks) {
         return new CallbackFuture<>(event, Function.identity(), false).start(callbacks, () -> {});
     }
 
-    /** @param handedOver runs when the call has ended, and its outcome is on its way to the application */
+    /**
+     * Arranges for this future to complete after the call.
+     *
+     * @param handedOver runs once the call has completed and the delivery of its outcome is scheduled
+     */
     CompletableFuture<T> start(Executor callbacks, Runnable handedOver) {
         if (call.isDone()) {
             settle();
@@ -55,7 +60,7 @@ public final class CallbackFuture<A, T> extends CompletableFuture<T> {
         return this;
     }
 
-    /** Whether the call could change anything. */
+    /** Returns whether the call may modify data. */
     public boolean isWrite() {
         return write;
     }
@@ -125,7 +130,10 @@ public final class CallbackFuture<A, T> extends CompletableFuture<T> {
         return new Dependent<>(this);
     }
 
-    /** Whoever waits for a future that depends on a call completes the call's future too. It could otherwise be queued behind many blocked callbacks. */
+    /**
+     * A future that is derived from a call's future. A thread that waits for it also completes the call's future, whose
+     * completion could otherwise be queued behind many blocked callbacks.
+     */
     private static final class Dependent<U> extends CompletableFuture<U> {
         private final CallbackFuture<?, ?> source;
 
@@ -138,7 +146,10 @@ public final class CallbackFuture<A, T> extends CompletableFuture<T> {
             return new Dependent<>(source);
         }
 
-        /** Counts the caller as a waiter of the source, and returns a future that completes when either of the two has ended. */
+        /**
+         * Registers the caller as a waiter of the source. Returns a future that completes when the call or this future
+         * has completed.
+         */
         private CompletableFuture<?> enter() {
             source.waiters.incrementAndGet();
             CompletableFuture<Void> either = new CompletableFuture<>();

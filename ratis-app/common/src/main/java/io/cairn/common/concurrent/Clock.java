@@ -18,10 +18,10 @@ public interface Clock {
         }
     };
 
-    /** Monotonic nanoseconds since an arbitrary origin. The value may overflow, so compare by subtracting. */
+    /** Returns monotonic nanoseconds since an arbitrary origin. The value may overflow, so compare by subtracting. */
     long nanoTime();
 
-    /** Wall-clock milliseconds since the epoch. May jump in either direction. */
+    /** Returns wall-clock milliseconds since the epoch. May jump in either direction. */
     long currentTimeMillis();
 
     /** Blocks until this much time has passed on this clock. */

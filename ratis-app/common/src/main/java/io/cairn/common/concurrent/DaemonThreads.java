@@ -7,7 +7,7 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads of a peer: each has a name for thread dumps, and none keeps the process alive. */
+/** Creates threads that have a name for thread dumps and do not keep the process alive. */
 public final class DaemonThreads {
     /** Long enough that a steady load never starts a thread, and short enough that an idle peer soon has none. */
     private static final long KEEP_ALIVE_SECONDS = 20;
@@ -31,7 +31,7 @@ public final class DaemonThreads {
     }
 
     /**
-     * Creates a pool of at most this many threads, which end when they have had no task for a few seconds.
+     * Creates a pool of at most this many threads, which terminate after 20 seconds without a task.
      *
      * @param queue holds the tasks that wait for a thread; further tasks are rejected
      */
@@ -41,7 +41,7 @@ public final class DaemonThreads {
         return pool;
     }
 
-    /** A single-threaded executor for immediate, delayed and periodic tasks. */
+    /** Creates a single-threaded executor for immediate, delayed and periodic tasks. */
     public static ScheduledExecutorService scheduler(String name) {
         return Executors.newSingleThreadScheduledExecutor(named(name));
     }

@@ -5,15 +5,16 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Delays short tasks on a thread of Cairn's own. The JDK's timer thread is shared with the application, whose callbacks run there after
- * {@code orTimeout}, and would stop all timers of all clients if they blocked.
+ * Runs short tasks after a delay, on a dedicated thread. The JDK's timer thread is unsuitable, because the
+ * application's callbacks run there after {@code orTimeout}. A callback that blocked would stop the timers of all
+ * clients.
  */
 public final class Delays {
     private static final ScheduledThreadPoolExecutor TIMER = timer();
 
     private Delays() {}
 
-    /** The thread ends when it is idle, so that an application that embeds Cairn can be unloaded. */
+    /** Creates the timer. Its thread terminates when idle, so that an application that embeds Cairn can be unloaded. */
     private static ScheduledThreadPoolExecutor timer() {
         ScheduledThreadPoolExecutor timer = new ScheduledThreadPoolExecutor(1, DaemonThreads.named("cairn-delays"));
         timer.setKeepAliveTime(5, TimeUnit.SECONDS);

@@ -8,14 +8,18 @@ import java.util.concurrent.Future;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Makes periodic tasks run less often while their owner is idle. For example, a task that polls every 100 ms then polls about once per second,
- * and returns to 100 ms as soon as the owner is active again. Tasks that run only once are not affected. Thread-safe.
+ * Makes periodic tasks run less often while their owner is idle. For example, a task that polls every 100 ms then polls
+ * about once per second, and returns to 100 ms as soon as the owner is active again. Tasks that run only once are not
+ * affected. Thread-safe.
  */
 public final class IdleBackoff {
     /** The period of a task is at most this many times as long while the owner is idle. */
     public static final int FACTOR = 10;
 
-    /** Periods are shortened at random by up to this fraction, so that the tasks do not all need a thread at the same time. */
+    /**
+     * Periods are shortened at random by up to this fraction, so that the tasks do not all need a thread at the same
+     * time.
+     */
     private static final double JITTER = 0.2;
 
     private final Set<Poll> polls = ConcurrentHashMap.newKeySet();
@@ -24,7 +28,7 @@ public final class IdleBackoff {
     /** Creates a backoff whose owner is active. */
     public IdleBackoff() {}
 
-    /** Never blocks. */
+    /** Sets whether the owner is idle. Never blocks. */
     public void setIdle(boolean now) {
         boolean before = idle;
         idle = now;

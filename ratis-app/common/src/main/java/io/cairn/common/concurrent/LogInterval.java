@@ -27,7 +27,10 @@ public final class LogInterval {
         return new LogInterval(clock, Duration.ZERO, DEFAULT);
     }
 
-    /** Returns the default interval with the first message due after one interval, so that a short operation logs nothing. */
+    /**
+     * Returns the default interval with the first message due after one interval, so that a short operation logs
+     * nothing.
+     */
     public static LogInterval delayed(Clock clock) {
         return new LogInterval(clock, DEFAULT, DEFAULT);
     }

@@ -10,9 +10,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A {@link Scheduler} whose tasks may block. It borrows a thread from a pool for as long as it has tasks to run, so an idle scheduler
- * needs no thread. The pool grows on demand, so a task that blocks delays only the tasks of its own scheduler. The pool therefore has at most
- * about one thread for each scheduler.
+ * A {@link Scheduler} whose tasks may block. It borrows a thread from a pool for as long as it has tasks to run, so an
+ * idle scheduler needs no thread. The pool grows on demand, so a task that blocks delays only the tasks of its own
+ * scheduler. The pool therefore has at most about one thread for each scheduler.
  */
 public final class PooledScheduler extends TimerScheduler {
     private static final String IDLE_THREAD_NAME = "cairn-worker";
@@ -79,7 +79,10 @@ public final class PooledScheduler extends TimerScheduler {
         Thread.currentThread().setName(IDLE_THREAD_NAME);
     }
 
-    /** Returns null when the thread goes back to the pool. An interrupt that was meant for one task never reaches the next. */
+    /**
+     * Returns null when the thread goes back to the pool. An interrupt that was meant for one task never reaches the
+     * next.
+     */
     private synchronized @Nullable Runnable next() {
         Thread.interrupted();
         Runnable task = ready.poll();

@@ -18,7 +18,10 @@ public interface Scheduler extends Executor, AutoCloseable {
     @Override
     void close();
 
-    /** Like {@link #close}, but waits up to the timeout for the running task to end. The default suits tasks that never block. */
+    /**
+     * Like {@link #close}, but waits up to the timeout for the running task to end. The default suits tasks that never
+     * block.
+     */
     default void closeAndAwait(Duration timeout) {
         close();
     }

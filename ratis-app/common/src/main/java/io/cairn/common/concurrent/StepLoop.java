@@ -2,7 +2,10 @@ package io.cairn.common.concurrent;
 
 import java.util.function.LongSupplier;
 
-/** Repeats a non-blocking step: when woken, when the wait that the step requested is over, or spuriously. */
+/**
+ * Runs a non-blocking step repeatedly. The step runs after {@link #wake}, when the wait that it requested has elapsed,
+ * and possibly spuriously.
+ */
 public interface StepLoop {
     /** Returned by a step to end the loop. */
     long DONE = -1;
@@ -10,6 +13,6 @@ public interface StepLoop {
     /** @param step does the work that is due, and returns the nanoseconds to wait or {@link #DONE} */
     void start(LongSupplier step);
 
-    /** Makes another step begin after this call. Thread-safe; never blocks. */
+    /** Ensures that another step starts after this call. Thread-safe, and never blocks. */
     void wake();
 }

@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs tasks on an executor for one caller, and reports the first failure to that caller. After a failure, no further task begins. */
+/**
+ * Runs tasks on an executor for one caller, and reports the first failure to that caller. After a failure, no further
+ * task begins.
+ */
 public final class TaskGroup implements AutoCloseable {
     /** If no task finishes for this long, the disk is assumed to hang. */
     private static final Duration STALL_TIMEOUT = Duration.ofMinutes(10);
@@ -29,7 +32,7 @@ public final class TaskGroup implements AutoCloseable {
     private final CompletableFuture<Void> failure = new CompletableFuture<>();
     private CompletableFuture<Void> all = CompletableFuture.completedFuture(null);
 
-    /** Returns a group that runs its tasks in order, on a thread that ends when it has none. */
+    /** Returns a group that runs its tasks in order, on a thread that terminates when it is idle. */
     public static TaskGroup onOwnThread(String name) {
         return new TaskGroup(new ThreadPoolExecutor(
                 0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), DaemonThreads.named(name)));
@@ -54,7 +57,7 @@ public final class TaskGroup implements AutoCloseable {
         }
     }
 
-    /** Throws what a task has thrown, if any has. Never blocks. */
+    /** Rethrows the first failure of a task, if there is one. Never blocks. */
     public void requireNoFailure() throws IOException {
         if (failure.isDone()) {
             await(Duration.ZERO);

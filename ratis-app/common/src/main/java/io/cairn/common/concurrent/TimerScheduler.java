@@ -13,14 +13,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A {@link Scheduler} whose tasks run directly on the timer thread, which all schedulers of this JVM share. Its tasks must never block,
- * and must not log, because the log file may be on a disk that hangs. Use a {@link PooledScheduler} for all other tasks. An exception from a
- * task is logged, and does not end a schedule.
+ * A {@link Scheduler} whose tasks run directly on the timer thread, which all schedulers of this JVM share. Its tasks
+ * must never block, and must not log, because the log file may be on a disk that hangs. Use a {@link PooledScheduler}
+ * for all other tasks. An exception from a task is logged, and does not end a schedule.
  */
 public sealed class TimerScheduler implements Scheduler permits PooledScheduler {
     private static final Logger LOG = LoggerFactory.getLogger(TimerScheduler.class);
 
-    /** The timer thread ends when it has had no tasks for this long, so that closed peers leave no thread in the embedding program. */
+    /**
+     * The timer thread terminates after this long without tasks, so that closed peers leave no thread in the embedding
+     * application.
+     */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(1);
 
     private static final ScheduledThreadPoolExecutor TIMER = newTimer();

@@ -1,9 +1,9 @@
-// A client for the peer's JSON API below /v3/. The API encodes keys and values in base64.
+// Client for the peer's JSON API under /v3/, which encodes keys and values in base64.
 
-/** Longer than the peer's own timeout, which fails a read after a few seconds if there is no leader. */
+/** Longer than the peer's own timeout, so that a read without a leader fails with the peer's error. */
 const REQUEST_TIMEOUT_MS = 15000;
 
-/** The token is kept in memory only, so closing or reloading the page logs the user out. */
+/** The token is kept only in memory, so closing or reloading the page logs the user out. */
 let token = "";
 
 export class ApiError extends Error {
@@ -13,7 +13,7 @@ export class ApiError extends Error {
   }
 }
 
-/** Calls the API. Throws ApiError if the peer returns an error, and other errors if it does not respond. */
+/** Sends a request. Throws ApiError if the peer returns an error, and other errors if it does not respond. */
 export async function call(path, request) {
   const headers = { "Content-Type": "application/json", ...(token && { Authorization: token }) };
   const response = await fetch(`v3/${path}`, { method: "POST", headers, body: JSON.stringify(request), signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
@@ -47,10 +47,13 @@ export const toBase64 = (bytes) => btoa(Array.from(bytes, (byte) => String.fromC
 
 export const fromBase64 = (text = "") => Uint8Array.from(atob(text), (char) => char.charCodeAt(0));
 
-/** A zero byte in base64. It is the smallest key, and as a range end it means that the range is unbounded. */
+/** The zero byte. As the start of a range it is the smallest key, and as the end it means that there is no limit. */
 export const NUL = "AA==";
 
-/** Returns the range of all keys with the prefix. UTF-8 never contains 255, so the last byte can be incremented. */
+/**
+ * Returns the range of all keys with this prefix. UTF-8 never contains the byte 255, so the last byte can be
+ * incremented.
+ */
 export function rangeOf(prefix) {
   const key = new TextEncoder().encode(prefix);
   if (key.length === 0) {
@@ -61,7 +64,10 @@ export function rangeOf(prefix) {
   return { key: toBase64(key), range_end: toBase64(end) };
 }
 
-/** Returns the bytes as text if they are printable UTF-8, or else in hex. Truncated bytes may end mid-character. */
+/**
+ * Returns the bytes as text if they are printable UTF-8, and otherwise in hexadecimal. A value that was cut off may end
+ * in the middle of a character.
+ */
 export function readable(bytes, cutOff = false) {
   try {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes, { stream: cutOff });

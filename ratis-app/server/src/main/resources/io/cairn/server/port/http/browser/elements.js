@@ -1,9 +1,9 @@
-// DOM and number formatting functions for all views. Data is always inserted as text, never as markup.
+// DOM and formatting helpers for all views. Data is always inserted as text, never as markup.
 
 export const byId = (id) => document.getElementById(id);
 
-/** Sets a node's text only if it has changed, so that selections survive and screen readers do not repeat it. */
-export function setText(node, text) {
+/** Sets the text only if it has changed, so that a selection survives and screen readers do not repeat the text. */
+export function say(node, text) {
   if (node.textContent !== text) {
     node.textContent = text;
   }
@@ -15,7 +15,7 @@ export function element(name, properties = {}, ...children) {
   return made;
 }
 
-/** Resizes a list or a table body to one child per item, and calls `draw` for each child. */
+/** Gives a list or a table body one child per item, and calls `draw` for each child. */
 export function fill(parent, items, name, draw) {
   while (parent.children.length > items.length) {
     parent.lastElementChild.remove();
@@ -36,7 +36,7 @@ export function plural(count, noun) {
   return `${number(count)} ${noun}${Number(count) === 1 ? "" : "s"}`;
 }
 
-/** Formats a number with one decimal below 10, and with none otherwise, such as 1.8, 18 or 180. */
+/** Formats a number with a decimal only if it is below 10: 1.8, 18, 180. */
 const short = (value) => (value < 9.95 ? value.toFixed(1) : number(value));
 
 export function bytes(count) {

@@ -1,5 +1,5 @@
-// Summarizes the status of all peers in words: the leader, the problems, and the effect of each peer's failure.
-// Each peer evaluates its own health, with the rules that `cairn doctor` and the alerts use too.
+// Summarizes the status of all peers as text: the leader, the problems, and the effect of each peer's failure. Each
+// peer evaluates its own health, with the same rules that `cairn doctor` and the alerts use.
 
 import { plural } from "./elements.js";
 
@@ -7,19 +7,19 @@ export const nameOf = (member) => member.name || BigInt(member.id).toString(16);
 
 const statusOf = (member) => member.overview?.status;
 
-/** Returns the leader, if it responded. A deposed leader may still claim the role, but has a lower term. */
+/** Returns the leader, if it responded. A deposed leader may still report that role, but has a lower term. */
 export function leaderOf(members) {
   const leading = members.filter((member) => statusOf(member)?.role === "LEADER");
   return leading.sort((a, b) => statusOf(b).term - statusOf(a).term)[0];
 }
 
-/** Returns the ID of the leader in the highest term that any peer reports, or "0" if no peer knows a leader. */
+/** Returns the ID of the leader with the highest term that any peer knows, or "0" if no peer knows a leader. */
 function leaderId(members) {
   const statuses = members.map(statusOf).filter((status) => status && status.leader_id !== "0");
   return statuses.sort((a, b) => b.term - a.term)[0]?.leader_id ?? "0";
 }
 
-/** Returns a headline that names the leader, and a summary of the cluster's fault tolerance. */
+/** Returns the headline, which names the leader, and a line about the cluster's fault tolerance. */
 export function verdict(members) {
   const voters = members.filter((member) => member.voter).length;
   const responding = members.filter(statusOf).length;
@@ -27,21 +27,21 @@ export function verdict(members) {
   const id = leaderId(members);
   if (id === "0") {
     const majority = Math.floor(voters / 2) + 1;
-    return ["No leader: writes are unavailable", `${summary}. ${voters === 0 ? "The cluster has not formed yet." : `A majority, ${majority} of ${voters}, must reach each other.`}`];
+    return ["No leader: writes are unavailable", `${summary}. ${voters === 0 ? "The cluster has not formed yet." : `Electing a leader requires ${majority} of ${plural(voters, "voter")}.`}`];
   }
   const leader = leaderOf(members);
   if (!leader || leader.id !== id) {
     const named = members.find((member) => member.id === id);
     return [`The leader${named ? ` ${nameOf(named)}` : ""} is unreachable from this peer`, `${summary}.`];
   }
-  return [`${nameOf(leader)} leads`, `${summary}. ${outlook(statusOf(leader).tolerated_failures, voters)}`];
+  return [`${nameOf(leader)} is the leader`, `${summary}. ${outlook(statusOf(leader).tolerated_failures, voters)}`];
 }
 
 function outlook(tolerated, voters) {
   if (voters === 1) {
     return "There is no other peer to take over.";
   }
-  return tolerated === 0 ? "Writes stop when one more peer fails." : `Writes continue if ${tolerated === 1 ? "any one peer fails" : `any ${tolerated} peers fail`}.`;
+  return tolerated === 0 ? "The cluster loses its quorum if one more voter fails." : `The cluster tolerates the failure of ${plural(tolerated, "voter")}.`;
 }
 
 /** Describes what would happen if this peer failed now. */
@@ -59,7 +59,7 @@ export function without(member, members) {
   if (statusOf(leader).tolerated_failures === 0) {
     return "writes stop";
   }
-  return member === leader ? "another peer leads" : "writes continue";
+  return member === leader ? "new leader is elected" : "writes continue";
 }
 
 /** Returns one sentence for each problem that needs an operator's attention. */
@@ -68,7 +68,7 @@ export function findings(cluster) {
   const led = leaderId(members) !== "0";
   const found = members.flatMap((member) => (member.overview ? findingsOf(member.overview.status, led) : [member.silence]).map((text) => `${nameOf(member)} ${text}`));
   const alarms = cluster.alarms.map((alarm) =>
-    alarm === "CORRUPT" ? "Writes are rejected because peers had different data and no majority agreed (alarm CORRUPT): start every peer, then see cairn doctor" : `Writes are rejected for lack of space (alarm ${alarm}): see cairn doctor`,
+    alarm === "CORRUPT" ? "Writes are rejected because the peers' data diverged and no majority agreed (alarm CORRUPT). Start every peer, then run cairn doctor" : `Writes are rejected for lack of space (alarm ${alarm}). Run cairn doctor`,
   );
   const versions = new Set(members.map(statusOf).filter(Boolean).map((status) => status.cairn_version));
   return [...alarms, ...found, ...overdue(members.map(statusOf).filter(Boolean)), ...(versions.size > 1 ? [`Not all peers run the same version: ${[...versions].join(", ")}`] : [])];
@@ -76,16 +76,19 @@ export function findings(cluster) {
 
 const concernsCluster = (finding) => finding.overdue_age_ms !== undefined;
 
-/** Returns the overdue tasks that all responding peers report, except peers that abstain. Uses the lowest age. */
+/**
+ * Returns the overdue tasks, such as backups, that all responding peers report, not counting peers that abstain. The
+ * text comes from the peer with the most recent information.
+ */
 function overdue(statuses) {
   const all = statuses.flatMap((status) => status.findings.filter(concernsCluster)).sort((a, b) => a.overdue_age_ms - b.overdue_age_ms);
   return [...new Set(all.map((finding) => finding.rule))]
     .map((rule) => all.filter((finding) => finding.rule === rule))
     .filter((same) => same.length === statuses.filter((status) => !status.abstentions.includes(same[0].rule)).length)
-    .map(([{ problem }]) => `${problem[0].toUpperCase()}${problem.slice(1)}: see cairn doctor`);
+    .map(([{ problem }]) => `${problem[0].toUpperCase()}${problem.slice(1)}. Run cairn doctor`);
 }
 
-/** Returns a peer's own problems. Omits "not ready" if there is no leader, which the headline already reports. */
+/** Returns a peer's own problems. Without a leader no peer is ready, which the headline already explains. */
 function findingsOf(status, led) {
   const own = status.findings.filter((finding) => !concernsCluster(finding)).map((finding) => finding.problem);
   return !status.ready && led ? [`is not ready: ${status.reason}`, ...own] : own;

@@ -1,12 +1,13 @@
-// The keys view, and the login form that it shares with the logs view. It is read-only, with the user's permissions.
+// The Keys view, and the login form that it shares with the Logs view. The view is read-only, and the peer enforces the
+// user's permissions.
 
 import { NUL, ApiError, call, fromBase64, logIn, logOut, loggedIn, rangeOf, readable, toBase64 } from "./api.js";
-import { byId, bytes, element, number, plural, setText } from "./elements.js";
+import { byId, bytes, element, number, plural, say } from "./elements.js";
 import { showLogs } from "./logs.js";
 
 const PAGE_KEYS = 100;
 
-/** Longer values are truncated, because a browser would take seconds to show them. */
+/** Longer values are truncated, because a browser would take seconds to render them. */
 const SHOWN_BYTES = 64 * 1024;
 
 const WRITE_ONLY = "WRITE";
@@ -16,11 +17,11 @@ let range = rangeOf("");
 let starts = [range.key];
 let next;
 
-/** Shows the login form if a login is needed, and otherwise the keys or the logs. */
+/** Shows the login form if a login is required, and otherwise the keys or the logs. */
 export async function openData() {
   const logs = location.hash === "#logs";
-  setText(byId("data-heading"), logs ? "Logs" : "Keys");
-  await reportErrors(async () => {
+  say(byId("data-heading"), logs ? "Logs" : "Keys");
+  await tried(async () => {
     const { enabled } = await call("auth/status", {});
     const login = Boolean(enabled) && !loggedIn();
     byId("login").hidden = !login;
@@ -29,13 +30,13 @@ export async function openData() {
     if (login) {
       byId("login").elements.user.focus();
     } else {
-      await (logs ? showLogs(reportErrors) : showPage());
+      await (logs ? showLogs(tried) : showPage());
     }
   });
 }
 
 /** Runs an action, and shows the error if it fails. */
-async function reportErrors(action) {
+async function tried(action) {
   notice("");
   try {
     await action();
@@ -52,16 +53,16 @@ function reason(failure) {
     return "This peer does not respond.";
   }
   if (failure.status === 404) {
-    return "This port does not serve keys. The client port does, unless its JSON API is turned off: open this page there.";
+    return "This port does not serve keys. Open this page on the client port, with the JSON API enabled.";
   }
   if (failure.message.startsWith("CommonName of client")) {
-    return "Your certificate has a common name, which the JSON API does not accept as a login. Use a certificate without a common name, and log in.";
+    return "The JSON API does not accept a client certificate that names a user. Use a certificate without a common name, and log in.";
   }
-  return failure.message.includes("permission denied") ? "You may not read all of these keys. Enter a prefix that you may read." : `The peer returned an error: ${failure.message}`;
+  return failure.message.includes("permission denied") ? "You do not have permission to read all of these keys. Enter a prefix that you can read." : `The request failed: ${failure.message}`;
 }
 
 function notice(text) {
-  setText(byId("keys-notice"), text);
+  say(byId("keys-notice"), text);
   byId("keys-notice").hidden = text === "";
 }
 
@@ -73,12 +74,12 @@ function showRange(chosen) {
 
 async function showPage() {
   byId("key-list").replaceChildren();
-  setText(byId("found"), "");
+  say(byId("found"), "");
   byId("pages").hidden = true;
   const found = await call("kv/range", { ...range, key: starts.at(-1), limit: PAGE_KEYS, keys_only: true, serializable: true });
   const keys = found.kvs ?? [];
   const before = (starts.length - 1) * PAGE_KEYS;
-  setText(byId("found"), keys.length === 0 ? "No keys." : `${number(before + 1)} to ${number(before + keys.length)} of ${plural(before + Number(found.count), "key")}`);
+  say(byId("found"), keys.length === 0 ? "No keys." : `${number(before + 1)} to ${number(before + keys.length)} of ${plural(before + Number(found.count), "key")}`);
   byId("key-list").append(...keys.map(entry));
   next = found.more ? toBase64([...fromBase64(keys.at(-1).key), 0]) : undefined;
   byId("pages").hidden = starts.length === 1 && !next;
@@ -89,7 +90,7 @@ async function showPage() {
 function entry(kv) {
   const value = element("div");
   const details = element("details", {}, element("summary", { textContent: readable(fromBase64(kv.key)) || "(empty)" }), value);
-  details.addEventListener("toggle", () => details.open && reportErrors(() => showValue(kv.key, value)));
+  details.addEventListener("toggle", () => details.open && tried(() => showValue(kv.key, value)));
   return element("li", {}, details);
 }
 
@@ -105,17 +106,17 @@ async function showValue(key, place) {
   const size = cutOff ? `the first ${bytes(SHOWN_BYTES)} of ${bytes(value.length)}` : bytes(value.length);
   const lease = kv.lease ? `, lease ${BigInt(kv.lease).toString(16)}` : "";
   place.replaceChildren(
-    element("small", { textContent: `${size}, version ${kv.version}, created at revision ${kv.create_revision}, changed at ${kv.mod_revision}${lease}` }),
+    element("small", { textContent: `${size}, version ${kv.version}, created at revision ${kv.create_revision}, modified at revision ${kv.mod_revision}${lease}` }),
     element("pre", { tabIndex: 0, textContent: readable(value.subarray(0, SHOWN_BYTES), cutOff) }),
   );
 }
 
-/** Shows a button for each range that the user may read. The root role needs none, since it may read all keys. */
+/** Shows one button for each range that the user can read. The root role can read all keys and needs no buttons. */
 async function showAllowed(user) {
   const { roles = [] } = await call("auth/user/get", { name: user });
   const granted = roles.includes("root") ? [] : await Promise.all(roles.map((role) => call("auth/role/get", { role })));
   const ranges = granted.flatMap((role) => role.perm ?? []).filter((permission) => permission.permType !== WRITE_ONLY);
-  byId("allowed").replaceChildren("You may read: ", ...ranges.map(allowed));
+  byId("allowed").replaceChildren("Readable ranges: ", ...ranges.map(allowed));
   byId("allowed").hidden = ranges.length === 0;
   range = ranges.length === 0 ? rangeOf("") : spanOf(ranges[0]);
   starts = [range.key];
@@ -125,7 +126,7 @@ const spanOf = ({ key, range_end }) => ({ key, ...(range_end && { range_end }) }
 
 function allowed(permission) {
   const button = element("button", { type: "button", textContent: nameOf(permission) });
-  button.addEventListener("click", () => reportErrors(() => showRange(spanOf(permission))));
+  button.addEventListener("click", () => tried(() => showRange(spanOf(permission))));
   return button;
 }
 
@@ -135,7 +136,7 @@ function nameOf({ key, range_end: end }) {
     return from;
   }
   if (end === NUL) {
-    return !key || key === NUL ? "all keys" : `${from} and all that follow`;
+    return !key || key === NUL ? "all keys" : `${from} and all later keys`;
   }
   return rangeOf(from).range_end === end ? `${from}…` : `${from} to ${readable(fromBase64(end))}`;
 }
@@ -154,10 +155,10 @@ function endSession() {
 byId("login").addEventListener("submit", (event) => {
   event.preventDefault();
   const { user, password } = event.target.elements;
-  reportErrors(async () => {
+  tried(async () => {
     await logIn(user.value, password.value);
     password.value = "";
-    setText(byId("user"), user.value);
+    say(byId("user"), user.value);
     byId("session").hidden = false;
     await showAllowed(user.value);
     await openData();
@@ -169,20 +170,20 @@ byId("log-out").addEventListener("click", endSession);
 
 byId("search").addEventListener("submit", (event) => {
   event.preventDefault();
-  reportErrors(() => showRange(rangeOf(event.target.elements.prefix.value)));
+  tried(() => showRange(rangeOf(event.target.elements.prefix.value)));
 });
 
 byId("log-search").addEventListener("submit", (event) => {
   event.preventDefault();
-  reportErrors(() => showLogs(reportErrors));
+  tried(() => showLogs(tried));
 });
 
 byId("next").addEventListener("click", () => {
   starts.push(next);
-  reportErrors(showPage);
+  tried(showPage);
 });
 
 byId("previous").addEventListener("click", () => {
   starts.pop();
-  reportErrors(showPage);
+  tried(showPage);
 });

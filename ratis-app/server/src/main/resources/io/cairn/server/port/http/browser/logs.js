@@ -1,21 +1,21 @@
-// The logs view. It is read-only, with the user's permissions.
+// The Logs view. It is read-only, and the peer enforces the user's permissions.
 
 import { call, fromBase64, readable } from "./api.js";
-import { byId, bytes, element, number, plural, setText, span } from "./elements.js";
+import { byId, bytes, element, number, plural, say, span } from "./elements.js";
 
 const SHOWN_LOGS = 100;
 const SHOWN_RECORDS = 10;
 const SHOWN_BYTES = 1024;
 
-/** Lists the logs and cursors. `reportErrors` runs an action, and shows the error if it fails. */
-export async function showLogs(reportErrors) {
+/** Lists the logs and their cursors. `tried` runs an action, and shows the error if it fails. */
+export async function showLogs(tried) {
   byId("log-list").replaceChildren();
   byId("cursors-part").hidden = true;
-  setText(byId("logs-found"), "");
+  say(byId("logs-found"), "");
   const prefix = byId("log-search").elements.start.value;
   const [{ logs = [], more }, { cursors = [] }] = await Promise.all([call("log/list", { prefix, limit: SHOWN_LOGS }), call("log/cursor/list", { prefix })]);
-  setText(byId("logs-found"), more ? `The first ${SHOWN_LOGS} logs. Enter a prefix to see others.` : plural(logs.length, "log"));
-  byId("log-list").replaceChildren(...logs.map((log) => entry(log, reportErrors)));
+  say(byId("logs-found"), more ? `The first ${SHOWN_LOGS} logs. Enter a prefix to see others.` : plural(logs.length, "log"));
+  byId("log-list").replaceChildren(...logs.map((log) => entry(log, tried)));
   byId("cursors").replaceChildren(...cursors.map((cursor) => element("li", { textContent: progress(cursor) })));
   byId("cursors-part").hidden = cursors.length === 0;
 }
@@ -29,25 +29,25 @@ function progress({ cursor, lag = 0, lag_incomplete: incomplete, oldest_time_ms:
   return `${name}: ${oldest ? `${behind}, for ${span(Date.now() - oldest)}` : incomplete ? behind : "caught up"}`;
 }
 
-function entry(log, reportErrors) {
+function entry(log, tried) {
   const records = element("div");
   const summary = element("summary", { textContent: `${log.name}: ${plural(log.next - log.first, "record")}, ${bytes(log.bytes ?? 0)}` });
   const details = element("details", {}, summary, records);
-  details.addEventListener("toggle", () => details.open && reportErrors(() => showRecords(log.name, records)));
+  details.addEventListener("toggle", () => details.open && tried(() => showRecords(log.name, records)));
   return element("li", {}, details);
 }
 
 async function showRecords(name, place) {
   const { log, records = [] } = await call("log/read", { log: name, last: SHOWN_RECORDS });
   place.replaceChildren(
-    element("small", { textContent: `first position ${number(log.first)}, next ${number(log.next)}; keeps ${kept(log.retention ?? {})}` }),
+    element("small", { textContent: `first position ${number(log.first)}, next ${number(log.next)}, retention: ${kept(log.retention ?? {})}` }),
     element("pre", { tabIndex: 0, textContent: records.map(line).join("\n") || "No records." }),
   );
 }
 
 function kept({ records, bytes: size, age_ms: age, waits_for_cursors: waits }) {
   const bounds = [records && plural(records, "record"), size && bytes(size), age && span(age)].filter(Boolean);
-  return bounds.length === 0 ? "everything" : `at most ${bounds.join(", ")}${waits ? ", plus any records that a cursor has not passed" : ""}`;
+  return bounds.length === 0 ? "unlimited" : `at most ${bounds.join(", ")}${waits ? ", plus records that a cursor has not processed" : ""}`;
 }
 
 function line(record) {

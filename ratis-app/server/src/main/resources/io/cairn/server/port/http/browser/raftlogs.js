@@ -1,9 +1,9 @@
-// Draws each peer's Raft log as a bar. All bars have the same scale, so a peer that lags has a shorter one.
+// Each peer's Raft log as a bar. All bars have the same scale, so a peer that lags has a shorter one.
 
-import { byId, element, fill, number, setText } from "./elements.js";
+import { byId, element, fill, number, say } from "./elements.js";
 import { nameOf } from "./judgement.js";
 
-/** How much of a bar stands for the entries that every peer has purged, however many they are. */
+/** The fraction of a bar that represents the entries that every peer has purged, regardless of their number. */
 const PURGED_SHARE = 0.15;
 
 const EMPTY_LOG = { index: 0, raft_log_start_index: 0, snapshot_index: 0, applied: 0, commit: 0 };
@@ -18,7 +18,7 @@ export function showRaftLogs(members) {
   fill(byId("raft-logs"), logs, "li", (item, log) => showRaftLog(item, log, (index) => Math.max(0, index - start) / (end - start)));
 }
 
-/** Returns the segments of a bar in order, each with the index that precedes it and its last index. */
+/** Returns the segments of a bar in order, each with the index before its first entry and the index of its last. */
 function partsOf(member) {
   const status = member.overview?.status ?? EMPTY_LOG;
   const index = Number(status.index);
@@ -45,11 +45,11 @@ function showRaftLog(item, { name, parts }, place) {
     item.append(element("b"), element("div", { className: "bar" }, ...parts.map(({ kind }) => element("span", { className: kind }))), element("small"));
   }
   const [label, bar, text] = item.children;
-  setText(label, name);
+  say(label, name);
   parts.forEach(({ before, last, done }, i) => {
     bar.children[i].style.setProperty("width", `${100 * (place(last) - place(before))}%`);
     bar.children[i].style.setProperty("--part", `${Math.round(100 * done)}%`);
   });
   const shown = parts.filter(({ before, last }) => last > before);
-  setText(text, shown.map(({ kind, last }) => `${LABELS[kind]} up to ${number(last)}`).join(", ") || "empty");
+  say(text, shown.map(({ kind, last }) => `${LABELS[kind]} up to ${number(last)}`).join(", ") || "empty");
 }

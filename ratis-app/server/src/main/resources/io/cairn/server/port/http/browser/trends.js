@@ -1,9 +1,9 @@
-// Computes call rates and latencies from the peers' cumulative counters.
+// Computes request rates and latencies from the peers' cumulative counters.
 
-/** Two minutes of samples, at one sample per second. */
+/** Two minutes of samples, at one per second. */
 const POINTS = 120;
 
-/** Tracks one kind of call ("reads" or "writes") over all peers. */
+/** Tracks one kind of request ("reads" or "writes") across all peers. */
 export class Trend {
   #before = new Map();
   #rates = [];
@@ -12,7 +12,9 @@ export class Trend {
     this.kind = kind;
   }
 
-  /** Adds a sample. Returns the rate and latencies since the previous sample, or undefined if there is none. */
+  /**
+   * Adds a sample. Returns the rate and latencies since the previous sample, or undefined if there is none to compare.
+   */
   add(members) {
     const now = new Map(members.filter((member) => member.overview).map((member) => [member.id, member.overview]));
     const steps = [...now].map(([id, overview]) => this.#step(this.#before.get(id), overview)).filter(Boolean);
@@ -26,7 +28,7 @@ export class Trend {
     return { rate, mean: count > 0 ? sum(steps.map((step) => step.micros)) / count : undefined, most: within(steps, count) };
   }
 
-  /** Returns one peer's change between two samples, or undefined if it has restarted and reset its counters. */
+  /** Returns the difference between two samples of a peer, or undefined if a restart has reset its counters. */
   #step(before, overview) {
     const seconds = (overview.uptime_ms - (before?.uptime_ms ?? 0)) / 1000;
     const calls = overview[this.kind];
@@ -37,7 +39,7 @@ export class Trend {
     return { seconds, counts, count: sum(counts), micros: calls.total_micros - before[this.kind].total_micros, bounds: calls.up_to_micros };
   }
 
-  /** Returns the points of a polyline that is 120 wide and 32 high. */
+  /** Returns the points of an SVG polyline that is 120 wide and 32 high. */
   line() {
     const top = Math.max(1, ...this.#rates);
     const from = POINTS - this.#rates.length;
@@ -47,7 +49,10 @@ export class Trend {
 
 const sum = (numbers) => numbers.reduce((total, one) => total + one, 0);
 
-/** Returns the bucket bound of the 99th percentile, or undefined if there were no calls or it exceeds all bounds. */
+/**
+ * Returns the upper bound of the histogram bucket that contains the 99th percentile. Returns undefined if there were no
+ * requests, or if the percentile exceeds the largest bound.
+ */
 function within(steps, count) {
   const bounds = steps[0].bounds;
   let upTo = 0;
