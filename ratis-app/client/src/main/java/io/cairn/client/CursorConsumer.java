@@ -174,7 +174,7 @@ public final class CursorConsumer implements AutoCloseable {
                 throw e;
             }
             if (e.kind() == Kind.FENCED) {
-                standBy();
+                enterStandby();
             } else if (!isStopping()) {
                 LOG.log(Level.WARNING, "the consumer " + name + " encountered an error, and will retry: " + e);
                 pause(options.backoff(++outages));
@@ -336,7 +336,7 @@ public final class CursorConsumer implements AutoCloseable {
      * Returns when records have been pending for the takeover timeout without a commit. Polling avoids the need for a
      * lease, which the cluster would reject while its quota is full.
      */
-    private void standBy() {
+    private void enterStandby() {
         LOG.log(Level.INFO, "the consumer " + name + " has lost its cursor, and is now on standby");
         long after = -1;
         int polls = 0;

@@ -32,7 +32,8 @@ public final class AppendQueues {
     private static final int REQUESTS_MAX = 60;
 
     /** The errors with which a single append can make its whole batch fail. */
-    private static final Set<Kind> OWN_FAILURES = EnumSet.of(Kind.WRONG_POSITION, Kind.REJECTED, Kind.INVALID_REQUEST);
+    private static final Set<Kind> PER_APPEND_FAILURES =
+            EnumSet.of(Kind.WRONG_POSITION, Kind.REJECTED, Kind.INVALID_REQUEST);
 
     /** Sends requests as one atomic write, and retries when that is safe. */
     public interface Sender {
@@ -162,13 +163,13 @@ public final class AppendQueues {
                 List<List<Append>> runs, @Nullable Throwable failure) {
             if (!(failure instanceof CairnException own
                     && own.applied() == Applied.NO
-                    && (OWN_FAILURES.contains(own.kind()) || sparesRepeats(own)))) {
+                    && (PER_APPEND_FAILURES.contains(own.kind()) || mayAcceptDuplicate(own)))) {
                 return CompletableFuture.failedFuture(failure);
             }
             int sent = runs.stream().mapToInt(List::size).sum();
             if (runs.size() == 1 && own.kind() == Kind.WRONG_POSITION) {
                 return CompletableFuture.completedFuture(
-                        Collections.nCopies(missing(own.position()), CompletableFuture.failedFuture(own)));
+                        Collections.nCopies(countWrongPositions(own.position()), CompletableFuture.failedFuture(own)));
             }
             return sent == 1
                     ? CompletableFuture.completedFuture(List.of(CompletableFuture.failedFuture(own)))
@@ -184,7 +185,7 @@ public final class AppendQueues {
          * Returns whether a duplicate append in this batch might succeed if it were sent alone. A full store or a
          * suspended state machine still responds to an append whose idempotency key it already knows.
          */
-        private boolean sparesRepeats(CairnException failure) {
+        private boolean mayAcceptDuplicate(CairnException failure) {
             return (failure.kind() == Kind.NO_SPACE || failure.kind() == Kind.FAILED_PRECONDITION)
                     && appends.stream().anyMatch(append -> !append.key().isEmpty());
         }
@@ -193,7 +194,7 @@ public final class AppendQueues {
          * Returns the number of appends that fail with the wrong position: the first, and those directly after it that
          * also expect a position other than {@code next}.
          */
-        private int missing(long next) {
+        private int countWrongPositions(long next) {
             return 1
                     + (int) appends.stream()
                             .skip(1)

@@ -185,7 +185,7 @@ public final class FollowStream implements AutoCloseable {
                 List<StoredRecord> taken = page;
                 page = new ArrayList<>();
                 if (!taken.isEmpty() && failure == null && call != null) {
-                    askForMore(call);
+                    requestMore(call);
                 }
                 return taken;
             } finally {
@@ -193,7 +193,7 @@ public final class FollowStream implements AutoCloseable {
             }
         }
 
-        private void askForMore(Call current) {
+        private void requestMore(Call current) {
             if (!current.equals(created)) {
                 create(current);
             } else if (unacknowledged) {
@@ -243,7 +243,7 @@ public final class FollowStream implements AutoCloseable {
          * Handles a rejection. After a failover, a transient error makes the subscription wait until the new peer has
          * capacity. Otherwise the subscription fails.
          */
-        private void refused(CairnException why) {
+        private void onRejected(CairnException why) {
             if (clusterId != 0 && why.isTransient()) {
                 created = null;
             } else {
@@ -310,7 +310,7 @@ public final class FollowStream implements AutoCloseable {
     private final class Call extends ClientCall.Listener<FollowResponse> {
         private final int position;
         private final ClientCall<FollowRequest, FollowResponse> stream;
-        private Deadline silentAt = nextSilence();
+        private Deadline heartbeatDeadline = nextHeartbeatDeadline();
         private boolean responded;
 
         Call(int position) {
@@ -326,7 +326,7 @@ public final class FollowStream implements AutoCloseable {
             // Each subscription receives one page at a time, so the stream needs no flow control of its own.
             stream.request(Integer.MAX_VALUE);
             List.copyOf(subscriptions.values()).forEach(subscription -> subscription.create(this));
-            watch();
+            checkHeartbeat();
         }
 
         void send(FollowRequest.Builder request) {
@@ -340,17 +340,17 @@ public final class FollowStream implements AutoCloseable {
             stream.cancel("the client closed the subscription stream", null);
         }
 
-        private Deadline nextSilence() {
+        private Deadline nextHeartbeatDeadline() {
             return Deadline.after(
                     HEARTBEAT_INTERVAL.plus(requestTimeout.compareTo(GRACE_MAX) < 0 ? requestTimeout : GRACE_MAX));
         }
 
-        private void watch() {
+        private void checkHeartbeat() {
             AFTER_SECOND.execute(() -> ifCurrent(() -> {
-                if (silentAt.left().isZero()) {
+                if (heartbeatDeadline.left().isZero()) {
                     failed(Status.DEADLINE_EXCEEDED);
                 } else {
-                    watch();
+                    checkHeartbeat();
                 }
             }));
         }
@@ -369,7 +369,7 @@ public final class FollowStream implements AutoCloseable {
         }
 
         private void receive(FollowResponse response) {
-            silentAt = nextSilence();
+            heartbeatDeadline = nextHeartbeatDeadline();
             responded = true;
             for (long id : response.getHeartbeat().getIdsList()) {
                 Optional.ofNullable(subscriptions.get(id))
@@ -395,7 +395,7 @@ public final class FollowStream implements AutoCloseable {
                     && connections.mayReauthenticate(response.getError().getMessage())) {
                 failed(status);
             } else {
-                subscription.refused(connections.failureAt(position, status, true, false));
+                subscription.onRejected(connections.failureAt(position, status, true, false));
             }
         }
 

@@ -1,64 +1,64 @@
 // The Cluster view. It polls the peer once per second while it is visible.
 
-import { byId, bytes, duration, element, fill, number, plural, say, span } from "./elements.js";
-import { findings, leaderOf, nameOf, verdict, without } from "./judgement.js";
+import { byId, bytes, duration, element, fill, number, plural, setText, span } from "./elements.js";
+import { findings, leaderOf, nameOf, verdict, effectOfFailure } from "./judgement.js";
 import { showRaftLogs } from "./raftlogs.js";
 import { Trend } from "./trends.js";
 
-const ASK_EVERY_MS = 1000;
+const POLL_INTERVAL_MS = 1000;
 
 /** The peer waits one second for the others, and answers within three in any case. */
 const REQUEST_TIMEOUT_MS = 5000;
 
 const trends = [new Trend("writes"), new Trend("reads")];
-let looking = false;
+let polling = false;
 let timer;
-let heard;
+let lastResponseAt;
 
 /** Starts or stops polling. */
-export function look(begin) {
-  if (begin !== looking) {
-    looking = begin;
+export function setPolling(begin) {
+  if (begin !== polling) {
+    polling = begin;
     clearTimeout(timer);
     if (begin) {
-      ask();
+      poll();
     }
   }
 }
 
-async function ask() {
+async function poll() {
   try {
     const response = await fetch("cluster", { signal: AbortSignal.timeout(REQUEST_TIMEOUT_MS) });
     if (!response.ok) {
       throw new Error(await response.text());
     }
     show(await response.json());
-    heard = Date.now();
+    lastResponseAt = Date.now();
     byId("cluster-view").classList.remove("stale");
   } catch {
-    showSilence();
+    showUnreachable();
   }
   // If the view was hidden and shown again during the request, a second poll has started. Keep only one timer.
   clearTimeout(timer);
-  if (looking) {
-    timer = setTimeout(ask, ASK_EVERY_MS);
+  if (polling) {
+    timer = setTimeout(poll, POLL_INTERVAL_MS);
   }
 }
 
-function showSilence() {
+function showUnreachable() {
   byId("cluster-view").classList.add("stale");
-  say(byId("verdict"), "This peer does not respond");
-  const seen = heard ? `The data below is ${span(Date.now() - heard)} old. ` : "";
-  say(byId("outlook"), `${seen}This page retries every second. You can also open the status page of another peer.`);
+  setText(byId("verdict"), "This peer does not respond");
+  const seen = lastResponseAt ? `The data below is ${span(Date.now() - lastResponseAt)} old. ` : "";
+  setText(byId("outlook"), `${seen}This page retries every second. You can also open the status page of another peer.`);
 }
 
 function show(cluster) {
   const members = cluster.members.sort((a, b) => nameOf(a).localeCompare(nameOf(b), "en", { numeric: true }));
   noteFetches(members);
   const [headline, outlook] = verdict(members);
-  say(byId("verdict"), headline);
-  say(byId("outlook"), outlook);
-  fill(byId("findings"), findings(cluster), "li", say);
+  setText(byId("verdict"), headline);
+  setText(byId("outlook"), outlook);
+  fill(byId("findings"), findings(cluster), "li", setText);
   showFigures(members, members.find((member) => member.id === cluster.asked_id));
   fill(byId("peers"), members, "tr", (row, member) => showPeer(row, member, members));
   showRaftLogs(members);
@@ -81,18 +81,18 @@ function showFigures(members, asked) {
   for (const trend of trends) {
     const now = trend.add(members);
     if (now) {
-      say(byId(trend.kind), number(now.rate));
+      setText(byId(trend.kind), number(now.rate));
       const most = now.most ? `, p99 ≤ ${duration(now.most)}` : "";
-      say(byId(`${trend.kind}-took`), now.mean === undefined ? "no requests" : `mean ${duration(now.mean)}${most}`);
+      setText(byId(`${trend.kind}-took`), now.mean === undefined ? "no requests" : `mean ${duration(now.mean)}${most}`);
       byId(`${trend.kind}-trend`).firstElementChild.setAttribute("points", trend.line());
     }
   }
   const status = (leaderOf(members) ?? asked).overview?.status;
   if (status) {
-    say(byId("revision"), number(status.revision));
-    say(byId("compacted"), status.compact_revision > 0 ? `compacted at ${number(status.compact_revision)}` : "not compacted");
-    say(byId("term"), number(status.term));
-    say(byId("commit"), `${number(status.commit)} log entries committed`);
+    setText(byId("revision"), number(status.revision));
+    setText(byId("compacted"), status.compact_revision > 0 ? `compacted at ${number(status.compact_revision)}` : "not compacted");
+    setText(byId("term"), number(status.term));
+    setText(byId("commit"), `${number(status.commit)} log entries committed`);
     showUserData(status.user_data ?? {});
     showChecks(status.checks);
   }
@@ -101,31 +101,31 @@ function showFigures(members, asked) {
 function showChecks(checks) {
   byId("check-figure").hidden = !checks;
   if (checks) {
-    say(byId("check-age"), checks.age_ms < 0 ? "none yet" : `${span(checks.age_ms)} ago`);
-    say(byId("check-schedule"), checks.interval_ms > 0 ? `runs every ${span(checks.interval_ms)}` : "not scheduled");
+    setText(byId("check-age"), checks.age_ms < 0 ? "none yet" : `${span(checks.age_ms)} ago`);
+    setText(byId("check-schedule"), checks.interval_ms > 0 ? `runs every ${span(checks.interval_ms)}` : "not scheduled");
   }
 }
 
 function showUserData({ logs = 0, records = 0, record_bytes = 0, machine_keys = 0, timers = 0, machine_bytes = 0 }) {
   byId("logs-figure").hidden = Number(logs) === 0;
-  say(byId("log-count"), number(logs));
-  say(byId("log-records"), `${plural(records, "record")}, ${bytes(record_bytes)}`);
+  setText(byId("log-count"), number(logs));
+  setText(byId("log-records"), `${plural(records, "record")}, ${bytes(record_bytes)}`);
   byId("machine-figure").hidden = Number(machine_bytes) === 0;
-  say(byId("machine-bytes"), bytes(machine_bytes));
-  say(byId("machine-rows"), `${plural(machine_keys, "key")}, ${plural(timers, "timer")}`);
+  setText(byId("machine-bytes"), bytes(machine_bytes));
+  setText(byId("machine-rows"), `${plural(machine_keys, "key")}, ${plural(timers, "timer")}`);
 }
 
 function showPeer(row, member, members) {
   const overview = member.overview;
   row.className = overview ? (member === leaderOf(members) ? "leader" : "") : "silent";
   const cells = overview ? cellsOf(overview, member) : [["Role", member.silence]];
-  cells.push(["If it fails", without(member, members)]);
+  cells.push(["If it fails", effectOfFailure(member, members)]);
   if (row.firstElementChild?.tagName !== "TH") {
     row.append(element("th", { scope: "row" }, element("span"), element("small")));
   }
   const [name, about] = row.firstElementChild.children;
-  say(name, nameOf(member));
-  say(about, overview ? `${overview.status.cairn_version}, up ${span(overview.uptime_ms)}` : "");
+  setText(name, nameOf(member));
+  setText(about, overview ? `${overview.status.cairn_version}, up ${span(overview.uptime_ms)}` : "");
   while (row.children.length > cells.length + 1) {
     row.lastElementChild.remove();
   }
@@ -136,7 +136,7 @@ function showPeer(row, member, members) {
 }
 
 function showCell(cell, [label, text, part], columns) {
-  say(cell, text);
+  setText(cell, text);
   cell.dataset.label = label;
   cell.colSpan = label === "Role" ? columns : 1;
   if (part === undefined) {
@@ -192,5 +192,5 @@ function showTransfer(item, transfer) {
   bar.max = Math.max(1, transfer.total_bytes);
   bar.value = transfer.bytes;
   const left = transfer.eta_ms < 0 ? "" : `, ${span(transfer.eta_ms)} left`;
-  say(text, `${transfer.sender} to ${transfer.receiver}: ${bytes(transfer.bytes)} of ${bytes(transfer.total_bytes)}, ${bytes(transfer.bytes_per_second)}/s${left}`);
+  setText(text, `${transfer.sender} to ${transfer.receiver}: ${bytes(transfer.bytes)} of ${bytes(transfer.total_bytes)}, ${bytes(transfer.bytes_per_second)}/s${left}`);
 }

@@ -3,7 +3,7 @@
 export const byId = (id) => document.getElementById(id);
 
 /** Sets the text only if it has changed, so that a selection survives and screen readers do not repeat the text. */
-export function say(node, text) {
+export function setText(node, text) {
   if (node.textContent !== text) {
     node.textContent = text;
   }

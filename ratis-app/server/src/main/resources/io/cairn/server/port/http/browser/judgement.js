@@ -45,7 +45,7 @@ function outlook(tolerated, voters) {
 }
 
 /** Describes what would happen if this peer failed now. */
-export function without(member, members) {
+export function effectOfFailure(member, members) {
   const leader = leaderOf(members);
   if (!leader) {
     return "";

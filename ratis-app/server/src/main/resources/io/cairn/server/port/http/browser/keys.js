@@ -2,7 +2,7 @@
 // user's permissions.
 
 import { NUL, ApiError, call, fromBase64, logIn, logOut, loggedIn, rangeOf, readable, toBase64 } from "./api.js";
-import { byId, bytes, element, number, plural, say } from "./elements.js";
+import { byId, bytes, element, number, plural, setText } from "./elements.js";
 import { showLogs } from "./logs.js";
 
 const PAGE_KEYS = 100;
@@ -20,8 +20,8 @@ let next;
 /** Shows the login form if a login is required, and otherwise the keys or the logs. */
 export async function openData() {
   const logs = location.hash === "#logs";
-  say(byId("data-heading"), logs ? "Logs" : "Keys");
-  await tried(async () => {
+  setText(byId("data-heading"), logs ? "Logs" : "Keys");
+  await showingErrors(async () => {
     const { enabled } = await call("auth/status", {});
     const login = Boolean(enabled) && !loggedIn();
     byId("login").hidden = !login;
@@ -30,13 +30,13 @@ export async function openData() {
     if (login) {
       byId("login").elements.user.focus();
     } else {
-      await (logs ? showLogs(tried) : showPage());
+      await (logs ? showLogs(showingErrors) : showPage());
     }
   });
 }
 
 /** Runs an action, and shows the error if it fails. */
-async function tried(action) {
+async function showingErrors(action) {
   notice("");
   try {
     await action();
@@ -62,7 +62,7 @@ function reason(failure) {
 }
 
 function notice(text) {
-  say(byId("keys-notice"), text);
+  setText(byId("keys-notice"), text);
   byId("keys-notice").hidden = text === "";
 }
 
@@ -74,12 +74,12 @@ function showRange(chosen) {
 
 async function showPage() {
   byId("key-list").replaceChildren();
-  say(byId("found"), "");
+  setText(byId("found"), "");
   byId("pages").hidden = true;
   const found = await call("kv/range", { ...range, key: starts.at(-1), limit: PAGE_KEYS, keys_only: true, serializable: true });
   const keys = found.kvs ?? [];
   const before = (starts.length - 1) * PAGE_KEYS;
-  say(byId("found"), keys.length === 0 ? "No keys." : `${number(before + 1)} to ${number(before + keys.length)} of ${plural(before + Number(found.count), "key")}`);
+  setText(byId("found"), keys.length === 0 ? "No keys." : `${number(before + 1)} to ${number(before + keys.length)} of ${plural(before + Number(found.count), "key")}`);
   byId("key-list").append(...keys.map(entry));
   next = found.more ? toBase64([...fromBase64(keys.at(-1).key), 0]) : undefined;
   byId("pages").hidden = starts.length === 1 && !next;
@@ -90,7 +90,7 @@ async function showPage() {
 function entry(kv) {
   const value = element("div");
   const details = element("details", {}, element("summary", { textContent: readable(fromBase64(kv.key)) || "(empty)" }), value);
-  details.addEventListener("toggle", () => details.open && tried(() => showValue(kv.key, value)));
+  details.addEventListener("toggle", () => details.open && showingErrors(() => showValue(kv.key, value)));
   return element("li", {}, details);
 }
 
@@ -126,7 +126,7 @@ const spanOf = ({ key, range_end }) => ({ key, ...(range_end && { range_end }) }
 
 function allowed(permission) {
   const button = element("button", { type: "button", textContent: nameOf(permission) });
-  button.addEventListener("click", () => tried(() => showRange(spanOf(permission))));
+  button.addEventListener("click", () => showingErrors(() => showRange(spanOf(permission))));
   return button;
 }
 
@@ -155,10 +155,10 @@ function endSession() {
 byId("login").addEventListener("submit", (event) => {
   event.preventDefault();
   const { user, password } = event.target.elements;
-  tried(async () => {
+  showingErrors(async () => {
     await logIn(user.value, password.value);
     password.value = "";
-    say(byId("user"), user.value);
+    setText(byId("user"), user.value);
     byId("session").hidden = false;
     await showAllowed(user.value);
     await openData();
@@ -170,20 +170,20 @@ byId("log-out").addEventListener("click", endSession);
 
 byId("search").addEventListener("submit", (event) => {
   event.preventDefault();
-  tried(() => showRange(rangeOf(event.target.elements.prefix.value)));
+  showingErrors(() => showRange(rangeOf(event.target.elements.prefix.value)));
 });
 
 byId("log-search").addEventListener("submit", (event) => {
   event.preventDefault();
-  tried(() => showLogs(tried));
+  showingErrors(() => showLogs(showingErrors));
 });
 
 byId("next").addEventListener("click", () => {
   starts.push(next);
-  tried(showPage);
+  showingErrors(showPage);
 });
 
 byId("previous").addEventListener("click", () => {
   starts.pop();
-  tried(showPage);
+  showingErrors(showPage);
 });

@@ -1,21 +1,21 @@
 // The Logs view. It is read-only, and the peer enforces the user's permissions.
 
 import { call, fromBase64, readable } from "./api.js";
-import { byId, bytes, element, number, plural, say, span } from "./elements.js";
+import { byId, bytes, element, number, plural, setText, span } from "./elements.js";
 
 const SHOWN_LOGS = 100;
 const SHOWN_RECORDS = 10;
 const SHOWN_BYTES = 1024;
 
-/** Lists the logs and their cursors. `tried` runs an action, and shows the error if it fails. */
-export async function showLogs(tried) {
+/** Lists the logs and their cursors. `showingErrors` runs an action, and shows the error if it fails. */
+export async function showLogs(showingErrors) {
   byId("log-list").replaceChildren();
   byId("cursors-part").hidden = true;
-  say(byId("logs-found"), "");
+  setText(byId("logs-found"), "");
   const prefix = byId("log-search").elements.start.value;
   const [{ logs = [], more }, { cursors = [] }] = await Promise.all([call("log/list", { prefix, limit: SHOWN_LOGS }), call("log/cursor/list", { prefix })]);
-  say(byId("logs-found"), more ? `The first ${SHOWN_LOGS} logs. Enter a prefix to see others.` : plural(logs.length, "log"));
-  byId("log-list").replaceChildren(...logs.map((log) => entry(log, tried)));
+  setText(byId("logs-found"), more ? `The first ${SHOWN_LOGS} logs. Enter a prefix to see others.` : plural(logs.length, "log"));
+  byId("log-list").replaceChildren(...logs.map((log) => entry(log, showingErrors)));
   byId("cursors").replaceChildren(...cursors.map((cursor) => element("li", { textContent: progress(cursor) })));
   byId("cursors-part").hidden = cursors.length === 0;
 }
@@ -29,11 +29,11 @@ function progress({ cursor, lag = 0, lag_incomplete: incomplete, oldest_time_ms:
   return `${name}: ${oldest ? `${behind}, for ${span(Date.now() - oldest)}` : incomplete ? behind : "caught up"}`;
 }
 
-function entry(log, tried) {
+function entry(log, showingErrors) {
   const records = element("div");
   const summary = element("summary", { textContent: `${log.name}: ${plural(log.next - log.first, "record")}, ${bytes(log.bytes ?? 0)}` });
   const details = element("details", {}, summary, records);
-  details.addEventListener("toggle", () => details.open && tried(() => showRecords(log.name, records)));
+  details.addEventListener("toggle", () => details.open && showingErrors(() => showRecords(log.name, records)));
   return element("li", {}, details);
 }
 

@@ -1,7 +1,7 @@
 // Shows the view that the URL fragment selects. Polling stops while the page is hidden.
 
 import { byId } from "./elements.js";
-import { look } from "./cluster.js";
+import { setPolling } from "./cluster.js";
 import { openData } from "./keys.js";
 
 const DATA_VIEWS = { "#keys": "Keys", "#logs": "Logs" };
@@ -18,7 +18,7 @@ function show() {
       link.removeAttribute("aria-current");
     }
   }
-  look(!showsData() && !document.hidden);
+  setPolling(!showsData() && !document.hidden);
   if (showsData()) {
     document.title = `${DATA_VIEWS[location.hash]} – Cairn`;
     openData();
@@ -26,5 +26,5 @@ function show() {
 }
 
 addEventListener("hashchange", show);
-document.addEventListener("visibilitychange", () => look(!showsData() && !document.hidden));
+document.addEventListener("visibilitychange", () => setPolling(!showsData() && !document.hidden));
 show();

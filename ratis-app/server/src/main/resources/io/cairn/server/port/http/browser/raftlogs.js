@@ -1,6 +1,6 @@
 // Each peer's Raft log as a bar. All bars have the same scale, so a peer that lags has a shorter one.
 
-import { byId, element, fill, number, say } from "./elements.js";
+import { byId, element, fill, number, setText } from "./elements.js";
 import { nameOf } from "./judgement.js";
 
 /** The fraction of a bar that represents the entries that every peer has purged, regardless of their number. */
@@ -45,11 +45,11 @@ function showRaftLog(item, { name, parts }, place) {
     item.append(element("b"), element("div", { className: "bar" }, ...parts.map(({ kind }) => element("span", { className: kind }))), element("small"));
   }
   const [label, bar, text] = item.children;
-  say(label, name);
+  setText(label, name);
   parts.forEach(({ before, last, done }, i) => {
     bar.children[i].style.setProperty("width", `${100 * (place(last) - place(before))}%`);
     bar.children[i].style.setProperty("--part", `${Math.round(100 * done)}%`);
   });
   const shown = parts.filter(({ before, last }) => last > before);
-  say(text, shown.map(({ kind, last }) => `${LABELS[kind]} up to ${number(last)}`).join(", ") || "empty");
+  setText(text, shown.map(({ kind, last }) => `${LABELS[kind]} up to ${number(last)}`).join(", ") || "empty");
 }
