@@ -10,7 +10,7 @@ import io.cairn.common.concurrent.AsyncCalls;
 import io.cairn.consensus.TooStaleException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.metrics.BucketTimer;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.rpc.MachineStateException;
 import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Outcome;
@@ -32,8 +32,7 @@ final class MachineCalls {
     private MachineCalls(String call, boolean writes, MetricRegistry metrics, AsyncCalls application) {
         this.application = application;
         this.writes = writes;
-        this.latency =
-                metrics.register(MetricName.of("cairn_embedded_call_seconds", "call", call), BucketTimer.forCalls());
+        this.latency = metrics.register(MetricFamily.EMBEDDED_CALL_SECONDS.series(call), BucketTimer.forCalls());
     }
 
     static MachineCalls submits(MetricRegistry metrics, AsyncCalls application) {

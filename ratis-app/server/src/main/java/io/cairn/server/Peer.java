@@ -15,6 +15,7 @@ import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.FirstStart;
 import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.consensus.directory.StopReason;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.node.Application;
 import io.cairn.consensus.node.RaftNode;
 import io.cairn.consensus.raft.RaftState;
@@ -156,7 +157,7 @@ public final class Peer implements AutoCloseable {
                 options.cluster().token()));
         failStop = new StopReason(directory, onFault);
         RepairEvidence evidence = RepairEvidence.in(options.dataDir());
-        metrics.register("cairn_repair_age_seconds", (Gauge<Long>) () -> evidence.time()
+        metrics.register(MetricFamily.REPAIR_AGE_SECONDS.series(), (Gauge<Long>) () -> evidence.time()
                 .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))
                 .orElse(-1L));
         PortCredentials tls = resources.push(PortCredentials.open(config));

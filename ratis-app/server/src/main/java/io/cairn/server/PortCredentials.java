@@ -2,7 +2,7 @@ package io.cairn.server;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.tls.endpoint.AutoTls;
 import io.cairn.tls.endpoint.LiveCredentials;
@@ -64,11 +64,11 @@ public record PortCredentials(
     private static void register(MetricRegistry registry, String port, @Nullable LiveCredentials credentials) {
         if (credentials != null) {
             Gauge<Object> days = credentials::daysLeft;
-            registry.register(MetricName.of("cairn_certificate_days_left", "port", port), days);
+            registry.register(MetricFamily.CERTIFICATE_DAYS_LEFT.series(port), days);
             Gauge<Integer> due = () -> credentials.isDueForRenewal(Instant.now()) ? 1 : 0;
-            registry.register(MetricName.of("cairn_certificate_due", "port", port), due);
+            registry.register(MetricFamily.CERTIFICATE_DUE.series(port), due);
             Gauge<Integer> failed = () -> credentials.reloadError().isEmpty() ? 0 : 1;
-            registry.register(MetricName.of("cairn_tls_reload_failed", "port", port), failed);
+            registry.register(MetricFamily.TLS_RELOAD_FAILED.series(port), failed);
         }
     }
 

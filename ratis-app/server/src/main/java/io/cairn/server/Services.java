@@ -12,6 +12,7 @@ import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.WriteTrace;
 import io.cairn.consensus.metrics.ComputedCounter;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.server.admin.AdminService;
 import io.cairn.server.admin.ArchiveProgress;
@@ -205,14 +206,18 @@ final class Services {
         PeerGauges.registerChecks(
                 registry, context.peer(), context.reads(), backend.checks().interval());
         registry.<Gauge<?>>register(
-                "cairn_store_damaged", () -> backend.checks().damage().isEmpty() ? 0L : 1L);
+                MetricFamily.STORE_DAMAGED.series(),
+                () -> backend.checks().damage().isEmpty() ? 0L : 1L);
         ProcessGauges.register(registry);
         WatchPump watches = backend.watches();
-        registry.<Gauge<?>>register("etcd_debugging_mvcc_watch_stream_total", () -> (long) watches.streams());
-        registry.<Gauge<?>>register("etcd_debugging_mvcc_watcher_total", () -> (long) watches.watches());
-        registry.<Gauge<?>>register("etcd_debugging_mvcc_slow_watcher_total", () -> (long) watches.slowWatches());
-        registry.register("etcd_debugging_mvcc_events_total", new ComputedCounter(watches::events));
-        registry.<Gauge<?>>register("cairn_log_followers", subscriptions::count);
+        registry.<Gauge<?>>register(
+                MetricFamily.ETCD_DEBUGGING_MVCC_WATCH_STREAM_TOTAL.series(), () -> (long) watches.streams());
+        registry.<Gauge<?>>register(
+                MetricFamily.ETCD_DEBUGGING_MVCC_WATCHER_TOTAL.series(), () -> (long) watches.watches());
+        registry.<Gauge<?>>register(
+                MetricFamily.ETCD_DEBUGGING_MVCC_SLOW_WATCHER_TOTAL.series(), () -> (long) watches.slowWatches());
+        registry.register(MetricFamily.ETCD_DEBUGGING_MVCC_EVENTS_TOTAL.series(), new ComputedCounter(watches::events));
+        registry.<Gauge<?>>register(MetricFamily.LOG_FOLLOWERS.series(), subscriptions::count);
         BudgetGauges.register(registry, budgets);
     }
 

@@ -11,8 +11,6 @@ import java.util.function.Supplier;
 
 /** Metrics reported by a peer's components, some under etcd's names. Thread-safe; cheap. */
 public final class ConsensusMetrics implements ApplyTimes {
-    private static final String GAPS = "cairn_apply_gap_seconds";
-
     private final MetricRegistry registry;
     private final Counter leaderChanges;
     private final BucketTimer storeCommits;
@@ -22,11 +20,13 @@ public final class ConsensusMetrics implements ApplyTimes {
 
     public ConsensusMetrics(MetricRegistry registry) {
         this.registry = registry;
-        leaderChanges = registry.counter("etcd_server_leader_changes_seen_total");
-        storeCommits = registry.register("etcd_disk_backend_commit_duration_seconds", BucketTimer.forDisk());
-        snapshotStalls = registry.register("cairn_snapshot_max_apply_delay_seconds", BucketTimer.forGaps());
-        gapsInSnapshots = registry.register(MetricName.of(GAPS, "snapshot", "true"), BucketTimer.forGaps());
-        otherGaps = registry.register(MetricName.of(GAPS, "snapshot", "false"), BucketTimer.forGaps());
+        leaderChanges = registry.counter(MetricFamily.ETCD_SERVER_LEADER_CHANGES_SEEN_TOTAL.series());
+        storeCommits = registry.register(
+                MetricFamily.ETCD_DISK_BACKEND_COMMIT_DURATION_SECONDS.series(), BucketTimer.forDisk());
+        snapshotStalls =
+                registry.register(MetricFamily.SNAPSHOT_MAX_APPLY_DELAY_SECONDS.series(), BucketTimer.forGaps());
+        gapsInSnapshots = registry.register(MetricFamily.APPLY_GAP_SECONDS.series("true"), BucketTimer.forGaps());
+        otherGaps = registry.register(MetricFamily.APPLY_GAP_SECONDS.series("false"), BucketTimer.forGaps());
     }
 
     /** Records a leader change. */

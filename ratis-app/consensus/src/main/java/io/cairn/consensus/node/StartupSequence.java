@@ -6,7 +6,7 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.StartupPhase;
 import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.bootstrap.Bootstrap;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.consensus.ratis.RatisServer;
 import io.cairn.consensus.read.QuorumProbe;
@@ -59,7 +59,7 @@ final class StartupSequence implements AutoCloseable {
         for (StartupPhase phase : StartupPhase.values()) {
             context.metrics()
                     .duration(
-                            MetricName.of("cairn_startup_phase_seconds", "phase", phase.label()),
+                            MetricFamily.STARTUP_PHASE_SECONDS.series(phase.label()),
                             () -> context.timer().phases().getOrDefault(phase, Duration.ZERO));
         }
     }

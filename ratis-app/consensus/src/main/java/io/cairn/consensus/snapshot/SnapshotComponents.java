@@ -12,6 +12,7 @@ import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.disk.TransferSpace;
 import io.cairn.consensus.metrics.ConsensusMetrics;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.ratis.RatisLog;
@@ -96,9 +97,9 @@ public final class SnapshotComponents implements AutoCloseable {
 
         network.service()
                 .serve(CallCase.HOLD, new HoldService(raft, () -> raft.files().firstIndex(), outgoing));
-        metrics.counter("cairn_transfer_fetched_bytes_total", fetcher::fetchedBytes);
-        metrics.counter("cairn_transfer_reused_bytes_total", fetcher::reusedBytes);
-        metrics.counter("cairn_transfer_sent_bytes_total", outgoing::sentBytes);
+        metrics.counter(MetricFamily.TRANSFER_FETCHED_BYTES_TOTAL.series(), fetcher::fetchedBytes);
+        metrics.counter(MetricFamily.TRANSFER_REUSED_BYTES_TOTAL.series(), fetcher::reusedBytes);
+        metrics.counter(MetricFamily.TRANSFER_SENT_BYTES_TOTAL.series(), outgoing::sentBytes);
     }
 
     private static SnapshotPolicy policy(ConsensusOptions options) {

@@ -12,7 +12,7 @@ import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import io.cairn.consensus.Stalls;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.store.model.ClockStall;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -101,12 +101,14 @@ public final class HealthRules {
             }
         };
         metrics.<Gauge<Double>>register(
-                "cairn_clock_skew_seconds", () -> cached.getValue().getClockSkewMs() / 1e3);
+                MetricFamily.CLOCK_SKEW_SECONDS.series(),
+                () -> cached.getValue().getClockSkewMs() / 1e3);
         metrics.<Gauge<Double>>register(
-                "cairn_time_standstill_seconds", () -> cached.getValue().getStandstillMs() / 1e3);
+                MetricFamily.TIME_STANDSTILL_SECONDS.series(),
+                () -> cached.getValue().getStandstillMs() / 1e3);
         for (Rule rule : Rule.values()) {
             Gauge<Double> found = () -> value(rule.label(), cached.getValue());
-            metrics.register(MetricName.of("cairn_finding", "rule", rule.label()), found);
+            metrics.register(MetricFamily.FINDING.series(rule.label()), found);
         }
     }
 

@@ -5,7 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.rpc.Reads;
 import io.cairn.store.View;
 import java.time.Duration;
@@ -56,11 +56,11 @@ public final class CursorGauges implements AutoCloseable {
                     ? 0
                     : System.currentTimeMillis() - lag.backlog().oldestMillis();
             Map.of(
-                            "cairn_cursor_lag_records", lag.backlog().records(),
-                            "cairn_cursor_lag_seconds", TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
-                            "cairn_cursor_needs_reset", lag.cursor().gap() == null ? 0L : 1L)
-                    .forEach((metric, value) -> measured.merge(
-                            MetricName.of(metric, "cursor", lag.cursor().id().name()), value, Math::max));
+                            MetricFamily.CURSOR_LAG_RECORDS, lag.backlog().records(),
+                            MetricFamily.CURSOR_LAG_SECONDS, TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
+                            MetricFamily.CURSOR_NEEDS_RESET, lag.cursor().gap() == null ? 0L : 1L)
+                    .forEach((metric, value) ->
+                            measured.merge(metric.series(lag.cursor().id().name()), value, Math::max));
         }
         return measured;
     }

@@ -3,7 +3,7 @@ package io.cairn.server.metrics;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.consensus.metrics.ComputedCounter;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 
@@ -14,11 +14,11 @@ public final class BudgetGauges {
     /** Adds the gauges to the registry. They are evaluated on read. */
     public static void register(MetricRegistry registry, PortBudgets port) {
         for (Budget budget : port.all()) {
-            String[] labels = {"port", port.port(), "budget", budget.name()};
-            registry.<Gauge<?>>register(MetricName.of("cairn_budget_used_bytes", labels), budget::used);
-            registry.<Gauge<?>>register(MetricName.of("cairn_budget_limit_bytes", labels), budget::limit);
+            String[] labels = {port.port(), budget.name()};
+            registry.<Gauge<?>>register(MetricFamily.BUDGET_USED_BYTES.series(labels), budget::used);
+            registry.<Gauge<?>>register(MetricFamily.BUDGET_LIMIT_BYTES.series(labels), budget::limit);
             registry.register(
-                    MetricName.of("cairn_budget_shortages_total", labels), new ComputedCounter(budget::shortages));
+                    MetricFamily.BUDGET_SHORTAGES_TOTAL.series(labels), new ComputedCounter(budget::shortages));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.cairn.server.metrics;
 
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Outcome;
 
@@ -15,12 +16,12 @@ public final class KvCounts {
     private final Counter leasesRevoked;
 
     public KvCounts(MetricRegistry registry) {
-        puts = registry.counter("etcd_mvcc_put_total");
-        deletes = registry.counter("etcd_mvcc_delete_total");
-        ranges = registry.counter("etcd_mvcc_range_total");
-        txns = registry.counter("etcd_mvcc_txn_total");
-        leasesGranted = registry.counter("etcd_debugging_lease_granted_total");
-        leasesRevoked = registry.counter("etcd_debugging_lease_revoked_total");
+        puts = registry.counter(MetricFamily.ETCD_MVCC_PUT_TOTAL.series());
+        deletes = registry.counter(MetricFamily.ETCD_MVCC_DELETE_TOTAL.series());
+        ranges = registry.counter(MetricFamily.ETCD_MVCC_RANGE_TOTAL.series());
+        txns = registry.counter(MetricFamily.ETCD_MVCC_TXN_TOTAL.series());
+        leasesGranted = registry.counter(MetricFamily.ETCD_DEBUGGING_LEASE_GRANTED_TOTAL.series());
+        leasesRevoked = registry.counter(MetricFamily.ETCD_DEBUGGING_LEASE_REVOKED_TOTAL.series());
     }
 
     /** Counts the outcomes of a batch that was applied here. Apply thread only. */

@@ -4,6 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Outcome;
 import java.util.concurrent.CompletableFuture;
@@ -16,8 +17,8 @@ public final class MeteredProposals implements Proposals {
 
     public MeteredProposals(Proposals proposals, MetricRegistry registry) {
         this.proposals = proposals;
-        this.pending = registry.counter("etcd_server_proposals_pending");
-        this.failed = registry.counter("etcd_server_proposals_failed_total");
+        this.pending = registry.counter(MetricFamily.ETCD_SERVER_PROPOSALS_PENDING.series());
+        this.failed = registry.counter(MetricFamily.ETCD_SERVER_PROPOSALS_FAILED_TOTAL.series());
     }
 
     @Override

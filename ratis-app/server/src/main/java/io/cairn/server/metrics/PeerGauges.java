@@ -7,7 +7,7 @@ import io.cairn.api.admin.Role;
 import io.cairn.consensus.DiskSpace;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.metrics.ComputedCounter;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Reads;
 import io.cairn.server.space.StoreSize;
@@ -51,7 +51,7 @@ public final class PeerGauges {
      */
     public static void registerArchive(
             MetricRegistry registry, PeerInfo peer, Reads reads, ToLongFunction<View> ageMillis) {
-        new PeerGauges(registry, peer, reads).view("cairn_backup_archive_age_seconds", view -> {
+        new PeerGauges(registry, peer, reads).view(MetricFamily.BACKUP_ARCHIVE_AGE_SECONDS, view -> {
             long millis = ageMillis.applyAsLong(view);
             double seconds = millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
             return BackupStatus.mostUrgent(view.backups()).continuous() ? seconds : -1;
@@ -65,71 +65,70 @@ public final class PeerGauges {
      */
     public static void registerChecks(MetricRegistry registry, PeerInfo peer, Reads reads, Duration interval) {
         PeerGauges gauges = new PeerGauges(registry, peer, reads);
-        gauges.view("cairn_check_age_seconds", view -> age(view.checks().ageMillis(System.currentTimeMillis())));
-        gauges.view("cairn_check_interval_seconds", view -> interval.toMillis() / MILLIS_PER_SECOND);
+        gauges.view(MetricFamily.CHECK_AGE_SECONDS, view -> age(view.checks().ageMillis(System.currentTimeMillis())));
+        gauges.view(MetricFamily.CHECK_INTERVAL_SECONDS, view -> interval.toMillis() / MILLIS_PER_SECOND);
         gauges.view(
-                "cairn_corrupt_alarm",
+                MetricFamily.CORRUPT_ALARM,
                 view -> view.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT) ? 1 : 0);
     }
 
     /** Adds the versions as labels, as etcd does: dashboards show which peers run what. */
     public static void registerVersions(MetricRegistry registry, String etcd, String cluster, String cairn) {
         Gauge<Object> one = () -> 1;
-        registry.register(MetricName.of("etcd_server_version", "server_version", etcd), one);
-        registry.register(MetricName.of("etcd_cluster_version", "cluster_version", cluster), one);
-        registry.register(MetricName.of("cairn_version", "version", cairn), one);
+        registry.register(MetricFamily.ETCD_SERVER_VERSION.series(etcd), one);
+        registry.register(MetricFamily.ETCD_CLUSTER_VERSION.series(cluster), one);
+        registry.register(MetricFamily.VERSION.series(cairn), one);
     }
 
     private void addRaft() {
-        gauge("etcd_server_has_leader", () -> peer.leaderId() != 0);
-        status("etcd_server_is_leader", s -> s.getRole() == Role.LEADER ? 1 : 0);
-        status("etcd_server_is_learner", s -> s.getRole() == Role.LISTENER ? 1 : 0);
-        counter("etcd_server_proposals_committed_total", PeerStatusResponse::getCommit);
-        counter("etcd_server_proposals_applied_total", PeerStatusResponse::getApplied);
-        status("cairn_term", PeerStatusResponse::getTerm);
-        status("cairn_lag_entries", PeerStatusResponse::getLag);
-        status("cairn_tolerated_failures", PeerStatusResponse::getToleratedFailures);
-        status("cairn_ready", s -> s.getReady() ? 1 : 0);
-        gauge(MetricName.of("etcd_server_id", "server_id", Long.toHexString(peer.memberId())), () -> 1);
+        gauge(MetricFamily.ETCD_SERVER_HAS_LEADER, () -> peer.leaderId() != 0);
+        status(MetricFamily.ETCD_SERVER_IS_LEADER, s -> s.getRole() == Role.LEADER ? 1 : 0);
+        status(MetricFamily.ETCD_SERVER_IS_LEARNER, s -> s.getRole() == Role.LISTENER ? 1 : 0);
+        counter(MetricFamily.ETCD_SERVER_PROPOSALS_COMMITTED_TOTAL, PeerStatusResponse::getCommit);
+        counter(MetricFamily.ETCD_SERVER_PROPOSALS_APPLIED_TOTAL, PeerStatusResponse::getApplied);
+        status(MetricFamily.TERM, PeerStatusResponse::getTerm);
+        status(MetricFamily.LAG_ENTRIES, PeerStatusResponse::getLag);
+        status(MetricFamily.TOLERATED_FAILURES, PeerStatusResponse::getToleratedFailures);
+        status(MetricFamily.READY, s -> s.getReady() ? 1 : 0);
+        registry.<Gauge<?>>register(MetricFamily.ETCD_SERVER_ID.series(Long.toHexString(peer.memberId())), () -> 1);
     }
 
     private void addStore(StoreSize size, long quotaBytes) {
-        gauge("etcd_mvcc_db_total_size_in_bytes", size::bytes);
-        gauge("etcd_mvcc_db_total_size_in_use_in_bytes", size::bytesInUse);
-        gauge("etcd_server_quota_backend_bytes", () -> quotaBytes);
-        view("etcd_debugging_mvcc_current_revision", View::revision);
-        view("etcd_debugging_mvcc_compact_revision", View::compactedRevision);
+        gauge(MetricFamily.ETCD_MVCC_DB_TOTAL_SIZE_IN_BYTES, size::bytes);
+        gauge(MetricFamily.ETCD_MVCC_DB_TOTAL_SIZE_IN_USE_IN_BYTES, size::bytesInUse);
+        gauge(MetricFamily.ETCD_SERVER_QUOTA_BACKEND_BYTES, () -> quotaBytes);
+        view(MetricFamily.ETCD_DEBUGGING_MVCC_CURRENT_REVISION, View::revision);
+        view(MetricFamily.ETCD_DEBUGGING_MVCC_COMPACT_REVISION, View::compactedRevision);
     }
 
     /** Totals only: metrics need no login, and the number of logs has no bound. */
     private void addUserData() {
-        view("cairn_logs", view -> view.usage().logs());
-        view("cairn_logs_records", view -> view.usage().records());
-        view("cairn_logs_record_bytes", view -> view.usage().recordBytes());
-        view("cairn_machine_keys", view -> view.usage().machineKeys());
-        view("cairn_machine_timers", view -> view.usage().timers());
-        view("cairn_machine_bytes", view -> view.usage().machineBytes());
+        view(MetricFamily.LOGS, view -> view.usage().logs());
+        view(MetricFamily.LOGS_RECORDS, view -> view.usage().records());
+        view(MetricFamily.LOGS_RECORD_BYTES, view -> view.usage().recordBytes());
+        view(MetricFamily.MACHINE_KEYS, view -> view.usage().machineKeys());
+        view(MetricFamily.MACHINE_TIMERS, view -> view.usage().timers());
+        view(MetricFamily.MACHINE_BYTES, view -> view.usage().machineBytes());
     }
 
     private void addLog() {
-        status("cairn_snapshot_index", PeerStatusResponse::getSnapshotIndex);
-        gauge("cairn_snapshot_age_seconds", () -> {
+        status(MetricFamily.SNAPSHOT_INDEX, PeerStatusResponse::getSnapshotIndex);
+        gauge(MetricFamily.SNAPSHOT_AGE_SECONDS, () -> {
             long millis = peer.status().getSnapshotAgeMs();
             return millis < 0 ? -1 : millis / MILLIS_PER_SECOND;
         });
-        status("cairn_raft_log_start_index", PeerStatusResponse::getRaftLogStartIndex);
-        status("cairn_raft_log_last_index", PeerStatusResponse::getIndex);
-        status("cairn_raft_log_bytes", PeerStatusResponse::getRaftLogBytes);
-        status("cairn_raft_log_max_bytes", PeerStatusResponse::getRaftLogMaxBytes);
+        status(MetricFamily.RAFT_LOG_START_INDEX, PeerStatusResponse::getRaftLogStartIndex);
+        status(MetricFamily.RAFT_LOG_LAST_INDEX, PeerStatusResponse::getIndex);
+        status(MetricFamily.RAFT_LOG_BYTES, PeerStatusResponse::getRaftLogBytes);
+        status(MetricFamily.RAFT_LOG_MAX_BYTES, PeerStatusResponse::getRaftLogMaxBytes);
     }
 
     private void addDisk() {
-        status("cairn_disk_free_bytes", s -> s.getDisk().getFreeBytes());
-        status("cairn_disk_total_bytes", s -> s.getDisk().getTotalBytes());
-        status("cairn_disk_reserve_bytes", s -> s.getDisk().getReserveBytes());
-        // 0 ok, 1 low, 2 purging, 3 refusing, 4 full
+        status(MetricFamily.DISK_FREE_BYTES, s -> s.getDisk().getFreeBytes());
+        status(MetricFamily.DISK_TOTAL_BYTES, s -> s.getDisk().getTotalBytes());
+        status(MetricFamily.DISK_RESERVE_BYTES, s -> s.getDisk().getReserveBytes());
         status(
-                "cairn_disk_level",
+                MetricFamily.DISK_LEVEL,
                 s -> DiskSpace.Level.valueOf(s.getDisk().getLevel().toUpperCase(Locale.ROOT))
                         .ordinal());
     }
@@ -137,10 +136,10 @@ public final class PeerGauges {
     /** A backup that was never made is infinitely old, so that one alert covers both missing and overdue backups. */
     private void addBackups() {
         view(
-                "cairn_backup_age_seconds",
+                MetricFamily.BACKUP_AGE_SECONDS,
                 view -> age(BackupStatus.mostUrgent(view.backups()).ageMillis(System.currentTimeMillis())));
         view(
-                "cairn_backup_interval_seconds",
+                MetricFamily.BACKUP_INTERVAL_SECONDS,
                 view -> BackupStatus.mostUrgent(view.backups()).intervalMillis() / MILLIS_PER_SECOND);
     }
 
@@ -148,17 +147,17 @@ public final class PeerGauges {
         return millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
     }
 
-    private void status(String name, ToLongFunction<PeerStatusResponse> value) {
-        gauge(name, () -> value.applyAsLong(peer.status()));
+    private void status(MetricFamily family, ToLongFunction<PeerStatusResponse> value) {
+        gauge(family, () -> value.applyAsLong(peer.status()));
     }
 
-    private void counter(String name, ToLongFunction<PeerStatusResponse> value) {
-        registry.register(name, new ComputedCounter(() -> value.applyAsLong(peer.status())));
+    private void counter(MetricFamily family, ToLongFunction<PeerStatusResponse> value) {
+        registry.register(family.series(), new ComputedCounter(() -> value.applyAsLong(peer.status())));
     }
 
     /** Adds a gauge that reads the local view. The gauge is omitted while the peer has no readable state. */
-    private void view(String name, Function<View, Object> value) {
-        gauge(name, () -> {
+    private void view(MetricFamily family, Function<View, Object> value) {
+        gauge(family, () -> {
             try (View view = reads.local()) {
                 return value.apply(view);
             } catch (UnavailableException e) {
@@ -167,7 +166,7 @@ public final class PeerGauges {
         });
     }
 
-    private void gauge(String name, Gauge<Object> gauge) {
-        registry.register(name, gauge);
+    private void gauge(MetricFamily family, Gauge<Object> gauge) {
+        registry.register(family.series(), gauge);
     }
 }

@@ -3,7 +3,7 @@ package io.cairn.server.metrics;
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.sun.management.UnixOperatingSystemMXBean;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import java.io.IOException;
 import java.lang.management.GarbageCollectorMXBean;
 import java.lang.management.ManagementFactory;
@@ -21,35 +21,36 @@ public final class ProcessGauges {
     private ProcessGauges() {}
 
     public static void register(MetricRegistry registry) {
-        registry.<Gauge<?>>register("process_resident_memory_bytes", ProcessGauges::residentBytes);
+        registry.<Gauge<?>>register(MetricFamily.PROCESS_RESIDENT_MEMORY_BYTES.series(), ProcessGauges::residentBytes);
         double start = ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND;
-        registry.<Gauge<?>>register("process_start_time_seconds", () -> start);
+        registry.<Gauge<?>>register(MetricFamily.PROCESS_START_TIME_SECONDS.series(), () -> start);
         if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean system) {
             registry.<Gauge<?>>register(
-                    "process_cpu_seconds_total", () -> system.getProcessCpuTime() / NANOS_PER_SECOND);
-            registry.<Gauge<?>>register("process_open_fds", system::getOpenFileDescriptorCount);
-            registry.<Gauge<?>>register("process_max_fds", system::getMaxFileDescriptorCount);
+                    MetricFamily.PROCESS_CPU_SECONDS_TOTAL.series(),
+                    () -> system.getProcessCpuTime() / NANOS_PER_SECOND);
+            registry.<Gauge<?>>register(MetricFamily.PROCESS_OPEN_FDS.series(), system::getOpenFileDescriptorCount);
+            registry.<Gauge<?>>register(MetricFamily.PROCESS_MAX_FDS.series(), system::getMaxFileDescriptorCount);
         }
         addJvm(registry);
     }
 
     private static void addJvm(MetricRegistry registry) {
         MemoryMXBean memory = ManagementFactory.getMemoryMXBean();
-        String used = "jvm_memory_used_bytes";
         registry.<Gauge<?>>register(
-                MetricName.of(used, "area", "heap"),
+                MetricFamily.JVM_MEMORY_USED_BYTES.series("heap"),
                 () -> memory.getHeapMemoryUsage().getUsed());
         registry.<Gauge<?>>register(
-                MetricName.of(used, "area", "nonheap"),
+                MetricFamily.JVM_MEMORY_USED_BYTES.series("nonheap"),
                 () -> memory.getNonHeapMemoryUsage().getUsed());
         registry.<Gauge<?>>register(
-                MetricName.of("jvm_memory_max_bytes", "area", "heap"),
+                MetricFamily.JVM_MEMORY_MAX_BYTES.series("heap"),
                 () -> memory.getHeapMemoryUsage().getMax());
         registry.<Gauge<?>>register(
-                "jvm_threads_current", () -> ManagementFactory.getThreadMXBean().getThreadCount());
+                MetricFamily.JVM_THREADS_CURRENT.series(),
+                () -> ManagementFactory.getThreadMXBean().getThreadCount());
         for (GarbageCollectorMXBean gc : ManagementFactory.getGarbageCollectorMXBeans()) {
-            String count = MetricName.of("jvm_gc_collection_seconds_count", "gc", gc.getName());
-            String seconds = MetricName.of("jvm_gc_collection_seconds_sum", "gc", gc.getName());
+            String count = MetricFamily.JVM_GC_COLLECTION_SECONDS_COUNT.series(gc.getName());
+            String seconds = MetricFamily.JVM_GC_COLLECTION_SECONDS_SUM.series(gc.getName());
             registry.<Gauge<?>>register(count, gc::getCollectionCount);
             registry.<Gauge<?>>register(seconds, () -> gc.getCollectionTime() / MILLIS_PER_SECOND);
         }

@@ -10,6 +10,7 @@ import com.codahale.metrics.Snapshot;
 import com.codahale.metrics.Timer;
 import io.cairn.common.WarningThrottle;
 import io.cairn.consensus.metrics.BucketTimer;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.metrics.MetricName;
 import java.util.Collection;
 import java.util.Map;
@@ -21,9 +22,11 @@ import org.slf4j.LoggerFactory;
  * Renders Dropwizard registries in Prometheus text format 0.0.4. Metrics with the same name but different labels, from
  * whichever registry, are grouped under one type, as the format demands.
  *
- * <p>A counter or gauge is a counter when its name ends in {@code _total}; others may go down. Meters become counters,
- * {@link BucketTimer}s histograms, and other timers (in seconds) and histograms summaries. Gauges whose value is neither
- * a number nor a boolean, or cannot be read, are left out.
+ * <p>The help text and the type come from {@link MetricFamily}. Ratis' metrics are not in that table, so their type is
+ * inferred. A counter or gauge is a counter when its name ends in {@code _total}. Meters become counters,
+ * {@link BucketTimer}s histograms, and other timers (in seconds) and histograms summaries.
+ *
+ * <p>Gauges whose value is neither a number nor a boolean, or cannot be read, are left out.
  */
 public final class PrometheusText {
     private static final Logger LOG = LoggerFactory.getLogger(PrometheusText.class);
@@ -113,14 +116,19 @@ public final class PrometheusText {
         sample(out, family + "_count", labels, upTo);
     }
 
-    private StringBuilder family(String name, String type) {
-        return families.computeIfAbsent(
-                name,
-                first -> new StringBuilder("# TYPE ")
-                        .append(first)
-                        .append(' ')
-                        .append(type)
-                        .append('\n'));
+    private StringBuilder family(String name, String inferredType) {
+        return families.computeIfAbsent(name, first -> new StringBuilder(header(first, inferredType)));
+    }
+
+    private static String header(String name, String inferredType) {
+        return MetricFamily.named(name)
+                .map(known -> "# HELP " + name + " " + known.help() + "\n"
+                        + typeLine(name, known.type().label()))
+                .orElseGet(() -> typeLine(name, inferredType));
+    }
+
+    private static String typeLine(String name, String type) {
+        return "# TYPE " + name + " " + type + "\n";
     }
 
     private static void sample(StringBuilder out, String name, String labels, Number value) {

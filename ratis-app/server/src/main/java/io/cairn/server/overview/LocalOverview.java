@@ -5,7 +5,7 @@ import io.cairn.api.admin.CallDurations;
 import io.cairn.api.admin.PeerOverview;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.consensus.metrics.BucketTimer;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.health.GaugeReader;
 import io.cairn.server.health.HealthRules;
 import java.lang.management.ManagementFactory;
@@ -65,14 +65,7 @@ public final class LocalOverview implements Supplier<PeerOverview> {
         List<BucketTimer> timers = new ArrayList<>();
         for (String method : methods) {
             String[] parts = method.split("/", 2);
-            String name = MetricName.of(
-                    "grpc_server_handling_seconds",
-                    "grpc_type",
-                    "unary",
-                    "grpc_service",
-                    parts[0],
-                    "grpc_method",
-                    parts[1]);
+            String name = MetricFamily.GRPC_SERVER_HANDLING_SECONDS.series("unary", parts[0], parts[1]);
             if (registry.getMetrics().get(name) instanceof BucketTimer timer) {
                 timers.add(timer);
             }

@@ -3,7 +3,7 @@ package io.cairn.server.port;
 import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.consensus.metrics.BucketTimer;
-import io.cairn.consensus.metrics.MetricName;
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.etcd.kv.SessionService;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor.MethodType;
@@ -11,6 +11,7 @@ import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Locale;
 import java.util.Map;
@@ -31,8 +32,8 @@ final class CallCounts extends ServerStreamTracer.Factory {
 
     CallCounts(MetricRegistry registry, Iterable<ServerServiceDefinition> services) {
         this.registry = registry;
-        this.received = registry.counter("etcd_network_client_grpc_received_bytes_total");
-        this.sent = registry.counter("etcd_network_client_grpc_sent_bytes_total");
+        this.received = registry.counter(MetricFamily.ETCD_NETWORK_CLIENT_GRPC_RECEIVED_BYTES_TOTAL.series());
+        this.sent = registry.counter(MetricFamily.ETCD_NETWORK_CLIENT_GRPC_SENT_BYTES_TOTAL.series());
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 add(method);
@@ -62,14 +63,12 @@ final class CallCounts extends ServerStreamTracer.Factory {
     private Method register(String full, ServerMethodDefinition<?, ?> method) {
         int slash = full.lastIndexOf('/');
         String[] labels = {
-            "grpc_type", type(method.getMethodDescriptor().getType()),
-            "grpc_service", full.substring(0, slash),
-            "grpc_method", full.substring(slash + 1)
+            type(method.getMethodDescriptor().getType()), full.substring(0, slash), full.substring(slash + 1)
         };
-        Counter started = registry.counter(MetricName.of("grpc_server_started_total", labels));
+        Counter started = registry.counter(MetricFamily.GRPC_SERVER_STARTED_TOTAL.series(labels));
         BucketTimer handling = BucketTimer.forCalls();
         if (method.getMethodDescriptor().getType() == MethodType.UNARY) {
-            registry.register(MetricName.of("grpc_server_handling_seconds", labels), handling);
+            registry.register(MetricFamily.GRPC_SERVER_HANDLING_SECONDS.series(labels), handling);
         }
         return new Method(labels, started, handling);
     }
@@ -109,11 +108,9 @@ final class CallCounts extends ServerStreamTracer.Factory {
             this.started = started;
             this.handling = handling;
             for (Status.Code code : Status.Code.values()) {
-                String[] all = new String[labels.length + 2];
-                System.arraycopy(labels, 0, all, 0, labels.length);
-                all[labels.length] = "grpc_code";
-                all[labels.length + 1] = goName(code);
-                handled[code.value()] = registry.counter(MetricName.of("grpc_server_handled_total", all));
+                String[] all = Arrays.copyOf(labels, labels.length + 1);
+                all[labels.length] = goName(code);
+                handled[code.value()] = registry.counter(MetricFamily.GRPC_SERVER_HANDLED_TOTAL.series(all));
             }
         }
     }

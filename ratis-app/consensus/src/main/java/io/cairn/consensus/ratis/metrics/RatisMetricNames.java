@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.metrics;
 
+import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.metrics.MetricName;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,7 +18,7 @@ final class RatisMetricNames {
 
     /** Ratis' names that have an equivalent in etcd. */
     private static final Map<String, String> ETCD =
-            Map.of("ratis_log_worker_syncTime_seconds", "etcd_disk_wal_fsync_duration_seconds");
+            Map.of("ratis_log_worker_syncTime_seconds", MetricFamily.ETCD_DISK_WAL_FSYNC_DURATION_SECONDS.metricName());
 
     private RatisMetricNames() {}
 
