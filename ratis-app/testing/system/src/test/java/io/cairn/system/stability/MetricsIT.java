@@ -1,0 +1,97 @@
+package io.cairn.system.stability;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.client.CairnClient;
+import io.cairn.consensus.metrics.MetricFamily;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Cluster;
+import io.cairn.testkit.Clusters;
+import io.cairn.testkit.PeerProcess;
+import io.cairn.tls.endpoint.TestCertificates;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Compares {@link MetricFamily} with the metrics that a real peer exports. */
+class MetricsIT {
+    /** SubmitAndQueryIT and {@link MetricsReferenceTest} check these metrics, which a standalone peer does not have. */
+    private static final EnumSet<MetricFamily> ELSEWHERE =
+            EnumSet.of(MetricFamily.EMBEDDED_CALL_SECONDS, MetricFamily.CLIENT_CALLS);
+
+    private static final Pattern LABEL_VALUE = Pattern.compile("=\"[^\"]*\"");
+
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    /** Some metrics exist only with TLS, with a cursor, or on a leader that has a follower. */
+    @Test
+    void shouldExportExactlyTheMetricsOfTheTable() throws IOException {
+        PeerProcess leader = startWithPeerTls().awaitLeader();
+        try (CairnClient client = CairnClient.connect(leader.address().clientUrl())) {
+            client.log("orders").cursor("billing").close();
+        }
+        Await.until("the cursor has metrics", () -> leader.page("/metrics").contains("{cursor="));
+
+        assertThat(withoutValues(leader.page("/metrics")))
+                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(ELSEWHERE).stream()
+                        .flatMap(MetricsIT::expectedLines)
+                        .toList());
+    }
+
+    private Cluster startWithPeerTls() throws IOException {
+        new TestCertificates(directory);
+        Cluster cluster = clusters.of(2, directory);
+        for (PeerProcess peer : cluster.peers()) {
+            peer.flags(List.of(
+                    "--initial-cluster=" + cluster.initialCluster().replace("http:", "https:"),
+                    "--listen-peer-urls=" + peer.address().secured().peerUrl(),
+                    "--peer-cert-file=" + directory.resolve("port.pem"),
+                    "--peer-key-file=" + directory.resolve("port.key"),
+                    "--peer-trusted-ca-file=" + directory.resolve("ca.pem"),
+                    "--peer-cert-allowed-cn=port"));
+        }
+        return cluster.start();
+    }
+
+    /** Returns the distinct lines that are not about Ratis' metrics, without the values of samples and labels. */
+    private static Set<String> withoutValues(String page) {
+        return page.lines()
+                .filter(line -> !line.startsWith("ratis_") && !line.startsWith("# TYPE ratis_"))
+                .map(line -> line.startsWith("#")
+                        ? line
+                        : LABEL_VALUE
+                                .matcher(line.substring(0, line.lastIndexOf(' ')))
+                                .replaceAll(""))
+                .collect(Collectors.toSet());
+    }
+
+    private static Stream<String> expectedLines(MetricFamily family) {
+        return Stream.concat(
+                Stream.of(
+                        "# HELP " + family.metricName() + " " + family.help(),
+                        "# TYPE " + family.metricName() + " " + family.type().label()),
+                MetricsReferenceTest.sampleNames(family).map(name -> sample(name, family)));
+    }
+
+    private static String sample(String name, MetricFamily family) {
+        List<String> labels = new ArrayList<>(family.labels());
+        if (name.endsWith("_bucket")) {
+            labels.add("le");
+        }
+        return labels.isEmpty() ? name : name + "{" + String.join(",", labels) + "}";
+    }
+}
