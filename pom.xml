@@ -59,6 +59,7 @@
     <junit.version>6.1.3</junit.version>
     <assertj.version>3.27.7</assertj.version>
     <archunit.version>1.5.0</archunit.version>
+    <japicmp.version>0.27.0</japicmp.version>
     <jetcd.version>0.8.7</jetcd.version>
     <spring-boot.version>4.2.0</spring-boot.version>
     <!-- The last version that runs on JDK 17. -->
