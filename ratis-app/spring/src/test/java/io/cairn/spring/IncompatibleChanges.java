@@ -7,6 +7,8 @@ import japicmp.model.AccessModifier;
 import japicmp.model.JApiBehavior;
 import japicmp.model.JApiClass;
 import japicmp.model.JApiCompatibility;
+import japicmp.model.JApiCompatibilityChangeType;
+import japicmp.model.JApiField;
 import japicmp.model.JApiMethod;
 import java.io.File;
 import java.nio.file.Path;
@@ -88,11 +90,21 @@ final class IncompatibleChanges {
                 .filter(field -> field.getOldFieldOptional()
                         .filter(IncompatibleChanges::isStableMember)
                         .isPresent())
-                .forEach(field -> add(name + "." + field.getName(), field));
+                .forEach(field -> addField(name + "." + field.getName(), field));
         type.getConstructors()
                 .forEach(constructor ->
                         addBehavior(constructor.getOldConstructor(), constructor.getNewConstructor(), constructor));
         type.getMethods().forEach(method -> addBehavior(method.getOldMethod(), method.getNewMethod(), method));
+    }
+
+    /** japicmp does not report a field that has become private or package-private. */
+    private void addField(String name, JApiField field) {
+        add(name, field);
+        if (field.getNewFieldOptional()
+                .filter(now -> !isVisible(now.getModifiers()))
+                .isPresent()) {
+            found.add(name + " " + JApiCompatibilityChangeType.FIELD_LESS_ACCESSIBLE);
+        }
     }
 
     private <T extends CtBehavior> void addBehavior(Optional<T> before, Optional<T> after, JApiBehavior behavior) {

@@ -46,10 +46,19 @@ class MetricsIT {
         }
         Await.until("the cursor has metrics", () -> leader.page("/metrics").contains("{cursor="));
 
-        assertThat(withoutValues(leader.page("/metrics")))
-                .containsExactlyInAnyOrderElementsOf(EnumSet.complementOf(ELSEWHERE).stream()
-                        .flatMap(MetricsIT::expectedLines)
-                        .toList());
+        Set<String> exported = withoutValues(leader.page("/metrics"));
+        List<String> expected = EnumSet.complementOf(ELSEWHERE).stream()
+                .flatMap(MetricsIT::expectedLines)
+                .toList();
+
+        assertThat(exported)
+                .as("exported, but not in the table")
+                .filteredOn(line -> !expected.contains(line))
+                .isEmpty();
+        assertThat(expected)
+                .as("in the table, but not exported")
+                .filteredOn(line -> !exported.contains(line))
+                .isEmpty();
     }
 
     private Cluster startWithPeerTls() throws IOException {
