@@ -45,8 +45,7 @@ class MetricsReferenceTest {
         }
 
         private static String row(MetricFamily family) {
-            String labels =
-                    family.labels().stream().map(label -> "`" + label + "`").collect(Collectors.joining(", "));
+            String labels = family.labels().isEmpty() ? "" : "`" + String.join(", ", family.labels()) + "`";
             return "| `%s` | %s | %s | %s |\n"
                     .formatted(family.metricName(), family.type().label(), labels, family.help());
         }
