@@ -12,7 +12,7 @@
 #   conformance   the comparisons with etcd, and its clients against both
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
 #   recovery      the advice for outages, backups in S3, continuous backups, undo, a slow link, peers with 256 MiB
-#   migration     from etcd 3.4 to 3.7 and back, a rolling upgrade from the last release, and the backup of an unreleased build
+#   migration     from etcd 3.4 to 3.7 and back, and a rolling upgrade from the last release
 #   packages      the Debian package, the image, other programs' class paths, the release artifacts
 #   kubernetes    the Helm chart on a real Kubernetes
 #   races         races inside one peer, under Fray
@@ -123,10 +123,9 @@ part_recovery() {
 
 part_migration() {
   start_beside script_tests etcd-snapshot from-etcd
-  # Older builds are not made in a network of their own: Maven may have to download what they need.
+  # The last release is not built in a network of its own: Maven may have to download what it needs.
   "$DEV/test/last-release.sh" >/dev/null
   script_tests upgrade
-  "$DEV/test/old-backup.sh"
   await_beside
 }
 

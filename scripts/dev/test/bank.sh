@@ -1,12 +1,12 @@
 # shellcheck shell=bash
 # Sourced after common.sh.
 
-# bank_jar FILE [CHECKOUT]: builds the example as docs/guides/deploy-machine.md says, readable by every user.
+# bank_jar FILE: builds the example as docs/guides/deploy-machine.md says, readable by every user.
 bank_jar() (
   find_java javac
   classes=$(mktemp -d)
   trap 'rm -r "$classes"' EXIT
-  "$JAVA_HOME/bin/javac" --release 17 -cp "$CAIRN_DIST/lib/*" -d "$classes" "${2:-$CAIRN_HOME}/conf/examples/Bank.java"
+  "$JAVA_HOME/bin/javac" --release 17 -cp "$CAIRN_DIST/lib/*" -d "$classes" "$CAIRN_HOME/conf/examples/Bank.java"
   "$JAVA_HOME/bin/jar" cf "$1" -C "$classes" .
   chmod a+r "$1"
 )

@@ -48,7 +48,6 @@ class LogWritesIT {
     private final List<String> ids = new CopyOnWriteArrayList<>();
     private final AtomicInteger streams = new AtomicInteger();
     private final AtomicInteger endedStreams = new AtomicInteger();
-    private volatile boolean hasStreams = true;
     private volatile boolean silent;
     private FakeServer server;
     private CairnClient client;
@@ -71,9 +70,6 @@ class LogWritesIT {
 
         @Override
         public StreamObserver<AppendRequest> appendStream(StreamObserver<AppendResponse> call) {
-            if (!hasStreams) {
-                return LogGrpc.AsyncService.super.appendStream(call);
-            }
             streams.incrementAndGet();
             String[] first = ids.remove(ids.size() - 1).split("/");
             AtomicLong sequence = new AtomicLong(Long.parseLong(first[1]));
@@ -181,20 +177,10 @@ class LogWritesIT {
 
     @Test
     void shouldKeepSessionsForKeysIfTheServerHasNoLogs() {
-        hasStreams = false;
         assertEquals(Kind.UNIMPLEMENTED, failed(Status.UNIMPLEMENTED).kind());
         client.kv().put("a", "1");
 
-        assertEquals(List.of("s1/1", "s1/1", "s1/2"), ids);
-    }
-
-    @Test
-    void shouldAppendToAPeerWithoutStreams() {
-        hasStreams = false;
-
-        append();
-
-        assertEquals(List.of("s1/1", "s1/1"), ids);
+        assertEquals(List.of("s1/1", "s1/2"), ids);
     }
 
     private void appendUntilAStreamIsShared() {

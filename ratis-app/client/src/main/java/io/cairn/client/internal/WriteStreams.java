@@ -103,7 +103,7 @@ final class WriteStreams implements ClientInterceptor {
             }
         }
 
-        void sendAlone() {
+        private void sendAlone() {
             ClientCall<Q, A> call = channel.newCall(method, options);
             call.start(listener, headers);
             call.request(2);
@@ -204,10 +204,7 @@ final class WriteStreams implements ClientInterceptor {
         @Override
         public void onClose(Status status, Metadata trailers) {
             Write<Q, A> write = take(true);
-            if (write != null && status.getCode() == Status.Code.UNIMPLEMENTED) {
-                // The peer may run an older version that has no write streams.
-                write.sendAlone();
-            } else if (write != null) {
+            if (write != null) {
                 write.listener.onClose(status, trailers);
             }
         }

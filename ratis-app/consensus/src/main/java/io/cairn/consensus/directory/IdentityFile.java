@@ -47,10 +47,9 @@ public final class IdentityFile {
                 && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
                         .anyMatch(UNRELEASED_FORMATS::contains)) {
             throw new StartRefusedException(
-                    "the data directory " + file.getParent() + " was written by an older, unreleased build; nothing was"
-                            + " changed. Run `cairn backup save DIR` with that build,"
-                            + " and `cairn backup restore DIR` with this one, into"
-                            + " new data directories");
+                    "the data directory " + file.getParent()
+                            + " is from an unreleased build, and nothing was changed. Run"
+                            + " `cairn backup save DIR` with that build, restore the backup with Cairn 1.0.0, which converts it, and then upgrade");
         }
     }
 

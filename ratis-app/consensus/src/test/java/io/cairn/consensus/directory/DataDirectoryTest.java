@@ -219,8 +219,7 @@ class DataDirectoryTest {
 
         String message = refusal("n1", "t");
 
-        assertTrue(
-                message.matches(".* unreleased build; nothing was changed.* `cairn backup restore DIR` .*"), message);
+        assertTrue(message.matches(".* unreleased build, and nothing was changed.* with Cairn 1.0.0, .*"), message);
         assertEquals(List.of(IdentityFile.NAME), DurableFiles.names(folder.resolve("n1")));
         assertEquals("name=n1\nformat=1\n", Files.readString(identity));
     }

@@ -13,7 +13,6 @@ import io.cairn.store.logs.Overdue;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.MachineCode;
-import io.cairn.store.offline.FormatConverter;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
@@ -91,13 +90,13 @@ final class NewDataDirectories implements AutoCloseable {
         // All copies were written from the same bytes, so only the first is read back.
         listener.progress("verifying the copy", 0, 1);
         source.verifyCopy(copied, workspace());
-        convert(workspace(), runsKeptCode);
+        restoreMachine(workspace(), runsKeptCode);
         Contents contents = contents(source);
         CrashPoint.RESTORE_VERIFIED.reached();
         listener.progress("waiting for the disk", 0, 1);
         syncs.finish();
         for (Path store : stores().subList(1, targets.size())) {
-            convert(store, runsKeptCode);
+            restoreMachine(store, runsKeptCode);
         }
         RestoredData data = new RestoredData(
                 contents,
@@ -153,9 +152,8 @@ final class NewDataDirectories implements AutoCloseable {
         }
     }
 
-    private static void convert(Path store, boolean runsKeptCode) throws IOException {
+    private static void restoreMachine(Path store, boolean runsKeptCode) throws IOException {
         DurableFiles.sync(Inspection.live(store));
-        FormatConverter.convert(store);
         StoreSeeder.restoreMachine(store, runsKeptCode);
     }
 

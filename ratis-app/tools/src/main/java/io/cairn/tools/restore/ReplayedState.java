@@ -8,7 +8,6 @@ import io.cairn.store.command.Entry;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
-import io.cairn.store.offline.FormatConverter;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
@@ -17,7 +16,6 @@ import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.store.snapshot.Verification;
-import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.restore.Survivor.Base;
 import java.io.IOException;
@@ -68,12 +66,6 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         Path directory = OwnerOnly.create(scratch).resolve("store");
         listener.progress("copying the backup", 0, 1);
         from.verifyCopy(StoreSeeder.copy(from.files(), directory), directory);
-        if (FormatConverter.isNeeded(from.files())) {
-            throw new ToolException(
-                    "an unreleased build made this backup, and this build cannot replay its archive. Name the backup"
-                            + " itself to restore it without the Raft log, or restore with that build and save a new"
-                            + " backup");
-        }
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
             archive.replay(store, machine, runsKeptCode, listener);
             listener.progress("saving the state", 0, 1);

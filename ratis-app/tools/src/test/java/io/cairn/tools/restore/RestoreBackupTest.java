@@ -1,17 +1,24 @@
 package io.cairn.tools.restore;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.PersistedSettings;
 import io.cairn.store.Store;
+import io.cairn.store.backup.Backup;
 import io.cairn.store.backup.BackupState;
+import io.cairn.store.engine.BatchWriter;
+import io.cairn.store.engine.Database;
+import io.cairn.store.engine.MetaRows;
+import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Manifest;
 import io.cairn.testkit.Directories;
@@ -27,7 +34,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.RocksDBException;
 
 class RestoreBackupTest {
     private static final String MEMBERS = "n1=127.0.0.1:1,n2=127.0.0.1:2";
@@ -175,6 +184,38 @@ class RestoreBackupTest {
                 assertThrows(ToolException.class, this::restore).getCause());
         assertTrue(Files.notExists(folder.resolve("a/n1")));
         assertTrue(Files.notExists(backup.resolve("verified")));
+    }
+
+    @Test
+    void shouldRejectTheBackupOfAnUnreleasedBuildAndChangeNothing(@TempDir Path other) throws Exception {
+        backup = SampleBackup.make(other, 1, (store, files) -> {
+            store.writeCheckpoint(files);
+            setClusterVersion(files, 5);
+        });
+        List<String> before = DurableFiles.names(backup);
+
+        for (Executable use : List.<Executable>of(() -> SampleBackup.verify(backup), this::restore)) {
+            String message = assertThrows(IOException.class, use).getMessage();
+            assertTrue(message.matches(".*unreleased build .cluster version 5.*with Cairn 1.0.0.*"), message);
+            assertFalse(message.contains("corrupt"), message);
+        }
+
+        assertTrue(Files.notExists(folder.resolve("a/n1")));
+        assertEquals(List.of("one"), DurableFiles.names(backup.getParent()));
+        assertEquals(before, DurableFiles.names(backup));
+        Backup.open(backup).checkContents();
+    }
+
+    private static void setClusterVersion(Path files, int version) throws IOException {
+        Database database = Database.open(files, StoreOptions.DEFAULTS, false);
+        try (BatchWriter writer = new BatchWriter()) {
+            writer.writeMeta(database, MetaRows.FORMAT_ROW, new byte[] {(byte) version});
+            database.flush();
+        } catch (RocksDBException e) {
+            throw new IOException(e);
+        } finally {
+            database.release();
+        }
     }
 
     @Test

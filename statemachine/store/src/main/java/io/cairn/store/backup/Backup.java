@@ -5,7 +5,6 @@ import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.kv.HashResult;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.offline.FormatConverter;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.CheckedText;
@@ -84,19 +83,15 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
      * Opens a copy of the backup, reads it in full, and compares it with what the source peer reported. Checksums only
      * show that the files arrived intact; this shows that they hold the right state.
      *
-     * @param copy a store that {@link StoreSeeder} has created from {@link #files}; it is first converted to this build's
-     *     format
+     * @param copy a store that {@link StoreSeeder} has created from {@link #files}
      * @throws CorruptSnapshotException if the copy fails to open or holds a different state
      */
     public void checkState(Path copy) throws IOException {
-        try {
-            FormatConverter.convert(copy);
-            try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
-                    View view = store.view()) {
-                // The hash reads only the keys, and a table may have been damaged before its checksum was taken.
-                store.verify();
-                compare((HashResult.Hash) view.hash(0));
-            }
+        try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
+                View view = store.view()) {
+            // The hash reads only the keys, and a table may have been damaged before its checksum was taken.
+            store.verify();
+            compare((HashResult.Hash) view.hash(0));
         } catch (FaultException e) {
             throw new CorruptSnapshotException(Snapshot.FILES, "do not open: " + e.getMessage(), e);
         }

@@ -1,12 +1,14 @@
 package io.cairn.store.command;
 
+import java.io.IOException;
+
 /**
  * The version number that determines what the Raft log and the store may contain. A build runs at any version from
  * {@link #OLDEST} to its own {@link #latest}, so a rollback to the previous build is possible until the version is
  * raised through the Raft log.
  */
 public final class ClusterVersion {
-    /** The version of Cairn 1.0, and of an empty store. Lower numbers belong to builds that were never released, whose backups are converted. */
+    /** The version of Cairn 1.0, and of an empty store. Lower numbers belong to builds that were never released. */
     public static final int OLDEST = 6;
 
     /**
@@ -16,6 +18,15 @@ public final class ClusterVersion {
     public static final int V1_1 = 7;
 
     private ClusterVersion() {}
+
+    /** Rejects data that was written at a version below {@link #OLDEST}. */
+    public static void requireReleased(long version) throws IOException {
+        if (version < OLDEST) {
+            throw new IOException(
+                    "the data is from an unreleased build (cluster version " + version
+                            + "), and nothing was changed. Restore its backup with Cairn 1.0.0, which converts it, and then upgrade");
+        }
+    }
 
     /** The highest version that this build can run at. */
     public static int latest() {

@@ -54,7 +54,7 @@ public final class MetaRows {
     public static final byte[] FORMAT_ROW = ascii("format");
     public static final byte[] APPLIED = ascii("applied");
     public static final byte[] MEMBERSHIP = ascii("membership");
-    public static final byte[] MACHINE = ascii("machine");
+    private static final byte[] MACHINE = ascii("machine");
     private static final byte[] ORIGIN = ascii("origin");
     private static final byte[] AFTER_ORIGINS = ascii("origio");
 
@@ -67,14 +67,11 @@ public final class MetaRows {
             throw new IOException("the store in " + where + " has format " + format + ", this build knows up to "
                     + ClusterVersion.latest() + "; use the build that wrote it or a newer one");
         }
-        if (format < ClusterVersion.OLDEST) {
-            throw new IOException("the store in " + where + " has format " + format + ", this build knows none below "
-                    + ClusterVersion.OLDEST + "; restore a backup of it");
-        }
+        ClusterVersion.requireReleased(format);
     }
 
     /** Parses the format row. A new, empty database has no such row, and counts as the oldest supported version. */
-    public static int format(byte @Nullable [] row) {
+    private static int format(byte @Nullable [] row) {
         return row == null ? ClusterVersion.OLDEST : parse(row, in -> (int) in.readVarint());
     }
 
@@ -149,7 +146,7 @@ public final class MetaRows {
         }
     }
 
-    public static void writeVersions(WriteBatch batch, ColumnFamilyHandle meta, Versions versions)
+    private static void writeVersions(WriteBatch batch, ColumnFamilyHandle meta, Versions versions)
             throws RocksDBException {
         ByteWriter machine = new ByteWriter();
         Versions.Machine.write(machine, versions.machine());

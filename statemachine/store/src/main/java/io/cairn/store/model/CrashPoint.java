@@ -91,7 +91,7 @@ public enum CrashPoint {
 
     /** The restore command has copied the files into each data directory; most of them are not fsynced. */
     RESTORE_COPIED,
-    /** The first copy is verified and converted; the others are not converted. */
+    /** The first copy is verified and its state machine is prepared. The other copies are unchanged. */
     RESTORE_VERIFIED,
     /** A directory is complete except for its identity. */
     RESTORE_DESCRIBED;

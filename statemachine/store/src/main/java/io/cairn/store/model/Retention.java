@@ -28,11 +28,6 @@ public record Retention(long records, long bytes, long ageMillis, boolean waitsF
         return new Retention(in.readVarint(), in.readVarint(), in.readVarint(), in.readByte() != 0);
     }
 
-    /** Reads the encoding in the backups of unreleased builds. */
-    public static Retention readBounds(ByteReader in) {
-        return new Retention(in.readVarint(), in.readVarint(), in.readVarint());
-    }
-
     public void write(ByteWriter out) {
         out.writeVarint(records).writeVarint(bytes).writeVarint(ageMillis).writeByte(waitsForCursors ? 1 : 0);
     }

@@ -80,15 +80,6 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         }
     }
 
-    /** The cluster version that the files were written at. Fails as {@link #of} does. */
-    static int format(Path files) throws IOException {
-        RocksVersion.loaded().requireReadable(files);
-        return read(
-                files,
-                List.of(Family.USER_DATA.label(), Family.META.label()),
-                (rocks, families) -> MetaRows.format(rocks.get(families.get(1), MetaRows.FORMAT_ROW)));
-    }
-
     /**
      * Verifies the checksum of every block, which reads all files in full.
      *

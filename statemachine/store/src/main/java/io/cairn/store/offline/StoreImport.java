@@ -121,7 +121,7 @@ public final class StoreImport implements AutoCloseable {
      * Adds the next item of a {@link UserDataExport}. Propagates the exceptions of {@link ByteReader} if the item is
      * malformed.
      *
-     * @throws IOException if a newer build wrote the export
+     * @throws IOException if a newer or an unreleased build wrote the export
      */
     public void userData(byte[] item) throws IOException {
         ByteReader in = new ByteReader(item);
@@ -186,9 +186,6 @@ public final class StoreImport implements AutoCloseable {
             MetaRows.writeFormat(batch, database.handle(Family.META));
             MetaRows.write(batch, database.handle(Family.META), StoreMetadata.EMPTY, all);
             write();
-            if (hasApplicationHeader) {
-                FormatConverter.convertLogs(database);
-            }
             database.flush();
             return files;
         } catch (RocksDBException e) {

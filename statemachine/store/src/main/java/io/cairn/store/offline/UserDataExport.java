@@ -94,10 +94,9 @@ public final class UserDataExport implements AutoCloseable {
             throw new IOException("the data is of cluster version " + cluster + ", this build knows up to "
                     + ClusterVersion.latest() + "; use the build that wrote it or a newer one");
         }
+        ClusterVersion.requireReleased(cluster);
         long timeMillis = in.readVarint();
-        Versions versions = cluster < ClusterVersion.OLDEST
-                ? FormatConverter.readVersions(cluster, in)
-                : new Versions((int) cluster, Versions.Machine.read(in));
+        Versions versions = new Versions((int) cluster, Versions.Machine.read(in));
         return StoreMetadata.EMPTY.at(EntryId.START, timeMillis).with(versions);
     }
 

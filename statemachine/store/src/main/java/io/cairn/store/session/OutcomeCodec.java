@@ -36,7 +36,9 @@ final class OutcomeCodec {
     private static final int APPENDED_WITH_SEQUENCE = 20;
     private static final int RESULT_WITH_SEQUENCE = 21;
 
-    // Only the backups of unreleased builds have these.
+    // Only unreleased builds wrote these tags. Version 1.0.0 restores their backups without rewriting the sessions, and
+    // a
+    // session stays until its slot is reused, so any cluster with such an origin can still hold them.
     private static final int OLD_TRIMMED = 6;
     private static final int OLD_REJECTED = 9;
     private static final int OLD_FAILED = 10;
@@ -190,7 +192,7 @@ final class OutcomeCodec {
             case APPENDED_WITH_SEQUENCE -> new Outcome.Appended(revision, in.readVarint(), in.readVarint());
             case RESULT_WITH_SEQUENCE -> new Outcome.MachineResult(revision, in.readBytes(), in.readVarint());
             case TRIMMED -> new Outcome.Trimmed(revision, readLog(in, Retention::read));
-            case OLD_TRIMMED -> new Outcome.Trimmed(revision, readLog(in, Retention::readBounds));
+            case OLD_TRIMMED -> new Outcome.Trimmed(revision, readLog(in, OutcomeCodec::readOldRetention));
             case CURSOR -> new Outcome.Cursor(revision, in.readVarint(), in.readVarint());
             case FENCED -> new Outcome.Fenced(revision);
             case GAP -> new Outcome.Gap(revision, LogGap.read(in));
@@ -213,5 +215,9 @@ final class OutcomeCodec {
 
     private static LogInfo readLog(ByteReader in, Function<ByteReader, Retention> retention) {
         return new LogInfo(in.readText(), in.readVarint(), in.readVarint(), in.readVarint(), retention.apply(in));
+    }
+
+    private static Retention readOldRetention(ByteReader in) {
+        return new Retention(in.readVarint(), in.readVarint(), in.readVarint());
     }
 }

@@ -25,9 +25,12 @@ import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Permission;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Retention;
 import io.cairn.store.model.TokenKey;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -165,5 +168,17 @@ class SessionsTest {
         assertEquals(
                 new Outcome.Rejected(2, Outcome.Reason.PERMISSION_DENIED),
                 fixture.applyOne(new UserCommand(eve, forbidden)));
+    }
+
+    /** Version 1.0.0 keeps these outcomes when it converts the backup of an unreleased build. */
+    @Test
+    void shouldReadTheOutcomesThatAConvertedClusterCanHold() {
+        byte[] trimmed = {6, 1, 1, 'a', 2, 4, 20, 9, 0, 0};
+
+        assertEquals(
+                new Outcome.Trimmed(1, new LogInfo("a", 2, 4, 20, new Retention(9, 0, 0))),
+                OutcomeCodec.read(new ByteReader(trimmed)));
+        assertInstanceOf(Outcome.Failed.class, OutcomeCodec.read(new ByteReader(new byte[] {9, 1})));
+        assertInstanceOf(Outcome.Failed.class, OutcomeCodec.read(new ByteReader(new byte[] {10, 1})));
     }
 }
