@@ -1,12 +1,11 @@
 package io.cairn.client.admin;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.PrivateFiles;
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.FileAttribute;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -17,14 +16,9 @@ record BackupRoot(Path path) {
     private static final DateTimeFormatter TIME =
             DateTimeFormatter.ofPattern("yyyyMMdd'T'HHmmss.SSS'Z'", Locale.ROOT).withZone(ZoneOffset.UTC);
 
-    /** A backup holds all values, the password hashes and the token key, so only its owner may read it. */
-    private static final String DIRECTORY_MODE = "rwx------";
-
-    private static final String FILE_MODE = "rw-------";
-
     static BackupRoot open(Path path) throws IOException {
         Path absolute = path.toAbsolutePath().normalize();
-        Files.createDirectories(absolute, mode(absolute, DIRECTORY_MODE));
+        PrivateFiles.createDirectories(absolute);
         return new BackupRoot(absolute);
     }
 
@@ -43,22 +37,6 @@ record BackupRoot(Path path) {
         return target;
     }
 
-    static Path createDirectory(Path directory) throws IOException {
-        return Files.createDirectory(directory, mode(directory, DIRECTORY_MODE));
-    }
-
-    static Path createFile(Path file) throws IOException {
-        return Files.createFile(file, mode(file, FILE_MODE));
-    }
-
-    private static FileAttribute<?>[] mode(Path path, String permissions) {
-        return path.getFileSystem().supportedFileAttributeViews().contains("posix")
-                ? new FileAttribute<?>[] {
-                    PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString(permissions))
-                }
-                : new FileAttribute<?>[0];
-    }
-
     /**
      * The directory of an unfinished backup. It is deleted on close and on process exit, unless it was published
      * before.
@@ -74,7 +52,7 @@ record BackupRoot(Path path) {
         /** Creates the directory under a name that no other process uses. */
         static Partial in(Path root) throws IOException {
             String name = ".saving-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
-            Partial partial = new Partial(createDirectory(root.resolve(name)));
+            Partial partial = new Partial(PrivateFiles.createDirectory(root.resolve(name)));
             try {
                 Runtime.getRuntime().addShutdownHook(partial.shutdownHook);
                 return partial;

@@ -1,62 +1,64 @@
 package io.cairn.client.admin;
 
 import com.google.protobuf.ByteString;
-import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.client.admin.Backups.BackupSaved;
+import io.cairn.client.admin.ReusableFiles.DamagedFilesException;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.PrivateFiles;
 import io.cairn.common.concurrent.TaskGroup;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.IncomingFiles;
+import io.cairn.common.snapshot.IncomingFiles.Missing;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.util.ArrayDeque;
-import java.util.Deque;
-import java.util.regex.Pattern;
-import java.util.zip.CRC32C;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** Writes one backup: syncs all files, writes the manifest last, then publishes the directory by a rename. */
+/**
+ * Turns the messages of one SaveBackup call into a backup. {@link IncomingFiles} writes, verifies and syncs the files.
+ * The manifest is written after them, and then a rename publishes the directory.
+ */
 final class BackupWriter implements AutoCloseable {
-    static final String MANIFEST = "manifest";
-    static final String FILES = "files";
     private static final String STATE = "state";
-
-    /** Valid file names. The pattern keeps a peer from naming files outside the backup's directory. */
-    private static final Pattern NAME = Pattern.compile("[A-Za-z0-9_-][A-Za-z0-9._-]*");
 
     private final BackupRoot root;
     private final ReusableFiles earlier;
     private final Backups.Progress progress;
     private final BackupRoot.Partial partial;
-    private final Path partialDir;
-    private final Deque<BackupFile> missing = new ArrayDeque<>();
-    /** The disk writes one file while the next one arrives. */
-    private final TaskGroup syncs = TaskGroup.onOwnThread("cairn-sync");
+    private final Path files;
+    private final TaskGroup verifications = TaskGroup.onOwnThread("cairn-sync");
+
+    /** The files that are shared with earlier backups, by name. */
+    private final Map<String, FileSum> linked = new HashMap<>();
+
     /** The checksum and the write both need the data in native memory, so it is copied there once. */
     private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
 
-    private final CRC32C sum = new CRC32C();
-    private @Nullable BackupHead head;
-    private @Nullable ByteString stateFile;
-    private @Nullable FileChannel open;
-    private int missingFiles;
-    private long missingBytes;
-    private long received;
+    private @Nullable Transfer transfer;
+    private @Nullable ByteString state;
+
+    private long linkedBytes;
+
+    /** The transfer that the first message announces. */
+    private record Transfer(BackupHead head, Manifest manifest, IncomingFiles incoming) {}
 
     BackupWriter(BackupRoot root, ReusableFiles earlier, Backups.Progress progress) throws IOException {
         this.root = root;
         this.earlier = earlier;
         this.progress = progress;
         this.partial = root.begin();
-        this.partialDir = partial.partialDir();
-        BackupRoot.createDirectory(partialDir.resolve(FILES));
+        this.files = PrivateFiles.createDirectory(partial.partialDir().resolve(Manifest.FILES));
     }
 
-    /** The peer broke the protocol or sent damaged data. */
+    /** The peer broke the protocol or sent corrupt data. */
     static final class BrokenStreamException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -65,129 +67,121 @@ final class BackupWriter implements AutoCloseable {
         }
     }
 
-    void take(SaveBackupResponse part) throws IOException, ReusableFiles.DamagedFilesException {
+    void take(SaveBackupResponse part) throws IOException, DamagedFilesException {
         switch (part.getPartCase()) {
             case HEAD -> begin(part.getHead());
             case DATA -> write(part.getData());
-            case PROOF -> stateFile = part.getProof();
+            case PROOF -> state = part.getProof();
             case PART_NOT_SET -> throw new BrokenStreamException("the peer sent an unknown message type");
         }
     }
 
-    private void begin(BackupHead first) throws IOException, ReusableFiles.DamagedFilesException {
-        if (head != null) {
+    private void begin(BackupHead head) throws IOException, DamagedFilesException {
+        if (transfer != null) {
             throw new BrokenStreamException("the peer sent a second header");
         }
-        head = first;
-        for (BackupFile file : first.getFilesList()) {
-            if (!NAME.matcher(file.getName()).matches()) {
-                throw new BrokenStreamException("the peer sent an invalid file name");
-            }
-            if (earlier.has(file)) {
-                earlier.link(file, path(file));
-            } else {
-                missing.add(file);
-                missingFiles++;
-                missingBytes += file.getSize();
-            }
+        Manifest manifest = decode(head.getManifest());
+        Transfer begun = new Transfer(head, manifest, new IncomingFiles(files, manifest, file -> {}, verifications));
+        transfer = begun;
+        for (FileSum file : manifest.files()) {
+            linkIfOffered(begun.incoming(), file);
         }
-        progress.update(0, missingBytes);
-        next();
+        begun.incoming().scan();
+        report(begun);
     }
 
-    private Path path(BackupFile file) {
-        return partialDir.resolve(FILES).resolve(file.getName());
+    private static Manifest decode(ByteString manifest) throws BrokenStreamException {
+        try {
+            return Manifest.decode(manifest.toByteArray());
+        } catch (CorruptSnapshotException e) {
+            throw new BrokenStreamException("the peer sent an invalid manifest: " + e.reason());
+        }
     }
 
-    /** Opens the next file that will be sent. An empty file is complete at once. */
-    private void next() throws IOException {
-        for (BackupFile file = missing.peek(); file != null; file = missing.peek()) {
-            sum.reset();
-            open = FileChannel.open(BackupRoot.createFile(path(file)), StandardOpenOption.WRITE);
-            if (file.getSize() > 0) {
-                return;
-            }
-            complete(file);
+    private void linkIfOffered(IncomingFiles incoming, FileSum file) throws IOException, DamagedFilesException {
+        Path from = earlier.directoryOf(file);
+        if (from == null) {
+            return;
         }
+        if (!incoming.link(from, file)) {
+            throw new DamagedFilesException(List.of(file));
+        }
+        linked.put(file.name(), file);
+        linkedBytes += file.size();
     }
 
     private void write(ByteString data) throws IOException {
-        BackupFile file = missing.peek();
-        FileChannel channel = open;
-        if (file == null || channel == null || channel.position() + data.size() > file.getSize()) {
+        Transfer begun = transfer;
+        Missing next = begun == null ? null : begun.incoming().nextMissing(0, Integer.MAX_VALUE);
+        if (begun == null || next == null || data.size() > next.length()) {
             throw new BrokenStreamException("the peer sent more data than it announced");
+        }
+        if (data.isEmpty()) {
+            return;
         }
         if (buffer.capacity() < data.size()) {
             buffer = ByteBuffer.allocateDirect(data.size());
         }
         data.copyTo(buffer.clear());
-        sum.update(buffer.flip());
-        for (buffer.rewind(); buffer.hasRemaining(); ) {
-            channel.write(buffer);
-        }
-        received += data.size();
-        progress.update(received, missingBytes);
-        if (channel.position() == file.getSize()) {
-            complete(file);
-            next();
-        }
+        begun.incoming().write(next.file(), next.offset(), buffer.flip());
+        report(begun);
     }
 
-    private void complete(BackupFile file) throws IOException {
-        FileChannel channel = open;
-        if (channel != null) {
-
-            channel.close();
-        }
-        open = null;
-        missing.remove();
-        syncs.requireNoFailure();
-        syncs.submit(() -> DurableFiles.sync(path(file)));
-        if ((int) sum.getValue() != file.getCrc32C()) {
-            throw new BrokenStreamException(file.getName() + " was corrupted in transit (checksum mismatch)");
-        }
+    private void report(Transfer begun) {
+        progress.update(
+                begun.incoming().bytesReceived() - linkedBytes, begun.manifest().bytes() - linkedBytes);
     }
 
-    BackupSaved finish() throws IOException, ReusableFiles.DamagedFilesException {
-        BackupHead begun = head;
-        ByteString state = stateFile;
-        if (begun == null || state == null || !missing.isEmpty()) {
+    BackupSaved finish() throws IOException, DamagedFilesException {
+        Transfer begun = transfer;
+        ByteString proof = state;
+        if (begun == null || proof == null || begun.incoming().nextMissing(0, 1) != null) {
             throw new BrokenStreamException("the peer closed the stream before the backup was complete");
         }
-        ReusableFiles.check(
-                partialDir.resolve(FILES),
-                begun.getFilesList().stream().filter(earlier::has).toList());
-        syncs.finish();
-        DurableFiles.sync(partialDir.resolve(FILES));
-        write(STATE, state);
-        write(MANIFEST, begun.getManifest());
-        DurableFiles.sync(partialDir);
-        Path directory = root.publish(partialDir, begun.getRevision());
-        long bytes =
-                begun.getFilesList().stream().mapToLong(BackupFile::getSize).sum();
+        awaitVerified(begun.incoming());
+        DurableFiles.sync(files);
+        write(STATE, proof);
+        write(Manifest.NAME, begun.head().getManifest());
+        DurableFiles.sync(partial.partialDir());
+        Path directory = root.publish(partial.partialDir(), begun.head().getRevision());
+        int count = begun.manifest().files().size();
+        long bytes = begun.manifest().bytes();
         return new BackupSaved(
                 directory,
-                begun.getPeer(),
-                begun.getRevision(),
-                begun.getFilesCount(),
+                begun.head().getPeer(),
+                begun.head().getRevision(),
+                count,
                 bytes,
-                missingFiles,
-                missingBytes);
+                count - linked.size(),
+                bytes - linkedBytes);
+    }
+
+    /** Linked files are verified too, so that corruption does not spread from backup to backup. */
+    private void awaitVerified(IncomingFiles incoming) throws IOException, DamagedFilesException {
+        verifications.finish();
+        List<FileSum> corruptLinks = new ArrayList<>();
+        for (CorruptSnapshotException corrupt : incoming.takeCorrupt()) {
+            FileSum link = linked.get(corrupt.file());
+            if (link == null) {
+                throw new BrokenStreamException(corrupt.file() + " was corrupted in transit (checksum mismatch)");
+            }
+            corruptLinks.add(link);
+        }
+        if (!corruptLinks.isEmpty()) {
+            throw new DamagedFilesException(corruptLinks);
+        }
     }
 
     private void write(String name, ByteString content) throws IOException {
-        Path file = BackupRoot.createFile(partialDir.resolve(name));
-        Files.write(file, content.toByteArray());
-        DurableFiles.sync(file);
+        DurableFiles.write(PrivateFiles.createFile(partial.partialDir().resolve(name)), content.toByteArray());
     }
 
     @Override
     public void close() throws IOException {
-        syncs.close();
-        FileChannel channel = open;
-        if (channel != null) {
-            channel.close();
+        try (partial) {
+            if (transfer != null) {
+                transfer.incoming().close();
+            }
         }
-        partial.close();
     }
 }

@@ -370,7 +370,7 @@ public final class Backups {
             Endpoint endpoint, BackupRoot root, ReusableFiles earlier, long deadline, Progress progress, boolean stale)
             throws IOException, ReusableFiles.DamagedFilesException {
         SaveBackupRequest request = SaveBackupRequest.newBuilder()
-                .addAllHave(earlier.files())
+                .addAllHave(earlier.offer())
                 .setStale(stale)
                 .build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);

@@ -6,10 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
-import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.client.admin.Backups.BackupSaved;
+import io.cairn.common.snapshot.CheckedText;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -30,28 +33,38 @@ class BackupWriterIT {
         return text.getBytes(StandardCharsets.UTF_8);
     }
 
-    private static BackupFile file(String name, String content) {
+    private static FileSum file(String name, String content) {
         CRC32C sum = new CRC32C();
         sum.update(bytes(content));
-        return BackupFile.newBuilder()
-                .setName(name)
-                .setSize(bytes(content).length)
-                .setCrc32C((int) sum.getValue())
+        return new FileSum(name, bytes(content).length, (int) sum.getValue());
+    }
+
+    private static SaveBackupResponse head(long revision, FileSum... files) {
+        return head(revision, new Manifest(new SnapshotInfo(1, 1, revision, 0, 1), List.of(files)).encode());
+    }
+
+    private static SaveBackupResponse head(long revision, byte[] manifest) {
+        return SaveBackupResponse.newBuilder()
+                .setHead(BackupHead.newBuilder()
+                        .setManifest(ByteString.copyFrom(manifest))
+                        .setRevision(revision)
+                        .setPeer("n1"))
                 .build();
     }
 
-    private static SaveBackupResponse head(long revision, BackupFile... files) {
-        StringBuilder manifest = new StringBuilder("cairn snapshot 1\n");
-        for (BackupFile file : files) {
-            manifest.append(String.format("%08x %d %s%n", file.getCrc32C(), file.getSize(), file.getName()));
-        }
-        return SaveBackupResponse.newBuilder()
-                .setHead(BackupHead.newBuilder()
-                        .setManifest(ByteString.copyFromUtf8(manifest.toString()))
-                        .setRevision(revision)
-                        .addAllFiles(List.of(files))
-                        .setPeer("n1"))
-                .build();
+    /** Builds the manifest manually, because {@link FileSum} rejects an invalid name. */
+    private static SaveBackupResponse headNaming(String name) {
+        return head(
+                5,
+                CheckedText.encode(List.of(
+                        "cairn-checkpoint 1",
+                        "term 1",
+                        "index 1",
+                        "revision 5",
+                        "created 0",
+                        "cluster 0000000000000001",
+                        "files 1",
+                        "00000000 0 " + name)));
     }
 
     private static SaveBackupResponse data(String content) {
@@ -84,7 +97,7 @@ class BackupWriterIT {
 
     @Test
     void shouldWriteWhatWasSentAndLinkWhatIsThere() throws Exception {
-        BackupFile table = file("000007.sst", "the table");
+        FileSum table = file("000007.sst", "the table");
         BackupSaved first = save(head(5, table, file("EMPTY", "")), data("the "), data("table"), proof());
         assertEquals(9, first.receivedBytes());
         BackupSaved second = save(head(6, table, file("CURRENT", "x")), data("x"), proof());
@@ -107,7 +120,7 @@ class BackupWriterIT {
 
     @Test
     void shouldNotLinkWhatWasDamagedSince() throws Exception {
-        BackupFile table = file("000007.sst", "good");
+        FileSum table = file("000007.sst", "good");
         BackupSaved first = save(head(5, table), data("good"), proof());
         Files.write(first.directory().resolve("files/000007.sst"), bytes("goot"));
         ReusableFiles.DamagedFilesException damaged =
@@ -118,7 +131,7 @@ class BackupWriterIT {
 
     @Test
     void shouldNotKeepThePeerWaitingWhileItReadsEarlierFiles() throws Exception {
-        BackupFile table = file("000007.sst", "good");
+        FileSum table = file("000007.sst", "good");
         BackupSaved first = save(head(5, table), data("good"), proof());
         Files.write(first.directory().resolve("files/000007.sst"), bytes("goot"));
         try (BackupWriter writer =
@@ -131,7 +144,7 @@ class BackupWriterIT {
 
     @Test
     void shouldRequestAFileAgainWhoseBackupIsDeletedMeanwhile() throws Exception {
-        BackupFile table = file("000007.sst", "good");
+        FileSum table = file("000007.sst", "good");
         BackupSaved first = save(head(5, table), data("good"), proof());
         try (BackupWriter writer =
                 new BackupWriter(BackupRoot.open(folder), ReusableFiles.in(folder), (done, all) -> {})) {
@@ -177,16 +190,34 @@ class BackupWriterIT {
 
     @Test
     void shouldKeepNothingOfWhatIsNotComplete() throws Exception {
-        BackupFile table = file("000007.sst", "good");
+        FileSum table = file("000007.sst", "good");
         assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("go"), proof()));
         assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("goot"), proof()));
         assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("goods"), proof()));
         assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5, table), data("good")));
         assertThrows(BackupWriter.BrokenStreamException.class, () -> save(proof()));
-        assertThrows(
-                BackupWriter.BrokenStreamException.class,
-                () -> save(head(5, file("../x", "good")), data("good"), proof()));
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(data("good")));
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(head(5), head(5), proof()));
         assertEquals(List.of(), names());
+    }
+
+    @Test
+    void shouldRejectAFileNameOutsideTheBackup() throws Exception {
+        assertThrows(BackupWriter.BrokenStreamException.class, () -> save(headNaming("../../x"), proof()));
+        assertEquals(List.of(), names());
+
+        assertEquals(1, save(headNaming("x"), proof()).files());
+    }
+
+    /** The rest of the file must not be written through a link into the earlier backup. */
+    @Test
+    void shouldNotLinkAFileThatWasTruncatedSince() throws Exception {
+        FileSum table = file("000007.sst", "good");
+        Path earlier = save(head(5, table), data("good"), proof()).directory().resolve("files/000007.sst");
+        Files.write(earlier, bytes("go"));
+
+        assertThrows(ReusableFiles.DamagedFilesException.class, () -> save(head(6, table), data("od"), proof()));
+        assertEquals("go", Files.readString(earlier));
     }
 
     @Test

@@ -1,8 +1,8 @@
 package io.cairn.consensus.directory;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.store.snapshot.CheckedText;
-import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.CheckedText;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,5 +1,6 @@
 package io.cairn.consensus.recovery;
 
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.ratis.RatisLog;
@@ -9,7 +10,6 @@ import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
@@ -122,7 +122,8 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         EntryId lastIncluded = store.lastEntry();
         LOG.info("no snapshot covers the entries before the Raft log; taking a snapshot at {}", lastIncluded);
         SnapshotInfo info = new SnapshotInfo(
-                lastIncluded,
+                lastIncluded.term(),
+                lastIncluded.index(),
                 store.cluster().revision(),
                 System.currentTimeMillis(),
                 directory.identity().clusterId());

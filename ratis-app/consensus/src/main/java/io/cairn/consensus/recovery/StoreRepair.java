@@ -1,6 +1,7 @@
 package io.cairn.consensus.recovery;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.DivergenceMarker;
@@ -10,7 +11,6 @@ import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.FileNotFoundException;

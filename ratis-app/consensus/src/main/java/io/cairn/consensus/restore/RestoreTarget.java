@@ -1,6 +1,7 @@
 package io.cairn.consensus.restore;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
@@ -8,7 +9,6 @@ import io.cairn.consensus.directory.Identity.Phase;
 import io.cairn.consensus.directory.IdentityFile;
 import io.cairn.consensus.disk.OwnerOnly;
 import io.cairn.store.model.Configuration.Participant;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;

@@ -1,7 +1,7 @@
 package io.cairn.consensus.restore;
 
-import io.cairn.store.snapshot.CheckedText;
-import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.CheckedText;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,23 +1,22 @@
 package io.cairn.consensus.restore;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.CheckedText;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.bootstrap.InitialCluster;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.RestoredCluster;
 import io.cairn.store.model.Configuration;
-import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.StoreSeeder;
-import io.cairn.store.snapshot.CheckedText;
-import io.cairn.store.snapshot.CorruptSnapshotException;
-import io.cairn.store.snapshot.Manifest;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,8 +49,7 @@ final class RestoredStore {
     }
 
     void describe(RestoredData data, List<FileSum> copied) throws IOException {
-        DurableFiles.writeNew(
-                path.resolve(CHECKSUMS), new Manifest(new SnapshotInfo(EntryId.START, 0, 0, 0), copied).encode());
+        DurableFiles.writeNew(path.resolve(CHECKSUMS), new Manifest(new SnapshotInfo(0, 0, 0, 0, 0), copied).encode());
         DurableFiles.writeNew(path.resolve(RestoredData.FILE), data.encode());
         DurableFiles.sync(store());
         DurableFiles.sync(path);
@@ -70,8 +68,12 @@ final class RestoredStore {
         DurableFiles.delete(copy);
         StoreSeeder.link(Inspection.live(store()), copy);
         StoredState state = StoreSeeder.initialize(copy, newCluster(cluster));
-        SnapshotInfo info =
-                new SnapshotInfo(state.lastEntry(), state.revision(), System.currentTimeMillis(), clusterId);
+        SnapshotInfo info = new SnapshotInfo(
+                state.lastEntry().term(),
+                state.lastEntry().index(),
+                state.revision(),
+                System.currentTimeMillis(),
+                clusterId);
         Map<String, Integer> checksums = checksums(Inspection.live(copy));
         return Objects.requireNonNull(snapshots.create(
                 info, files -> StoreSeeder.writeCheckpoint(copy, files), () -> checksums, () -> false));

@@ -1,12 +1,12 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.snapshot.IncomingFiles.Missing;
 import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.ChunkResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.store.snapshot.IncomingSnapshot;
-import io.cairn.store.snapshot.IncomingSnapshot.Missing;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.time.Duration;

@@ -1,13 +1,13 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
 import io.cairn.consensus.snapshot.RaftLogHolds.Hold;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -5,6 +5,9 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.LogInterval;
 import io.cairn.common.concurrent.TaskGroup;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
@@ -15,11 +18,7 @@ import io.cairn.protocol.SnapshotRequest;
 import io.cairn.protocol.SnapshotResponse;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.IncomingSnapshot;
-import io.cairn.store.snapshot.Manifest;
-import io.cairn.store.snapshot.Manifest.FileSum;
-import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -131,7 +130,7 @@ final class SnapshotReceiver {
             throw refusal;
         }
         Manifest manifest = Manifest.decode(offer.getManifest().toByteArray());
-        EntryId lastIncluded = manifest.info().lastEntry();
+        EntryId lastIncluded = EntryId.lastOf(manifest.info());
         if (!lastIncluded.equals(new EntryId(offer.getTerm(), offer.getIndex())) || lastIncluded.index() < minIndex) {
             throw new IOException("the offered snapshot " + lastIncluded + " does not match the request");
         }
@@ -156,7 +155,7 @@ final class SnapshotReceiver {
             guard.progressed(begun);
             receiving = begun;
             receiveIntact(begun, sender, incoming, guard);
-            blocks.verifyStructure(directory.resolve(Snapshot.FILES));
+            blocks.verifyStructure(directory.resolve(Manifest.FILES));
             incoming.finish();
             guard.progressed(begun);
         } catch (FaultException corruption) {

@@ -3,6 +3,8 @@ package io.cairn.consensus.snapshot;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.LogInterval;
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.ApplyGaps;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.UnavailableException;
@@ -12,9 +14,7 @@ import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -190,7 +190,8 @@ final class Snapshotter implements SnapshotService.Listener {
     private @Nullable Snapshot write(EntryId lastIncluded, int abandonedBefore) throws IOException {
         long revision = state.store().cluster().revision();
         SnapshotInfo info = new SnapshotInfo(
-                lastIncluded,
+                lastIncluded.term(),
+                lastIncluded.index(),
                 revision,
                 clock.currentTimeMillis(),
                 state.clusterId().getAsLong());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.StartedDirectory;
 import io.cairn.consensus.ratis.convert.RaftIds;
@@ -14,7 +15,6 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
@@ -125,7 +125,8 @@ class LiveInstallIT {
         EntryId at = RaftIds.entryId(SNAPSHOT);
         try (Store leaders = Store.open(theirs.resolve("store"), StoreOptions.DEFAULTS)) {
             leaders.applyConfiguration(at, voters(5));
-            snapshots.create(new SnapshotInfo(at, 1, 1, CLUSTER), leaders::writeCheckpoint, () -> false);
+            snapshots.create(
+                    new SnapshotInfo(at.term(), at.index(), 1, 1, CLUSTER), leaders::writeCheckpoint, () -> false);
         }
         return Objects.requireNonNull(snapshots.newest());
     }

@@ -5,18 +5,17 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.common.concurrent.TaskGroup;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.IncomingFiles.Missing;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.store.Store;
 import io.cairn.store.model.Configuration.Participant;
-import io.cairn.store.model.EntryId;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.IncomingSnapshot;
-import io.cairn.store.snapshot.IncomingSnapshot.Missing;
-import io.cairn.store.snapshot.Manifest;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.testkit.LossyDisk;
 import io.cairn.testkit.LossyDisks;
@@ -57,7 +56,7 @@ class InstallPowerLossIT {
             while (entries.last() < ENTRIES) {
                 entries.put();
             }
-            SnapshotInfo info = new SnapshotInfo(new EntryId(1, ENTRIES), 1, 1, 9);
+            SnapshotInfo info = new SnapshotInfo(1, ENTRIES, 1, 1, 9);
             sent = SnapshotStore.open(directory.resolve("sent"), 2)
                     .create(info, entries.store()::writeCheckpoint, () -> false);
         }
@@ -106,7 +105,7 @@ class InstallPowerLossIT {
     @Test
     void shouldLoseOneThatWasOnlyWritten() throws IOException {
         disk.sync();
-        Path files = Files.createDirectories(on("incoming").resolve(Snapshot.FILES));
+        Path files = Files.createDirectories(on("incoming").resolve(Manifest.FILES));
         for (var file : sent.manifest().files()) {
             Files.copy(sent.files().resolve(file.name()), files.resolve(file.name()));
         }

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.directory.DataDirectory;
@@ -24,7 +25,6 @@ import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.store.snapshot.SnapshotStore.SnapshotSource;
 import java.io.IOException;
@@ -91,10 +91,7 @@ class OpenedStateTest {
 
     private void snapshot(AppliedEntries entries, long at) throws IOException {
         SnapshotStore.open(directory.snapshots(), 2)
-                .create(
-                        new SnapshotInfo(new EntryId(1, at), 1, 1, CLUSTER),
-                        entries.store()::writeCheckpoint,
-                        () -> false);
+                .create(new SnapshotInfo(1, at, 1, 1, CLUSTER), entries.store()::writeCheckpoint, () -> false);
     }
 
     private Path raft() throws IOException {
@@ -166,7 +163,7 @@ class OpenedStateTest {
                 damage(files, ".sst");
             };
             Snapshot received = SnapshotStore.open(theirs.resolve("snapshots"), 1)
-                    .create(new SnapshotInfo(last, 1, 1, CLUSTER), damaged, () -> false);
+                    .create(new SnapshotInfo(last.term(), last.index(), 1, 1, CLUSTER), damaged, () -> false);
             copy(received.directory(), directory.incoming());
         }
 
@@ -366,7 +363,8 @@ class OpenedStateTest {
         try (Store store = Store.open(directory.store(), StoreOptions.DEFAULTS)) {
             SnapshotStore.open(directory.snapshots(), 2)
                     .create(
-                            new SnapshotInfo(store.lastEntry(), 1, 1, CLUSTER),
+                            new SnapshotInfo(
+                                    store.lastEntry().term(), store.lastEntry().index(), 1, 1, CLUSTER),
                             files -> {
                                 store.writeCheckpoint(files);
                                 damage(".sst");
@@ -414,7 +412,10 @@ class OpenedStateTest {
         try (Store store = Store.open(theirs.resolve("store"), StoreOptions.DEFAULTS)) {
             store.applyConfiguration(last, new Configuration(TWO, List.of()));
             files = SnapshotStore.open(theirs.resolve("snapshots"), 1)
-                    .create(new SnapshotInfo(last, 1, 1, CLUSTER), store::writeCheckpoint, () -> false)
+                    .create(
+                            new SnapshotInfo(last.term(), last.index(), 1, 1, CLUSTER),
+                            store::writeCheckpoint,
+                            () -> false)
                     .directory();
         }
         List<Long> wanted = new ArrayList<>();

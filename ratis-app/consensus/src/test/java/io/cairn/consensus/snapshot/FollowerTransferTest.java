@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -17,7 +18,6 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
@@ -90,7 +90,7 @@ class FollowerTransferTest {
 
         private Snapshot snapshot(long id, long lastIncluded) throws IOException {
             return snapshots.create(
-                    new SnapshotInfo(new EntryId(5, lastIncluded), 1, 1, 9),
+                    new SnapshotInfo(5, lastIncluded, 1, 1, 9),
                     dir -> {
                         Files.createDirectory(dir);
                         byte[] table = new byte[TABLE_BYTES];

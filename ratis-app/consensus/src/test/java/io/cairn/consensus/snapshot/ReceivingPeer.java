@@ -2,13 +2,13 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.ratis.RatisLog;
-import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -53,7 +53,7 @@ final class ReceivingPeer implements AutoCloseable {
     }
 
     Path fetchedFiles() {
-        return incoming.resolve(Snapshot.FILES);
+        return incoming.resolve(Manifest.FILES);
     }
 
     @Override

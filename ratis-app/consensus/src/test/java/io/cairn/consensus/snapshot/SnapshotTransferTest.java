@@ -11,6 +11,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.peer.HelloClient;
@@ -28,9 +30,7 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -107,7 +107,12 @@ class SnapshotTransferTest {
 
     private void takeSnapshot() throws IOException {
         leaderSnapshots.create(
-                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9),
+                new SnapshotInfo(
+                        leader.progress().lastIncluded().term(),
+                        leader.progress().lastIncluded().index(),
+                        1,
+                        1,
+                        9),
                 leader.store()::writeCheckpoint,
                 () -> false);
     }
@@ -318,7 +323,7 @@ class SnapshotTransferTest {
     /** Creates the leader's next snapshot as it would be if RocksDB rewrote no table in between. */
     private void oneMoreTable(Snapshot before) throws IOException {
         leaderSnapshots.create(
-                new SnapshotInfo(new EntryId(1, 5), 1, 1, 9),
+                new SnapshotInfo(1, 5, 1, 1, 9),
                 dir -> {
                     Files.createDirectory(dir);
                     for (FileSum file : before.manifest().files()) {
@@ -362,7 +367,14 @@ class SnapshotTransferTest {
     void shouldNotInstallASnapshotThatWasTakenOfACorruptTable() throws Exception {
         leader.put();
         leaderSnapshots.create(
-                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeCorrupt, () -> false);
+                new SnapshotInfo(
+                        leader.progress().lastIncluded().term(),
+                        leader.progress().lastIncluded().index(),
+                        1,
+                        1,
+                        9),
+                this::writeCorrupt,
+                () -> false);
         String refusal = assertThrows(ExecutionException.class, () -> fetch(3)).getMessage();
         assertTrue(refusal.contains("the data of n2 is corrupt"), refusal);
         assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
@@ -374,7 +386,12 @@ class SnapshotTransferTest {
         Snapshot damaged = leaderSnapshots.newest();
         leader.put();
         leaderSnapshots.create(
-                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9),
+                new SnapshotInfo(
+                        leader.progress().lastIncluded().term(),
+                        leader.progress().lastIncluded().index(),
+                        1,
+                        1,
+                        9),
                 files -> {
                     Files.createDirectory(files);
                     for (FileSum file : damaged.manifest().files()) {
@@ -458,7 +475,14 @@ class SnapshotTransferTest {
     void shouldNotRepairFromASnapshotThatWasTakenOfACorruptTable() throws IOException {
         leader.put();
         leaderSnapshots.create(
-                new SnapshotInfo(leader.progress().lastIncluded(), 1, 1, 9), this::writeCorrupt, () -> false);
+                new SnapshotInfo(
+                        leader.progress().lastIncluded().term(),
+                        leader.progress().lastIncluded().index(),
+                        1,
+                        1,
+                        9),
+                this::writeCorrupt,
+                () -> false);
         leader.put();
         InitialMember.Builder member = InitialMember.newBuilder().setId(2);
         service.serve(CallCase.HELLO, hello -> {

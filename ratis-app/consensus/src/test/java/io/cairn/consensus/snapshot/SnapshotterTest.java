@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.consensus.SnapshotControl.SnapshotResult;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
@@ -14,7 +15,6 @@ import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.Warnings;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.testkit.Await;

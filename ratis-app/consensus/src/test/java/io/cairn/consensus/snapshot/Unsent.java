@@ -1,6 +1,6 @@
 package io.cairn.consensus.snapshot;
 
-import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package io.cairn.server.machine;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.CheckedText;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineState;
-import io.cairn.store.snapshot.CheckedText;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,12 +1,12 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.server.etcd.snapshotfile.ImportListener;
 import io.cairn.server.etcd.snapshotfile.SnapshotReader;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.kv.HashResult;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,8 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.SnapshotInfo;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.consensus.disk.OwnerOnly;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.server.machine.MachineFile;
@@ -11,11 +14,8 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
-import io.cairn.store.snapshot.Verification;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.restore.Survivor.Base;
 import java.io.IOException;
@@ -75,15 +75,19 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
 
     /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
     private static ReplayedState write(Store store, Path scratch, long cluster) throws IOException {
-        SnapshotInfo info =
-                new SnapshotInfo(store.lastEntry(), store.status().revision(), System.currentTimeMillis(), cluster);
+        SnapshotInfo info = new SnapshotInfo(
+                store.lastEntry().term(),
+                store.lastEntry().index(),
+                store.status().revision(),
+                System.currentTimeMillis(),
+                cluster);
         Snapshot made =
                 SnapshotStore.open(scratch.resolve("snapshots"), 1).create(info, store::writeCheckpoint, () -> false);
         ReplayedState recovered = new ReplayedState(
                 Objects.requireNonNull(made, "never aborted"),
                 Instant.ofEpochMilli(store.status().timeMillis()),
                 store.usage().logs() > 0);
-        Inspection.requireIncluded(recovered.files(), info.lastEntry());
+        Inspection.requireIncluded(recovered.files(), store.lastEntry());
         Inspection.verify(recovered.files());
         return recovered;
     }

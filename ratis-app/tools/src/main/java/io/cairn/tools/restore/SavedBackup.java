@@ -1,11 +1,10 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.store.backup.Backup;
 import io.cairn.store.offline.StoreSeeder;
-import io.cairn.store.snapshot.Manifest;
-import io.cairn.store.snapshot.Manifest.FileSum;
-import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Verification;
 import io.cairn.tools.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -16,7 +15,7 @@ import java.util.List;
 /** A backup from {@code cairn backup save}, verified against its file checksums and the source peer's state hash. */
 record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreInput {
     static SavedBackup of(Path path) throws IOException {
-        if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Snapshot.FILES))) {
+        if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Manifest.FILES))) {
             throw new ToolException(path + " is neither a backup nor an etcd data directory with member/snap/db");
         }
         return new SavedBackup(Backup.open(path), new ScratchDirectory(path));

@@ -1,7 +1,7 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.BucketBackups;

@@ -1,6 +1,6 @@
 package io.cairn.tools.restore;
 
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,6 +1,8 @@
 package io.cairn.tools.restore;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
@@ -12,9 +14,6 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.snapshot.Manifest;
-import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Verification;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.restore.Survivor.Base;
 import java.io.IOException;
@@ -48,7 +47,7 @@ final class SurvivorReader {
         boolean logged = files.exists();
         total = logged ? files.bytes() : 0;
         for (Path snapshot : snapshots) {
-            total += DurableFiles.totalSize(snapshot.resolve(Snapshot.FILES));
+            total += DurableFiles.totalSize(snapshot.resolve(Manifest.FILES));
         }
         live();
         for (Path snapshot : snapshots) {
@@ -95,10 +94,10 @@ final class SurvivorReader {
             progress("the snapshot " + path.getFileName());
             Manifest manifest = Manifest.read(path.resolve(Manifest.NAME));
             Verification.shape(path, manifest);
-            Path files = path.resolve(Snapshot.FILES);
+            Path files = path.resolve(Manifest.FILES);
             Verification.contents(files, manifest);
             use(new Base(files, Inspection.of(files)));
-            snapshotIndex = Math.max(snapshotIndex, manifest.info().lastEntry().index());
+            snapshotIndex = Math.max(snapshotIndex, manifest.info().index());
             done += manifest.bytes();
         } catch (IOException | FaultException e) {
             problems.add("the snapshot " + path.getFileName() + " cannot be used: " + e.getMessage());

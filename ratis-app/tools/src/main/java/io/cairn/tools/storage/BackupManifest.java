@@ -1,8 +1,8 @@
 package io.cairn.tools.storage;
 
-import io.cairn.store.snapshot.CorruptSnapshotException;
-import io.cairn.store.snapshot.Manifest;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.SnapshotInfo;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -30,7 +30,7 @@ public record BackupManifest(long clusterId, long index, Instant created, List<D
         SnapshotInfo info = manifest.info();
         return new BackupManifest(
                 info.clusterId(),
-                info.lastEntry().index(),
+                info.index(),
                 Instant.ofEpochMilli(info.createdMillis()),
                 manifest.files().stream()
                         .map(file -> new DataFile(file.name(), file.size(), file.crc32c()))

@@ -8,12 +8,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Records;
 import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import io.cairn.tools.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;

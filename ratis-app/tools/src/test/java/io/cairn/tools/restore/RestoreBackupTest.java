@@ -8,6 +8,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
@@ -19,8 +21,6 @@ import io.cairn.store.engine.BatchWriter;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.snapshot.CorruptSnapshotException;
-import io.cairn.store.snapshot.Manifest;
 import io.cairn.testkit.Directories;
 import io.cairn.tools.ToolException;
 import java.io.IOException;

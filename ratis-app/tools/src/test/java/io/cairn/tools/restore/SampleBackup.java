@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.store.Store;
 import io.cairn.store.View;
@@ -7,7 +8,6 @@ import io.cairn.store.backup.BackupState;
 import io.cairn.store.kv.HashResult;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
@@ -48,7 +48,12 @@ public final class SampleBackup {
             }
             Snapshot snapshot = Objects.requireNonNull(SnapshotStore.open(folder.resolve("snapshots"), 1)
                     .create(
-                            new SnapshotInfo(entries.store().lastEntry(), keys + 1, 1_700_000_000_000L, 5),
+                            new SnapshotInfo(
+                                    entries.store().lastEntry().term(),
+                                    entries.store().lastEntry().index(),
+                                    keys + 1,
+                                    1_700_000_000_000L,
+                                    5),
                             files -> checkpointer.write(entries.store(), files),
                             () -> false));
             Path backup = Files.createDirectories(folder.resolve("backups").resolve("one"));

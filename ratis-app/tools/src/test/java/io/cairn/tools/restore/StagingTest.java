@@ -3,7 +3,7 @@ package io.cairn.tools.restore;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.store.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.storage.BackupNames;
 import io.cairn.tools.storage.DirectoryBackups;

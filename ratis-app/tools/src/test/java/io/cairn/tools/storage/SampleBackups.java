@@ -1,8 +1,7 @@
 package io.cairn.tools.storage;
 
-import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.Manifest;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -39,7 +38,7 @@ public final class SampleBackups {
             sums.add(new Manifest.FileSum(file, file(file).size(), file(file).crc32c()));
         }
         SnapshotInfo info = new SnapshotInfo(
-                new EntryId(1, index), Math.max(1, name.revision()), name.time().toEpochMilli(), clusterId);
+                1, index, Math.max(1, name.revision()), name.time().toEpochMilli(), clusterId);
         List<String> lines = new ArrayList<>(List.of("peer n1", "revision " + name.revision(), "hash 0000abcd"));
         lines.addAll(List.of(state));
         Files.write(backup.resolve("manifest"), new Manifest(info, sums).encode());

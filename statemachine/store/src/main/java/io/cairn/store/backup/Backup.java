@@ -1,22 +1,21 @@
 package io.cairn.store.backup;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.PrivateFiles;
+import io.cairn.common.snapshot.CheckedText;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.kv.HashResult;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.snapshot.CheckedText;
-import io.cairn.store.snapshot.CorruptSnapshotException;
-import io.cairn.store.snapshot.Manifest;
-import io.cairn.store.snapshot.Snapshot;
-import io.cairn.store.snapshot.Verification;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -33,7 +32,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
 
     private static final String AT = "verified ";
 
-    private static final Set<String> ALWAYS = Set.of(Manifest.NAME, Snapshot.FILES, BackupState.NAME);
+    private static final Set<String> ALWAYS = Set.of(Manifest.NAME, Manifest.FILES, BackupState.NAME);
 
     /**
      * Reads a backup's metadata and checks file names and sizes, but not contents.
@@ -67,7 +66,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
     }
 
     public Path files() {
-        return directory.resolve(Snapshot.FILES);
+        return directory.resolve(Manifest.FILES);
     }
 
     /**
@@ -93,7 +92,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
             store.verify();
             compare((HashResult.Hash) view.hash(0));
         } catch (FaultException e) {
-            throw new CorruptSnapshotException(Snapshot.FILES, "do not open: " + e.getMessage(), e);
+            throw new CorruptSnapshotException(Manifest.FILES, "do not open: " + e.getMessage(), e);
         }
     }
 
@@ -103,7 +102,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
                 && state.hash() == found.hash();
         if (!same) {
             throw new CorruptSnapshotException(
-                    Snapshot.FILES,
+                    Manifest.FILES,
                     String.format(
                             "hold revision %d (compacted %d, hash %08x), but %s had revision %d (compacted %d, hash"
                                     + " %08x)",
@@ -121,7 +120,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
     public void markVerified(long nowMillis) throws IOException {
         Path next = directory.resolveSibling("." + directory.getFileName() + "." + VERIFIED);
         Files.deleteIfExists(next);
-        Files.createFile(next, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+        PrivateFiles.createFile(next);
         DurableFiles.write(next, CheckedText.encode(List.of(AT + nowMillis)));
         DurableFiles.rename(next, directory.resolve(VERIFIED));
         DurableFiles.sync(directory);

@@ -1,8 +1,8 @@
 package io.cairn.store.backup;
 
+import io.cairn.common.snapshot.CheckedText;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.model.Restore;
-import io.cairn.store.snapshot.CheckedText;
-import io.cairn.store.snapshot.CorruptSnapshotException;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;

@@ -1,5 +1,7 @@
 package io.cairn.store.model;
 
+import io.cairn.common.snapshot.SnapshotInfo;
+
 /**
  * The term and index of a Raft log entry, such as the last entry applied or covered by a snapshot.
  *
@@ -8,6 +10,11 @@ package io.cairn.store.model;
  */
 public record EntryId(long term, long index) implements Comparable<EntryId> {
     public static final EntryId START = new EntryId(0, 0);
+
+    /** Returns the last entry that a snapshot is guaranteed to include. */
+    public static EntryId lastOf(SnapshotInfo snapshot) {
+        return new EntryId(snapshot.term(), snapshot.index());
+    }
 
     @Override
     public int compareTo(EntryId other) {

@@ -1,5 +1,6 @@
 package io.cairn.store.offline;
 
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.engine.BatchWriter;
@@ -24,7 +25,6 @@ import io.cairn.store.model.StoredState;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.FileCopy;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -1,29 +1,24 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.store.rocksdb.Generations;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
-import java.nio.ByteBuffer;
-import java.nio.channels.FileChannel;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.LongConsumer;
 import java.util.function.Supplier;
-import java.util.zip.CRC32C;
 
 /**
  * Computes file checksums. An earlier snapshot's checksum is reused only for the same file on disk: RocksDB reuses
  * file numbers after the store is opened from other files, so a name does not identify the content.
  */
 final class Checksums {
-    /** Large enough to amortize system calls, small enough to stay in cache. */
-    private static final int BUFFER = 256 << 10;
 
     /** Keyed by device and inode. Both links still exist, so the inode cannot have been reused. */
     private final Map<Object, FileSum> known = new HashMap<>();
@@ -84,30 +79,9 @@ final class Checksums {
                 files.add(new FileSum(name, attributes.size(), checksum));
             } else {
                 DurableFiles.sync(path);
-                files.add(new FileSum(name, attributes.size(), crc32c(path)));
+                files.add(new FileSum(name, attributes.size(), Verification.crc32c(path)));
             }
         }
         return files;
-    }
-
-    /** Reads the whole file. */
-    static int crc32c(Path file) throws IOException {
-        return crc32c(file, bytes -> {});
-    }
-
-    /** @param throttle a callback that receives the size of each read */
-    static int crc32c(Path file, LongConsumer throttle) throws IOException {
-        CRC32C sum = new CRC32C();
-        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
-        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
-            while (channel.read(buffer) >= 0) {
-                throttle.accept(buffer.position());
-                sum.update(buffer.flip());
-                buffer.clear();
-            }
-        } catch (IOException e) {
-            throw new IOException("reading " + file + ": " + e.getMessage(), e);
-        }
-        return (int) sum.getValue();
     }
 }

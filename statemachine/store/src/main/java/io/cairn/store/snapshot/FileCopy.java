@@ -1,7 +1,7 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;

@@ -1,9 +1,12 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.SnapshotInfo;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore.SnapshotSource;
 import java.io.Closeable;
 import java.io.IOException;
@@ -60,7 +63,7 @@ final class SnapshotDirectory {
 
     private static Snapshot load(Path directory, String name) throws IOException {
         Manifest manifest = Manifest.read(directory.resolve(Manifest.NAME));
-        EntryId entryId = manifest.info().lastEntry();
+        EntryId entryId = EntryId.lastOf(manifest.info());
         if (!name.equals(name(entryId))) {
             throw new CorruptSnapshotException(
                     Manifest.NAME, "has position " + entryId + ", which does not match its directory's name");
@@ -72,7 +75,7 @@ final class SnapshotDirectory {
     @Nullable
     Snapshot create(SnapshotInfo info, SnapshotSource source, Checksums sums, BooleanSupplier abort)
             throws IOException {
-        try (TemporaryDirectory tmp = new TemporaryDirectory(dir.resolve(name(info.lastEntry()) + TMP))) {
+        try (TemporaryDirectory tmp = new TemporaryDirectory(dir.resolve(name(EntryId.lastOf(info)) + TMP))) {
             DurableFiles.delete(tmp.path);
             Files.createDirectory(tmp.path);
             CrashPoint.SNAPSHOT_BEGUN.reached();
@@ -92,7 +95,7 @@ final class SnapshotDirectory {
     /** Writes the manifest last, so that its presence implies that all files are durable. */
     private static Manifest fill(Path tmp, SnapshotInfo info, SnapshotSource source, Checksums sums)
             throws IOException {
-        Path files = tmp.resolve(Snapshot.FILES);
+        Path files = tmp.resolve(Manifest.FILES);
         source.writeTo(files);
         CrashPoint.SNAPSHOT_LINKED.reached();
         Manifest manifest = manifest(info, files, sums);
@@ -117,7 +120,7 @@ final class SnapshotDirectory {
      * rename cannot be fsynced.
      */
     Snapshot publish(Path complete, Manifest manifest) throws IOException {
-        Path directory = dir.resolve(name(manifest.info().lastEntry()));
+        Path directory = dir.resolve(name(EntryId.lastOf(manifest.info())));
         DurableFiles.rename(complete, directory);
         CrashPoint.SNAPSHOT_RENAMED.reached();
         try {

@@ -1,9 +1,12 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.SnapshotInfo;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.Manifest.FileSum;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -100,7 +103,7 @@ public final class SnapshotStore {
     public @Nullable Snapshot create(
             SnapshotInfo info, SnapshotSource source, Supplier<Map<String, Integer>> known, BooleanSupplier abort)
             throws IOException {
-        Snapshot newest = notBelow(info.lastEntry());
+        Snapshot newest = notBelow(EntryId.lastOf(info));
         if (newest != null) {
             return newest;
         }
@@ -121,7 +124,7 @@ public final class SnapshotStore {
     public Snapshot adopt(Path finishedDirectory) throws IOException {
         Manifest manifest = Manifest.read(finishedDirectory.resolve(Manifest.NAME));
         Verification.shape(finishedDirectory, manifest);
-        Snapshot newest = notBelow(manifest.info().lastEntry());
+        Snapshot newest = notBelow(EntryId.lastOf(manifest.info()));
         if (newest != null) {
             DurableFiles.delete(finishedDirectory);
             return newest;
@@ -140,7 +143,7 @@ public final class SnapshotStore {
         Snapshot newest = newest();
         boolean newer = newest == null
                 || newest.lastIncluded().index()
-                        < Manifest.read(manifest).info().lastEntry().index();
+                        < Manifest.read(manifest).info().index();
         return newer ? adopt(directory) : null;
     }
 

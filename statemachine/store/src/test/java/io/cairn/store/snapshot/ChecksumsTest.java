@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Verification;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -116,7 +118,7 @@ final class ChecksumsTest {
         new Random(7).nextBytes(large);
         CRC32C expected = new CRC32C();
         expected.update(large);
-        assertEquals((int) expected.getValue(), Checksums.crc32c(Files.write(parent.resolve("large"), large)));
+        assertEquals((int) expected.getValue(), Verification.crc32c(Files.write(parent.resolve("large"), large)));
     }
 
     private void link(Path dir) throws IOException {

@@ -3,7 +3,7 @@ package io.cairn.store.snapshot;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -4,7 +4,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.store.snapshot.IncomingSnapshot.Missing;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.IncomingFiles.Missing;
+import io.cairn.common.snapshot.Verification;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;

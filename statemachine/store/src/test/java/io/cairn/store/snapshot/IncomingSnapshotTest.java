@@ -9,9 +9,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.TaskGroup;
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.IncomingFiles;
+import io.cairn.common.snapshot.IncomingFiles.Missing;
+import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.snapshot.IncomingSnapshot.Missing;
-import io.cairn.store.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -304,7 +307,7 @@ final class IncomingSnapshotTest {
 
     @Test
     void shouldStopReceivingOnceAFileHasABadBlock() throws Exception {
-        IncomingSnapshot.FileCheck damaged = file -> {
+        IncomingFiles.FileCheck damaged = file -> {
             if (file.endsWith("000012.sst")) {
                 throw FaultException.damage("a bad block", null);
             }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.Verification;
 import io.cairn.store.snapshot.SnapshotStore.Pin;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -6,8 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.store.snapshot.IncomingSnapshot.Missing;
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.IncomingFiles.Missing;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;

@@ -1,8 +1,8 @@
 package io.cairn.store.snapshot;
 
 import io.cairn.common.concurrent.TaskGroup;
-import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.store.snapshot.SnapshotStore.SnapshotSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -35,7 +35,7 @@ final class Samples {
     }
 
     static SnapshotInfo info(long term, long index) {
-        return new SnapshotInfo(new EntryId(term, index), index / 2, 1_795_000_000_000L, CLUSTER);
+        return new SnapshotInfo(term, index, index / 2, 1_795_000_000_000L, CLUSTER);
     }
 
     static SnapshotSource source(Map<String, byte[]> files) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.store.snapshot.SnapshotStore.Pin;
 import java.nio.file.Path;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.cairn.server.etcd.snapshotfile;
 
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.StoredState;
-import io.cairn.store.snapshot.Manifest;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.List;

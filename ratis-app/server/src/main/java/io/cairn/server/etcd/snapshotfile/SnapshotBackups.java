@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.snapshotfile;
 
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.etcd.snapshotfile.BackupSource.PinnedFiles;
@@ -8,7 +9,6 @@ import io.cairn.store.kv.HashResult;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.snapshot.Manifest;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.store.snapshot.SnapshotStore.Pin;

@@ -1,4 +1,4 @@
-package io.cairn.store.snapshot;
+package io.cairn.common.snapshot;
 
 import java.io.IOException;
 

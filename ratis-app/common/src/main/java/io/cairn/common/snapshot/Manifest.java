@@ -1,7 +1,6 @@
-package io.cairn.store.snapshot;
+package io.cairn.common.snapshot;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,6 +21,9 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
 
     /** The name of the manifest file, next to {@code files/}. Errors in the manifest itself report this name. */
     public static final String NAME = "manifest";
+
+    /** The name of the directory that holds the listed files. */
+    public static final String FILES = "files";
 
     /**
      * Enough for 128 GiB in RocksDB's smallest usual files of 2 MiB. Bounds the memory that another peer's manifest can
@@ -88,7 +90,7 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
     }
 
     /** Writes a new file and fsyncs it; the caller must fsync the directory. */
-    void write(Path file) throws IOException {
+    public void write(Path file) throws IOException {
         DurableFiles.writeNew(file, encode());
     }
 

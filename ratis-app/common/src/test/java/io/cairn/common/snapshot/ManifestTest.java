@@ -1,10 +1,10 @@
-package io.cairn.store.snapshot;
+package io.cairn.common.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Path;
@@ -21,13 +21,16 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 final class ManifestTest {
     private static final Manifest MANIFEST = new Manifest(
-            Samples.info(5, 1234),
-            List.of(new FileSum("000012.sst", 70_000, 0xdeadbeef), new FileSum("CURRENT", 0, 0)));
+            info(5, 1234), List.of(new FileSum("000012.sst", 70_000, 0xdeadbeef), new FileSum("CURRENT", 0, 0)));
+
+    private static SnapshotInfo info(long term, long index) {
+        return new SnapshotInfo(term, index, index / 2, 1_795_000_000_000L, 0x1234_5678_9abc_def0L);
+    }
 
     @Test
     void shouldDecodeWhatItEncoded() throws Exception {
         assertEquals(MANIFEST, Manifest.decode(MANIFEST.encode()));
-        Manifest empty = new Manifest(Samples.info(0, 0), List.of());
+        Manifest empty = new Manifest(info(0, 0), List.of());
         assertEquals(empty, Manifest.decode(empty.encode()));
         assertEquals(70_000, MANIFEST.bytes());
     }
@@ -122,9 +125,9 @@ final class ManifestTest {
         List<FileSum> files = IntStream.range(0, Manifest.MAX_FILES)
                 .mapToObj(i -> new FileSum(String.format("%05d", i) + name, 1L << 46, -1))
                 .toList();
-        assertTrue(new Manifest(Samples.info(1, 1), files).encode().length <= Manifest.MAX_BYTES);
+        assertTrue(new Manifest(info(1, 1), files).encode().length <= Manifest.MAX_BYTES);
         List<FileSum> tooMany = Collections.nCopies(Manifest.MAX_FILES + 1, new FileSum("a", 1, 1));
-        assertThrows(IllegalArgumentException.class, () -> new Manifest(Samples.info(1, 1), tooMany));
+        assertThrows(IllegalArgumentException.class, () -> new Manifest(info(1, 1), tooMany));
         assertThrows(IllegalArgumentException.class, () -> new FileSum("x".repeat(FileSum.MAX_NAME + 1), 1, 1));
     }
 

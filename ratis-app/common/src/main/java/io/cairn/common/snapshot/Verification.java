@@ -1,10 +1,13 @@
-package io.cairn.store.snapshot;
+package io.cairn.common.snapshot;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.HashSet;
 import java.util.List;
@@ -12,14 +15,18 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.stream.Collectors;
+import java.util.zip.CRC32C;
 
 /** Verifies files on disk against a manifest. Thread-safe. */
 public final class Verification {
+    /** Large enough to amortize system calls, small enough to stay in cache. */
+    private static final int BUFFER = 256 << 10;
+
     private Verification() {}
 
     /** Checks names and sizes without reading any file. */
     public static void shape(Path directory, Manifest manifest) throws IOException {
-        shape(directory, manifest, Set.of(Manifest.NAME, Snapshot.FILES));
+        shape(directory, manifest, Set.of(Manifest.NAME, Manifest.FILES));
     }
 
     /**
@@ -30,12 +37,12 @@ public final class Verification {
      */
     public static void shape(Path directory, Manifest manifest, Set<String> allowed) throws IOException {
         noExtra(DurableFiles.names(directory), allowed);
-        Path files = directory.resolve(Snapshot.FILES);
+        Path files = directory.resolve(Manifest.FILES);
         for (FileSum file : manifest.files()) {
             size(files, file);
         }
         if (!DurableFiles.exists(files)) {
-            throw new CorruptSnapshotException(Snapshot.FILES, "is missing");
+            throw new CorruptSnapshotException(Manifest.FILES, "is missing");
         }
         noExtra(
                 DurableFiles.names(files),
@@ -43,7 +50,7 @@ public final class Verification {
     }
 
     /** Reads everything: the manifest and all files. */
-    static void everything(Path directory, Manifest manifest) throws IOException {
+    public static void everything(Path directory, Manifest manifest) throws IOException {
         everything(directory, manifest, new HashSet<>(), bytes -> {});
     }
 
@@ -52,19 +59,19 @@ public final class Verification {
      *     skipped, and this snapshot's files are added
      * @param throttle a callback that receives the size of each read
      */
-    static void everything(Path directory, Manifest manifest, Set<Object> verified, LongConsumer throttle)
+    public static void everything(Path directory, Manifest manifest, Set<Object> verified, LongConsumer throttle)
             throws IOException {
         if (!Manifest.read(directory.resolve(Manifest.NAME)).equals(manifest)) {
             throw new CorruptSnapshotException(Manifest.NAME, "belongs to another snapshot");
         }
         shape(directory, manifest);
-        Path files = directory.resolve(Snapshot.FILES);
+        Path files = directory.resolve(Manifest.FILES);
         for (FileSum file : manifest.files()) {
             Path path = files.resolve(file.name());
             Object inode = DurableFiles.attributes(path).fileKey();
             Object identity = List.of(inode == null ? path : inode, file);
             if (!verified.contains(identity)) {
-                compare(file, Checksums.crc32c(path, throttle));
+                compare(file, crc32c(path, throttle));
                 verified.add(identity);
             }
         }
@@ -82,7 +89,7 @@ public final class Verification {
     }
 
     /**
-     * Compares the files that a {@link FileCopy} has read with a manifest; files that are not in the manifest are ignored.
+     * Compares the sizes and checksums of copied files with a manifest; files that are not in the manifest are ignored.
      *
      * @throws CorruptSnapshotException names the first file that is missing or differs
      */
@@ -98,7 +105,8 @@ public final class Verification {
         }
     }
 
-    static void file(Path files, FileSum file) throws IOException {
+    /** Reads one file of a directory, and compares its size and checksum. */
+    public static void file(Path files, FileSum file) throws IOException {
         size(files, file);
         content(files, file);
     }
@@ -123,7 +131,7 @@ public final class Verification {
     }
 
     private static void content(Path files, FileSum file) throws IOException {
-        compare(file, Checksums.crc32c(files.resolve(file.name())));
+        compare(file, crc32c(files.resolve(file.name())));
     }
 
     static void compare(FileSum file, int crc32c) throws CorruptSnapshotException {
@@ -139,5 +147,26 @@ public final class Verification {
                 throw new CorruptSnapshotException(name, "is not in the manifest");
             }
         }
+    }
+
+    /** Reads the whole file. */
+    public static int crc32c(Path file) throws IOException {
+        return crc32c(file, bytes -> {});
+    }
+
+    /** @param throttle a callback that receives the size of each read */
+    private static int crc32c(Path file, LongConsumer throttle) throws IOException {
+        CRC32C sum = new CRC32C();
+        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
+        try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            while (channel.read(buffer) >= 0) {
+                throttle.accept(buffer.position());
+                sum.update(buffer.flip());
+                buffer.clear();
+            }
+        } catch (IOException e) {
+            throw new IOException("reading " + file + ": " + e.getMessage(), e);
+        }
+        return (int) sum.getValue();
     }
 }

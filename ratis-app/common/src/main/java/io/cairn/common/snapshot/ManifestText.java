@@ -1,8 +1,6 @@
-package io.cairn.store.snapshot;
+package io.cairn.common.snapshot;
 
-import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.Manifest.FileSum;
-import io.cairn.store.snapshot.Snapshot.SnapshotInfo;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
@@ -26,8 +24,8 @@ final class ManifestText {
         SnapshotInfo info = manifest.info();
         List<String> lines = new ArrayList<>(List.of(
                 MAGIC + Manifest.FORMAT,
-                "term " + info.lastEntry().term(),
-                "index " + info.lastEntry().index(),
+                "term " + info.term(),
+                "index " + info.index(),
                 "revision " + info.revision(),
                 "created " + info.createdMillis(),
                 "cluster " + HEX.toHexDigits(info.clusterId()),
@@ -63,10 +61,11 @@ final class ManifestText {
     }
 
     private SnapshotInfo info() {
-        EntryId entryId = new EntryId(Long.parseLong(line("term ")), Long.parseLong(line("index ")));
+        long term = Long.parseLong(line("term "));
+        long index = Long.parseLong(line("index "));
         long revision = Long.parseLong(line("revision "));
         long created = Long.parseLong(line("created "));
-        return new SnapshotInfo(entryId, revision, created, HexFormat.fromHexDigitsToLong(line("cluster ")));
+        return new SnapshotInfo(term, index, revision, created, HexFormat.fromHexDigitsToLong(line("cluster ")));
     }
 
     private List<FileSum> files() {

@@ -1,8 +1,8 @@
-package io.cairn.store.snapshot;
+package io.cairn.common.snapshot;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.TaskGroup;
-import io.cairn.store.snapshot.Manifest.FileSum;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Verifies and syncs the files of an {@link IncomingSnapshot} on other threads, each as soon as it is complete. One thread calls it. */
+/** Verifies and syncs {@link IncomingFiles} on other threads, each as soon as it is complete. One thread calls it. */
 final class FileVerifier {
     /** Where a complete file came from, which determines what is still unknown about it. */
     enum Origin {
@@ -21,12 +21,12 @@ final class FileVerifier {
         STREAMED,
         /** At least a part is from an earlier attempt, which a crash may have damaged. */
         RESUMED,
-        /** It is a link to an identical file of a local snapshot, which may have been damaged since. */
+        /** It is a link to an identical file of a local snapshot or an earlier backup, which may have been damaged since. */
         LINKED
     }
 
     private final Path files;
-    private final IncomingSnapshot.FileCheck blocks;
+    private final IncomingFiles.FileCheck blocks;
     private final TaskGroup tasks;
 
     /** The files that are being verified or were verified. Bounded by the manifest. */
@@ -36,7 +36,7 @@ final class FileVerifier {
 
     private final AtomicLong verifiedBytes = new AtomicLong();
 
-    FileVerifier(Path files, IncomingSnapshot.FileCheck blocks, TaskGroup tasks) {
+    FileVerifier(Path files, IncomingFiles.FileCheck blocks, TaskGroup tasks) {
         this.files = files;
         this.blocks = blocks;
         this.tasks = tasks;
@@ -66,7 +66,9 @@ final class FileVerifier {
 
     private void verify(FileSum file, Origin origin) throws IOException {
         Path path = files.resolve(file.name());
-        if (origin != Origin.STREAMED) {
+        if (origin == Origin.LINKED) {
+            verifyLink(file);
+        } else if (origin == Origin.RESUMED) {
             Verification.file(files, file);
         }
         if (origin != Origin.LINKED) {
@@ -78,6 +80,17 @@ final class FileVerifier {
             // After a failed fsync, Linux would report a second one as successful without writing the file.
             DurableFiles.delete(path);
             throw e;
+        }
+    }
+
+    /** An unreadable link counts as corrupt, because the file can still be fetched from the sender. */
+    private void verifyLink(FileSum file) throws CorruptSnapshotException {
+        try {
+            Verification.file(files, file);
+        } catch (CorruptSnapshotException e) {
+            throw e;
+        } catch (IOException e) {
+            throw new CorruptSnapshotException(file.name(), "cannot be read: " + e.getMessage(), e);
         }
     }
 
