@@ -1,27 +1,33 @@
 #!/usr/bin/env bash
-# Measures speed beside other systems: bench.sh [--short] [--rounds=N] [--with=COMMIT | --only=COMMIT] [GROUP...]
-# Prints the tables of docs/internals/benchmarks.md on standard output, and every turn on standard error. Each group starts its own clusters.
-#   logs       appends, and the time until a follower has a record, beside Kafka and NATS JetStream
-#   bytes      what a peer writes for each byte in the fifth GiB of 16 logs, and reading a long log
-#   embedded   commands of an embedded cluster, beside SOFAJRaft and Aeron Cluster
-# Beside etcd:
-#   distance   puts and a follower's catch-up, with a round trip of 50 ms between peers
+# Compares Cairn's performance with other systems: bench.sh [--short] [--rounds=N] [--with=COMMIT | --only=COMMIT] [GROUP...]
+# Prints the tables of docs/internals/benchmarks.md on standard output, and each single measurement on standard error.
+# Each group starts its own clusters and takes a few minutes.
+#   logs       appends, and the latency until a subscriber has a record, compared with Kafka and NATS JetStream
+#   bytes      write amplification while the fifth GiB is appended to 16 logs, and reads of a long log
+#   embedded   commands of an embedded cluster, compared with SOFAJRaft and Aeron Cluster
+# Compared with etcd:
+#   distance   puts and a follower's catch-up, with a round-trip time of 50 ms between peers
 #   size       large values
-#   million    a million keys: bytes on disk, the first key with the count, and a list that exceeds the caches
+#   million    a million keys: disk usage, the first key with the count, and a list that exceeds the caches
 #   age        ranges and lists of overwritten keys, and the first key after many were deleted
-#   small      puts, transactions and gets of 1 to 1,000 clients
-#   start      the first 15,000 puts after a start, and the first 10 s of a single writer
-#   restart    recovery after all servers or one follower were killed, also beside ZooKeeper, and after a peer was wiped
-#   api        watches, leases and other calls; runs only if it is named
-# Beside a plain copy of the same files:
-#   transfer   a wiped peer, a backup and a restore, with 1 GiB of records
-#   huge       a wiped peer with 10 GB of records; needs 45 GB of disk, and runs only if it is named
-# Beside another commit:
-#   idle       the memory after a load, the threads and the CPU time of idle peers, and a call of the command line
-#   steady     the rates after five minutes of writes, when the JIT compiler has finished; runs only if it is named
-# --with adds a build of another commit to the systems that take turns, and --only compares with nothing else.
-# Each group takes a few minutes. --short only shows that everything runs. Exits with 1 if a turn or a group failed.
-# Needs curl, Maven and Go, which builds etcd, its load generator, Toxiproxy and NATS. Stop your local cluster first: the peers use its ports.
+#   small      puts, transactions and gets with 1 to 1,000 clients
+#   start      the first 15,000 puts after startup, and the first 10 s of a single writer
+#   restart    recovery after all servers or one follower were killed (also compared with ZooKeeper), and after a peer
+#              was wiped
+#   api        watches, leases and other calls (runs only if you name it)
+# Compared with a plain copy of the same files:
+#   transfer   recovery of a wiped peer, a backup and a restore, with 1 GiB of records
+#   huge       recovery of a wiped peer with 10 GB of records (needs 45 GB of disk, and runs only if you name it)
+# Compared with another commit:
+#   idle       memory usage after a load, the threads and CPU time of idle peers, and one CLI call
+#   steady     throughput after five minutes of writes, when the JIT compiler has finished (runs only if you name it)
+# Options:
+#   --with=COMMIT  add a build of another commit to the systems that are compared
+#   --only=COMMIT  compare only with a build of that commit
+#   --short        only check that everything runs
+# Exits with 1 if a measurement or a group failed.
+# Needs curl, Maven and Go. Go builds etcd, its load generator, Toxiproxy and NATS.
+# Stop your local cluster first, because the benchmark uses the same ports.
 # Other benchmarks, each with its own --help: bench.sh quiet | recovery | history | large | soak | secure | archiving | zookeeper
 set -euo pipefail
 export LC_ALL=C

@@ -1,22 +1,25 @@
 #!/usr/bin/env bash
 # Injects faults and checks what clients observed: chaos.sh [--runs N] [--seed S] [--faults LIST] [--minutes M]
-# Each run creates a three-peer cluster in network namespaces (as root; otherwise on loopback, without network faults),
-# sends traffic, injects a fault, heals it, and checks every response. 10 runs by default; with --minutes, as many as
-# fit.
-#   --faults kill-leader,wipe   only these faults; --faults help lists all
-#   --faults lasting            only faults that last, during which a healthy majority must serve; by default, every
-#                               third run has one
-#   --faults disaster           only backups under load, the loss of all peers, and restores
-#   --mutant NAME               run peers with this deliberate bug, under the faults that expose it or under --faults;
-#                               all: each mutant in turn. Exits with 0 if each was caught at least once
-#   --peers 5                   always five peers; by default three, or five if the fault needs it and in a few others
-#   --secure                    enable TLS and authentication in every run; by default only in some
-#   --keys-only                 no logs and no state machine, for a CHAOS_BUILD that has neither
-#   --rate R                    a run below R operations per second before the fault is inconclusive (default 300)
+# Each run sends traffic to a cluster, injects a fault, heals it, and checks every response. As root, the peers run in
+# network namespaces. Otherwise they run on loopback, without network faults.
+# By default, the script performs 10 runs. With --minutes, it performs as many runs as fit into that time.
+#   --faults kill-leader,wipe   inject only these faults (--faults help lists all faults)
+#   --faults lasting            inject only lasting faults, during which a healthy majority must keep serving requests.
+#                               By default, every third run has one.
+#   --faults disaster           only take backups under load, destroy all peers, and restore the cluster
+#   --mutant NAME               run the peers with this deliberate bug, under the faults that expose it or under --faults.
+#                               The name "all" runs each mutant. Exits with 0 if each bug was detected at least once.
+#   --peers 5                   always use five peers. By default, a run uses three, or five if its fault needs them and
+#                               in a few other runs.
+#   --secure                    enable TLS and authentication in every run (by default, only in some runs)
+#   --keys-only                 use no logs and no state machine, for a CHAOS_BUILD that has neither
+#   --rate R                    treat a run as inconclusive if it has fewer than R operations per second before the fault
+#                               (default: 300)
 #   --system etcd               test a three-member etcd from CAIRN_ETCD_BIN instead, to show what the checks detect
-#   --restarts N                instead, N rounds of routine restarts of Cairn and the etcd in CAIRN_ETCD_BIN in turn;
-#                               reports how long clients wait, as in the table in docs/internals/reliability.md
-# CHAOS_BUILD=DIR takes the peers from another built checkout, such as the one that test/last-release.sh prints.
+#   --restarts N                instead of runs, perform N rounds of routine restarts, alternating between Cairn and the
+#                               etcd in CAIRN_ETCD_BIN. Reports how long clients wait, as in the table in
+#                               docs/internals/reliability.md.
+# CHAOS_BUILD=DIR runs the peers from another built checkout, such as the one that test/last-release.sh prints.
 # A failed run leaves its data, logs, history and a timeline in data/chaos/, and prints the command to repeat it.
 set -euo pipefail
 # shellcheck source=../lib/common.sh

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
 # Runs scenarios of faults and membership changes on real peers in one JVM: explore.sh [OPTION...] [FILE...]
-# Without arguments, 20 scenarios. Of every five, four are enumerated ones in random order, two of them with a lasting fault,
-# and one is a longer one drawn from the seed.
-#   --scenarios N   this many; files and matches are repeated to reach it
-#   --minutes M     as many as fit
-#   --all           each enumerated scenario once
-#   --match REGEX   each enumerated scenario whose whole name matches, such as '3\.damage\..*'
+# Without arguments, it runs 20 scenarios. Four of every five are enumerated scenarios in random order, and two of those
+# four have a lasting fault. The fifth is a longer, random scenario that is generated from the seed.
+#   --scenarios N   run N scenarios, repeating the given files or matches if necessary
+#   --minutes M     run as many scenarios as fit into M minutes
+#   --all           run each enumerated scenario once
+#   --match REGEX   run each enumerated scenario whose whole name matches, such as '3\.damage\..*'
 #   --list          print the scenarios instead of running them
-#   --keep          save the scenarios that pass, and their logs, too
-#   --seed S        for the order and the drawn scenarios; it does not decide the timing
-#   --parallel P    scenarios at a time (default: two per core)
-#   FILE...         these scenarios
+#   --keep          also save the scenarios that pass, with their logs
+#   --seed S        the seed for the order and for the random scenarios (it does not determine the timing)
+#   --parallel P    run P scenarios concurrently (default: two per core, at most 12)
+#   FILE...         run the scenarios in these files
 # A scenario that fails is printed, and saved with its log in data/explorer/. See docs/internals/explorer.md.
 set -euo pipefail
 # shellcheck source=../lib/common.sh

@@ -1,10 +1,10 @@
 #!/usr/bin/env bash
-# Makes a container image without a container engine: image.sh [--quick] [FILE]
-#   FILE     for podman load, docker load, or skopeo copy oci-archive:FILE docker://REGISTRY/cairn; by default
-#            ratis-app/target/cairn-VERSION-image.tar
-#   --quick  for tests: larger, and its peers take longer to start
-# Needs Debian or Ubuntu, and a JDK; no root. The image has Cairn, the parts of this JDK that it needs, this system's C libraries, and
-# bash: no other program, and no package manager.
+# Builds a container image without a container engine: image.sh [--quick] [FILE]
+#   FILE     the output file (default: ratis-app/target/cairn-VERSION-image.tar). Use it with podman load, docker load,
+#            or skopeo copy oci-archive:FILE docker://REGISTRY/cairn.
+#   --quick  build an image for tests, which is larger and whose peers take longer to start
+# Needs Debian or Ubuntu and a JDK, but not root. The image contains Cairn, the parts of this JDK that Cairn needs, this
+# system's C libraries, and bash. It contains no other program and no package manager.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

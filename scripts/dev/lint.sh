@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Runs the static checks: lint.sh
-# Syntax and ShellCheck (if installed) for the scripts; formatting, Error Prone and NullAway for Java.
-# Compiles into target/lint, so it can run beside a build. To fix the formatting: mvn spotless:apply
+# Checks the scripts for syntax errors and with ShellCheck (if it is installed). Checks the formatting of the Java code,
+# and runs Error Prone and NullAway. It compiles into target/lint, so it can run in parallel with a build.
+# To fix the formatting, run: mvn spotless:apply
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

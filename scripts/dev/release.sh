@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
-# Builds the release artifacts of the commit HEAD, without uncommitted changes and without running tests: release.sh [DIRECTORY]
-# DIRECTORY (by default target/release) must not exist. It receives the tar.gz, the Debian package, the SBOM, the third-party
-# notices, reference.md, SHA256SUMS, and repository/: the Maven artifacts with their sources and javadoc. Nothing is signed or uploaded.
+# Builds the release artifacts from the commit HEAD: release.sh [DIRECTORY]
+# It ignores uncommitted changes and runs no tests. DIRECTORY (default: target/release) must not exist yet. It receives
+# the tar.gz, the Debian package, the SBOM, the third-party notices, reference.md and SHA256SUMS. Its subdirectory
+# repository/ receives the Maven artifacts with their sources and Javadoc. Nothing is signed or uploaded.
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"

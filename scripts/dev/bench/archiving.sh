@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Measures what 'cairn backup schedule --continuous' costs writes: bench.sh archiving [--short]
-# 64 clients put into one warm cluster, in turns with and without the schedule, which archives to a directory on the same
-# machine. Prints every turn and the medians. Takes about 5 minutes, or 3 with --short. Needs Linux, for the CPU times.
-# Stop your local cluster first: the peers use its ports.
+# Measures the effect of 'cairn backup schedule --continuous' on writes: bench.sh archiving [--short]
+# 64 clients put keys into one warmed-up cluster, alternately with and without the schedule. The schedule archives to a
+# directory on the same machine. Prints every measurement and the medians.
+# Takes about 5 minutes, or 3 with --short. Needs Linux to measure CPU time.
+# Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

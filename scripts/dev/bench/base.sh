@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The system "base": three peers of another commit, started by that commit's own scripts. Sourced after common.sh.
+# Defines the system "base", which is three peers of another commit that are started by that commit's own scripts.
+# Sourced after common.sh.
 
 # shellcheck source=../lib/commit.sh
 source "$CAIRN_HOME/scripts/dev/lib/commit.sh"

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Three servers of each system, handled alike. SYSTEM is cairn, base, etcd, zookeeper, kafka or nats, and SERVER is 0, 1 or 2.
-# Sourced after common.sh.
+# Controls a three-server cluster of each system through the same functions. Sourced after common.sh.
+# SYSTEM is cairn, base, etcd, zookeeper, kafka or nats. SERVER is 0, 1 or 2.
 
 # On the disk of the checkout, not in /tmp, which may be memory, where an fsync costs nothing.
 readonly DIR=$CAIRN_HOME/data/bench

@@ -1,6 +1,7 @@
 # shellcheck shell=bash
-# Loads that are Java programs: the clients of the log servers, and embedded clusters with their callers. Each runs in a JVM that stays
-# warm between turns, and takes its orders through a named pipe. The other systems' jars are fetched with Maven. Sourced after loads.sh.
+# Defines the loads that are Java programs: the clients of the log servers, and embedded clusters with their callers.
+# Each program runs in a JVM that stays warm between measurements, and reads its commands from a named pipe.
+# The other systems' jars are fetched with Maven. Sourced after loads.sh.
 # shellcheck disable=SC2154 # seconds and systems are set in turns.sh
 
 readonly LOG_SOURCES=$CAIRN_HOME/scripts/dev/bench/logs EMBEDDED_SOURCES=$CAIRN_HOME/scripts/dev/bench/embedded

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# An ensemble of three ZooKeeper servers to compare with, with their default settings. Sourced after common.sh; needs DIR.
+# Runs an ensemble of three ZooKeeper servers with their default settings, for comparison.
+# Sourced after common.sh. DIR must be set.
 
 readonly ZOOKEEPER_ENDPOINTS=127.0.0.1:21379,127.0.0.1:23379,127.0.0.1:30379
 readonly ZOOKEEPER_SOURCES=$CAIRN_HOME/scripts/dev/bench/zookeeper ZOOKEEPER_LIBRARIES=$CAIRN_HOME/target/zookeeper

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# A three-member etcd on loopback to compare with. Sourced after common.sh; needs the directory of its programs in CAIRN_ETCD_BIN.
+# Runs a three-member etcd cluster on loopback, for comparison.
+# Sourced after common.sh. CAIRN_ETCD_BIN must name the directory of the etcd binaries.
 
 readonly ETCD_ENDPOINTS=127.0.0.1:24379,127.0.0.1:25379,127.0.0.1:26379
 readonly ETCD_READY_SECONDS=30

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# For the benchmarks. Sourced.
+# Functions for the figures that the benchmarks report. Sourced by the benchmark scripts.
 
 # median NUMBER...: an argument may hold several numbers, as collected over benchmark rounds.
 median() {

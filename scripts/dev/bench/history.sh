@@ -1,8 +1,8 @@
 #!/usr/bin/env bash
-# Measures recovery as the history grows, with snapshots and without: bench.sh history [--steps=4]
-# The same keys are overwritten and compacted, so the data stays at 40 MB. After each step, which doubles the history, a follower is
-# killed and then wiped. Prints a table in Markdown, and draws it in data/history.svg.
-# Needs 8 GB on the checkout's disk. Stop your local cluster first: the peers use its ports.
+# Measures recovery time as the history grows, with and without snapshots: bench.sh history [--steps=4]
+# The same keys are overwritten and compacted, so the data stays at 40 MB. Each step doubles the history. After each step,
+# a follower is killed and then wiped. Prints a Markdown table, and plots it in data/history.svg.
+# Needs 8 GB on the checkout's disk. Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Three Kafka servers on loopback to compare with, each a broker and a controller. Sourced after common.sh.
+# Runs three Kafka servers on loopback, for comparison. Each server is both a broker and a controller.
+# Sourced after common.sh.
 
 # shellcheck disable=SC2034 # for clusters.sh
 readonly KAFKA_ENDPOINTS=127.0.0.1:24092,127.0.0.1:25092,127.0.0.1:26092

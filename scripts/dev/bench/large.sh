@@ -1,8 +1,10 @@
 #!/usr/bin/env bash
 # Operates a cluster whose data is far larger than its memory: bench.sh large [--gigabytes=10]
-# Fills three peers, each in a cgroup of 1 GiB, half with keys and half with a log. Times a snapshot, a restart after SIGKILL, a wiped
-# peer's return under load, a backup and a restore, and checks that no data is missing. Prints a table in Markdown.
-# Needs root, and five times the data on the checkout's disk. Stop your local cluster first: the peers use its ports.
+# Fills three peers, each limited to 1 GiB by a cgroup. Half of the data is keys, and half is a log. Measures the time of
+# a snapshot, a restart after SIGKILL, the recovery of a wiped peer under load, a backup and a restore. Checks that no
+# data is missing, and prints a Markdown table.
+# Needs root, and five times the data size on the checkout's disk.
+# Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

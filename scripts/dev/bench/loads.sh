@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# The loads of bench.sh for Cairn and etcd; turns.sh says what a load is. Sourced after it.
-# Within a turn, set -e is off: a load has to return its own failure.
+# Defines the loads that bench.sh runs against Cairn and etcd. Sourced after turns.sh, which explains what a load is.
+# During a measurement, set -e is off, so a load must return its failure explicitly.
 # shellcheck disable=SC2154 # seconds, warm_seconds and shrink are set in turns.sh
 
 # Ends a turn that hangs. The longest, a million keys, takes less than a minute.

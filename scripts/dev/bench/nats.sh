@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# Three NATS servers on loopback to compare with, whose JetStream syncs before it acknowledges. Sourced after common.sh.
+# Runs three NATS servers on loopback, for comparison. JetStream is configured to sync before it acknowledges.
+# Sourced after common.sh.
 
 readonly NATS_VERSION=v2.15.3
 # shellcheck disable=SC2034 # for clusters.sh

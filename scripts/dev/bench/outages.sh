@@ -1,7 +1,7 @@
 # shellcheck shell=bash
-# Outages for bench.sh: servers are killed or wiped, and timed from the start of their process until their first successful request.
-# For ZooKeeper, the time ends when it reports its role. Each outage is called as OUTAGE SYSTEM and prints figures, like a load.
-# Sourced after drivers.sh.
+# Defines the outages of bench.sh. Servers are killed or wiped, and the time from the start of their process to their
+# first successful request is measured. For ZooKeeper, the measurement ends when the server reports its role.
+# Each outage is called as OUTAGE SYSTEM and prints figures, like a load. Sourced after drivers.sh.
 # shellcheck disable=SC2154 # shrink is set in turns.sh
 
 # What each system has to recover.

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Measures a quiet client beside one that floods the same peer: bench.sh quiet [--floods LIST] [--systems LIST] [--short]
-#   --floods   of none,ranges,logins,writes; default: all, in this order
-#   --systems  of cairn,etcd; default: both
-#   --short    measure each flood for 8 s instead of 20, and warm up less
-# Starts three members of each system in turn, and sends both clients to the leader. Prints every figure, then the table of
-# docs/internals/reliability.md. Takes about 6 minutes. Stop your local cluster first: the peers use its ports.
+# Measures a quiet client while another floods the same peer: bench.sh quiet [--floods LIST] [--systems LIST] [--short]
+#   --floods   a subset of none,ranges,logins,writes (default: all, in this order)
+#   --systems  a subset of cairn,etcd (default: both)
+#   --short    measure each flood for 8 s instead of 20 s, with a shorter warm-up
+# Starts a three-member cluster of one system at a time, and connects both clients to the leader. Prints every figure,
+# and then the table of docs/internals/reliability.md. Takes about 6 minutes.
+# Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
 # Measures recovery: bench.sh recovery [--keys 10k,1M,10M] [--short]
-# For each key count, on a fresh three-peer cluster with incompressible 256 B values, measures apply gaps and snapshot
-# time under write load, the restart time of a killed peer, and the recovery time of a peer whose directory was deleted.
-# Compares with a plain copy of the same files and, if CAIRN_ETCD_BIN names the directory with etcd and etcdctl, with the
-# restart and recovery of an etcd member (member remove, delete the directory, member add). One system runs at a time.
-# Prints every figure and the medians. Stop your local cluster first: the peers use its ports.
+# For each key count, it fills a new three-peer cluster with incompressible 256 B values. It then measures apply gaps and
+# snapshot time under write load, the restart time of a killed peer, and the recovery time of a peer whose directory was
+# deleted. The results are compared with a plain copy of the same files.
+# If CAIRN_ETCD_BIN names the directory of etcd and etcdctl, they are also compared with the restart and recovery of an
+# etcd member (member remove, delete the directory, member add). One system runs at a time.
+# Prints every figure and the medians. Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

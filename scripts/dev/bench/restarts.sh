@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# A local cluster whose peers are killed, wiped and timed until they are back. Sourced after common.sh.
+# Kills or wipes the peers of a local cluster, and measures the time until they have recovered. Sourced after common.sh.
 
 # Use the checkout's disk: /tmp may be in memory, where fsync is free.
 readonly DIR=$CAIRN_HOME/data/bench

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Measures the cost of TLS and authentication: bench.sh secure [--short]
-# Alternates between a plain cluster, one with TLS, client certificates and users, and an equally secured etcd. Each is
-# warmed up with puts, then measured with 64 clients doing puts and linearizable gets. Prints every figure and the
-# medians. Takes about 12 minutes, or 8 with --short. Stop your local cluster first: the peers use its ports.
+# Alternates between a plaintext cluster, a cluster with TLS, client certificates and users, and an equally secured etcd.
+# Each is warmed up with puts, and then measured with 64 clients that send puts and linearizable gets.
+# Prints every figure and the medians. Takes about 12 minutes, or 8 with --short.
+# Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Looks for anything that grows with age: bench.sh soak [--minutes=120]
-# Three peers serve logs with retention, a cursor, commands, timers, keys, leases, watches and continuous backups, with a fault every
-# three minutes. n1 is never restarted, so its curves span the whole run. Draws memory, heap, descriptors, threads, disk, p99
-# and recovery times in data/soak.svg. Fails if a call fails, if data is lost, or if a figure of the last quarter is well above that
-# of the second. A run of less than an hour has as many faults of each kind as fit, but does not judge growth.
-# Stop your local cluster first: the peers use its ports.
+# Runs a soak test that looks for leaks and slowdowns over time: bench.sh soak [--minutes=120]
+# Three peers serve logs with retention, a cursor, commands, timers, keys, leases, watches and continuous backups.
+# A fault is injected every three minutes. n1 is never restarted, so its curves span the whole run.
+# Plots memory, heap, file descriptors, threads, disk usage, p99 latency and recovery times in data/soak.svg.
+# The test fails if a call fails, if data is lost, or if a figure is much higher in the last quarter of the run than in
+# the second quarter. A run of less than an hour injects as many faults of each kind as fit, but does not check growth.
+# Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

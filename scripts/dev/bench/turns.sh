@@ -1,9 +1,15 @@
 # shellcheck shell=bash
-# Lets Cairn and other systems take turns at loads, and prints the medians as Markdown. Sourced after clusters.sh and figures.sh.
+# Runs each load on Cairn and the other systems round-robin, and prints the medians as Markdown.
+# Sourced after clusters.sh and figures.sh.
 #
-# A load is a function that is called as LOAD SYSTEM ARGUMENT... and prints lines of "FIGURE NUMBER". The figures are rate (a second),
-# p50, p99, ms and cpu (milliseconds), switches, mb, threads, written and copied (bytes for each byte), and the counts of requests, errors and timeouts. WORDS name a row. A load may read
-# the variables words and round of its turn.
+# A load is a function that is called as LOAD SYSTEM ARGUMENT... and prints lines of the form "FIGURE NUMBER".
+# A turn is one measurement of one load on one system. The figures are:
+#   rate                         per second
+#   p50, p99, ms, cpu            in milliseconds
+#   written, copied              in bytes per byte
+#   requests, errors, timeouts   counts
+#   switches, mb, threads
+# WORDS is the label of a table row. A load may read the variables "words" and "round" of its turn.
 
 # Lines of words, system, round, figure and number, separated by tabs. Each group begins a new file.
 readonly FIGURES=$DIR/figures

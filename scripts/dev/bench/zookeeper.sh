@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Measures speed beside ZooKeeper: bench.sh zookeeper
-# Runs three peers and three ZooKeeper servers (fetched with Maven) on the same JDK, warms both with puts for 90 s, and runs each
-# workload on both in turns. Each system has its own client. Prints every figure and the medians. Takes about 6 minutes.
-# Stop your local cluster first: the peers use its ports.
+# Compares Cairn's performance with ZooKeeper: bench.sh zookeeper
+# Runs three peers and three ZooKeeper servers (fetched with Maven) on the same JDK, and warms up both with puts for 90 s.
+# It then runs each workload alternately on the two systems, each through its own client.
+# Prints every figure and the medians. Takes about 6 minutes.
+# Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../../lib/common.sh

@@ -6,16 +6,16 @@ import io.cairn.explorer.Step.Verb;
 enum Absence {
     STOP,
     CRASH,
-    /** The peer is cut off, and its messages are lost. */
+    /** The peer is partitioned, and its messages are lost. */
     CUT,
-    /** The peer is cut off, and its messages arrive when it returns. */
+    /** The peer is partitioned, and its messages arrive when the partition heals. */
     CUT_LATE,
     /** The peer loses power during an fsync, and its disk keeps only some sectors of the write. */
     TEAR,
     WIPE,
     DAMAGE,
     OLD_DISK,
-    /** The peer becomes the leader, and is cut off with entries that nobody else has. */
+    /** The peer becomes the leader, and is partitioned with entries that no other peer has. */
     ISOLATE,
     /** Like {@link #ISOLATE}, but the peer then crashes, so that it never proposes those writes again. */
     ISOLATE_CRASH;
@@ -32,7 +32,7 @@ enum Absence {
                 draft.requireMajority();
             }
             case DAMAGE -> {
-                // The repair fetches from another peer only if the Raft log was purged, which takes a new term.
+                // The repair fetches from another peer only if the Raft log was purged, which requires a new term.
                 draft.step(Verb.ELECT).leave(peer, Verb.DAMAGE, Verb.START);
             }
             case OLD_DISK -> {

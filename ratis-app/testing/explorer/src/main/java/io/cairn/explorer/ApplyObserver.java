@@ -10,7 +10,7 @@ import java.util.List;
 /**
  * Checks a peer's configuration with every write that it applies. Polling would miss a wrong configuration that the
  * next election replaces, and would see an outdated configuration while Ratis is closed for a snapshot install. This
- * is also where the apply thread gets stuck.
+ * listener is also where a fault blocks the apply thread.
  */
 record ApplyObserver(
         String peer,

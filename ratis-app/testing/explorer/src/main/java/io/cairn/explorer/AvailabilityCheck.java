@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 
 /**
- * Checks what a cluster promises while some of its peers have a {@link GrayFailure}: every healthy member serves writes and
- * linearizable reads, and a healthy leader reports each unhealthy member. Use only on the scenario's thread.
+ * Checks the guarantees of a cluster while some of its peers have a {@link GrayFailure}. Every healthy member must
+ * serve writes and linearizable reads, and a healthy leader must report each unhealthy member. Use only on the
+ * scenario's thread.
  */
 record AvailabilityCheck(
         ExploredCluster cluster, PeerMonitor monitor, ClientRequests clients, Observations observations) {
@@ -22,7 +23,10 @@ record AvailabilityCheck(
     /** The time for a failover, and for the new leader to see a member fall behind. */
     private static final int DIAGNOSIS_ELECTION_TIMEOUTS = 2 * PROGRESS_ELECTION_TIMEOUTS;
 
-    /** Sets the pace of the writes. Together with their size, it must exceed what a thin link carries. */
+    /**
+     * The pause between rounds of writes. Together with the size of the writes, it must produce more traffic than a
+     * thin link carries.
+     */
     private static final Duration ROUND = Duration.ofMillis(250);
 
     private static final String VALUE = "v".repeat(4 * NarrowLinks.SMALL_FRAME_BYTES);
@@ -38,7 +42,7 @@ record AvailabilityCheck(
      * Sends rounds of requests until the faults are diagnosed.
      *
      * @param promised whether requests must succeed even if no healthy majority is left, because Cairn has accepted the
-     *     change that removed it
+     *     change that removed that majority
      */
     void run(BooleanSupplier promised) {
         Duration limit = cluster.electionTimeout().multipliedBy(DIAGNOSIS_ELECTION_TIMEOUTS);
@@ -65,7 +69,9 @@ record AvailabilityCheck(
         observations.count("rounds of requests during a lasting fault");
     }
 
-    /** Sends the requests that are missing or have failed. */
+    /**
+     * Sends the requests that have not been sent yet or have failed, and returns whether all requests have succeeded.
+     */
     private boolean haveSucceeded(Map<Request, CompletableFuture<?>> requests) {
         requests.entrySet()
                 .removeIf(sent -> sent.getValue().isCompletedExceptionally()
@@ -118,7 +124,10 @@ record AvailabilityCheck(
                 : Optional.of(leader.name() + " reports " + subject + " as " + state);
     }
 
-    /** The leader sees only a member's Raft log, so this fault is one that the member has to report itself. */
+    /**
+     * Returns whether the peer reports that its apply thread is stalled. The leader sees only a member's Raft log, so
+     * the member has to report this fault itself.
+     */
     private boolean reportsStalledApply(ExploredPeer peer) {
         return peer.consensus().replica().stalls().apply().compareTo(cluster.electionTimeout()) >= 0;
     }

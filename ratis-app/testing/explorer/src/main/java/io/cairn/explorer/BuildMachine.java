@@ -14,12 +14,15 @@ import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
 /**
- * The state machine of the explorer's peers. It puts the key that its command names, with the name of its build as the
- * value and the result. So a command that ever runs with other code than it first did changes a value that a client has
- * seen.
+ * The state machine of the explorer's peers. Each command is a key. The state machine puts that key with the name of
+ * its build as the value, and returns the same name as the result. If a command is ever replayed with different code, a
+ * value that a client has seen therefore changes.
  */
 public final class BuildMachine implements StateMachine {
-    /** A command with this prefix takes long to apply, so that a few of them make the Raft log costlier than a snapshot. */
+    /**
+     * A command with this prefix is slow to apply, so that a few such commands make replaying the Raft log more
+     * expensive than installing a snapshot.
+     */
     static final String SLOW = "slow";
 
     private static final long SLOW_NANOS = 20_000_000;

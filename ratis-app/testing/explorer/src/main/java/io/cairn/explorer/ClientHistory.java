@@ -7,7 +7,7 @@ import java.util.Set;
 
 /**
  * Checks that reads and writes are linearizable. Each write puts a new key, and each read returns all keys with their
- * values. So the revisions give the only possible order, and no search is needed. Thread-safe.
+ * values. The revisions therefore give the only possible order, and no search is needed. Thread-safe.
  */
 final class ClientHistory {
     /** The revision of a store without keys. */
@@ -22,12 +22,16 @@ final class ClientHistory {
         this.observations = observations;
     }
 
-    /** The highest revision that any client has seen. A request that begins now must take effect after it. */
+    /** Returns the highest revision that any client has seen. A request that begins now must take effect after it. */
     synchronized long latest() {
         return latest;
     }
 
-    /** @param before {@link #latest} when the write began */
+    /**
+     * Checks and records an acknowledged write.
+     *
+     * @param before the value of {@link #latest} when the write began
+     */
     synchronized void written(String peer, long before, String key, long revision) {
         observations.count("writes acknowledged");
         if (revision <= before) {
@@ -45,7 +49,9 @@ final class ClientHistory {
     }
 
     /**
-     * @param before {@link #latest} when the read began
+     * Checks and records a linearizable read.
+     *
+     * @param before the value of {@link #latest} when the read began
      * @param found the keys by the revision that wrote them
      */
     synchronized void read(String peer, long before, long revision, Map<Long, String> found) {

@@ -23,7 +23,10 @@ final class ClientRequests {
         history = new ClientHistory(observations);
     }
 
-    /** Every other write goes through the state machine, unless this peer has yet to learn of it. */
+    /**
+     * Sends a write. Every second write goes through the state machine, unless the state machine is not active on this
+     * peer yet.
+     */
     CompletableFuture<?> write(String peer, ReplicatedStore replicated) {
         if (writes % 2 == 0 || replicated.store().status().machine().active() == null) {
             return put(peer, replicated, "");
@@ -49,7 +52,10 @@ final class ClientRequests {
                 .thenAccept(outcome -> history.written(peer, before, key + "=" + value, outcome.revision()));
     }
 
-    /** Fails if the store rejects the write, as it does while a peer with a full disk has raised the NOSPACE alarm. */
+    /**
+     * Proposes a write. The returned future fails if the store rejects the write, as it does while a peer with a full
+     * disk has raised the NOSPACE alarm.
+     */
     private CompletableFuture<Outcome> propose(ReplicatedStore replicated, Command write, String key) {
         return replicated.propose(write).thenApply(outcome -> {
             if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.NO_SPACE) {

@@ -12,8 +12,8 @@ import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
 /**
- * A scenario that is being written, and a model of the cluster as it will be if no step is refused. The model only
- * filters out scenarios that would do nothing: {@link Interpreter} decides from the real cluster what a step may do and
+ * A scenario under construction, with a model of the cluster as it will be if no step is rejected. The model only
+ * filters out scenarios that would do nothing. {@link Interpreter} decides from the real cluster what a step may do and
  * must achieve.
  */
 final class Draft {
@@ -25,7 +25,7 @@ final class Draft {
     private final List<Step> steps = new ArrayList<>();
     private final List<String> voters = new ArrayList<>();
     private final List<String> learners = new ArrayList<>();
-    /** The step that brings each absent peer back, in the order in which the peers left. */
+    /** The step with which each absent peer returns, in the order in which the peers left. */
     private final Map<String, Verb> absent = new LinkedHashMap<>();
 
     private final Set<String> affected = new LinkedHashSet<>();
@@ -55,7 +55,10 @@ final class Draft {
         require(2 * runningVoters() > voters.size());
     }
 
-    /** Includes the unhealthy ones, so that scenarios ask for the changes that Cairn has to refuse. */
+    /**
+     * Returns the number of running voters. It includes unhealthy voters, so that scenarios request the changes that
+     * Cairn has to reject.
+     */
     private long runningVoters() {
         return voters.stream()
                 .filter(peer -> absent.getOrDefault(peer, Verb.RECOVER) == Verb.RECOVER)
@@ -93,8 +96,8 @@ final class Draft {
     }
 
     /**
-     * Picks a learner, adding one if there is none. The learner may be absent: a leader promotes a learner that has
-     * only just left.
+     * Picks a learner, adding one if there is none. The learner may be absent, because a leader promotes a learner that
+     * has only just left.
      */
     String learner() {
         if (learners.isEmpty()) {
@@ -125,7 +128,7 @@ final class Draft {
         affected.add(peer);
     }
 
-    /** A peer with a lasting fault counts as absent until it recovers. */
+    /** Gives the peer a lasting fault. The peer counts as absent until it recovers. */
     void impair(String peer, Verb fault) {
         leave(peer, fault, Verb.RECOVER);
     }
@@ -136,8 +139,8 @@ final class Draft {
     }
 
     /**
-     * Brings back the peer that has been absent longest. If it can, that peer leads before the next peer returns, so
-     * that it has to bring the next peer up to date.
+     * Lets the peer that has been absent longest return. If possible, that peer becomes the leader before the next peer
+     * returns, so that it has to bring the next peer up to date.
      */
     void bringBack() {
         require(!absent.isEmpty());
@@ -151,7 +154,7 @@ final class Draft {
 
     void addVoter() {
         add(Verb.ADD, voters);
-        // Cairn refuses a voter to add a voter unless the other voters alone are a majority afterwards.
+        // Cairn rejects adding a voter unless the other voters alone are a majority afterwards.
         require(2 * (runningVoters() - 1) > voters.size());
     }
 
@@ -196,7 +199,8 @@ final class Draft {
     }
 
     /**
-     * Ends the scenario: all absent peers return, each affected peer leads, and the last leader crashes.
+     * Adds the final steps of the scenario. All absent peers return, each affected peer leads, and the last leader
+     * crashes.
      *
      * @param leaderCrashesFirst whether the absent peers return to an election, in which they vote based on their
      *     outdated state

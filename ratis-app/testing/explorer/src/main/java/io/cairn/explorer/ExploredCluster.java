@@ -57,7 +57,7 @@ final class ExploredCluster implements AutoCloseable {
         return observed;
     }
 
-    /** Replaces the file of all peers. */
+    /** Replaces the state machine's jar, which all peers share. */
     void writeCode(String build) throws IOException {
         BuildMachine.write(codeFile(), build);
     }
@@ -71,8 +71,8 @@ final class ExploredCluster implements AutoCloseable {
         for (int i = 1; i <= voters; i++) {
             initialMembers.add(create("n" + i));
         }
-        // The first peer starts last: it decides the list of founders, and would wait before retrying peers that were
-        // not up yet.
+        // The first peer starts last, because it decides the list of initial members and would wait before retrying
+        // peers that were not up yet.
         for (int i = voters - 1; i >= 0; i--) {
             start(initialMembers.get(i));
         }
@@ -84,7 +84,7 @@ final class ExploredCluster implements AutoCloseable {
                 absent -> new ExploredPeer(name, directory, ports, electionTimeout, network, observed, observations));
     }
 
-    /** Starts a peer. Founders keep their original flags, unless those flags name a peer that is gone. */
+    /** Starts a peer. Initial members keep their original flags, unless those flags name a peer that is gone. */
     void start(ExploredPeer peer) throws IOException {
         boolean founds =
                 initialMembers.contains(peer) && initialMembers.stream().noneMatch(leaving::contains);
@@ -132,14 +132,16 @@ final class ExploredCluster implements AutoCloseable {
         return leaving.contains(peer);
     }
 
-    /** Whether the peer's removal is committed. A wiped peer is still a member under its old id, at its address. */
+    /**
+     * Returns whether the peer's removal is committed. A wiped peer is still a member under its old id, at its address.
+     */
     boolean isRemoved(ExploredPeer peer) {
         String address = ports.advertised(peer.name()).hostPort();
         return isLeaving(peer)
                 && groups().flatMap(List::stream).noneMatch(p -> p.address().equals(address));
     }
 
-    /** The peer's entry in the last committed configuration. */
+    /** Returns the peer's entry in the last committed configuration. */
     Optional<Participant> member(ExploredPeer peer) {
         return members().stream().filter(member -> member.id() == peer.id()).findFirst();
     }
@@ -148,20 +150,20 @@ final class ExploredCluster implements AutoCloseable {
         return groups().findFirst().orElse(List.of());
     }
 
-    /** Whether no membership change is under way. */
+    /** Returns whether no membership change is under way. */
     boolean isStable() {
         return groups().map(Set::copyOf).distinct().count() == 1
                 && observed.configurationsInForce().stream().allMatch(Configuration::isStable);
     }
 
-    /** Each list of members of which a leader may need a majority. */
+    /** Returns each list of members in which a leader may need a majority. */
     private Stream<List<Participant>> groups() {
         return observed.configurationsInForce().stream()
                 .flatMap(configuration -> Stream.of(configuration.current(), configuration.previous()))
                 .filter(group -> !group.isEmpty());
     }
 
-    /** Whether a majority of the voters is healthy and connected, so that Raft guarantees progress. */
+    /** Returns whether a majority of the voters is healthy and connected, so that Raft guarantees progress. */
     boolean hasLiveMajority() {
         return hasLiveMajorityWithout(0);
     }
@@ -175,8 +177,8 @@ final class ExploredCluster implements AutoCloseable {
     }
 
     /**
-     * Whether a majority of these voters meets the condition. A peer that restarted from an old disk may still stop, so it does not
-     * count until it has caught up.
+     * Returns whether a majority of these voters meets the condition. A peer that restarted from an old disk may still
+     * stop, so it does not count until it has caught up.
      */
     boolean isMajority(Collection<Long> voters, Predicate<ExploredPeer> condition) {
         long live = peers().stream()

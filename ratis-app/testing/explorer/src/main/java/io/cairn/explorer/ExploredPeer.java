@@ -19,9 +19,12 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** One peer across all its restarts, and what the scenario has done to it. Use only on the scenario's thread. */
+/**
+ * One peer across all its restarts, with the faults that the scenario has injected into it. Use only on the scenario's
+ * thread.
+ */
 final class ExploredPeer {
-    /** What the scenario has done to the disk, until the peer has recovered from it. */
+    /** The fault that the scenario has injected into the peer's disk. It applies until the peer has recovered. */
     enum Harm {
         NONE,
         EMPTY,
@@ -29,7 +32,7 @@ final class ExploredPeer {
         SET_BACK
     }
 
-    /** Why a peer stopped itself, or refused to start. */
+    /** The reason why a peer stopped itself or failed to start. */
     record Stop(String message, Throwable cause) {}
 
     private final String name;
@@ -68,7 +71,7 @@ final class ExploredPeer {
         return name;
     }
 
-    /** The member id that the peer had when it last started. */
+    /** Returns the member id that the peer had when it last started. */
     long id() {
         return id;
     }
@@ -77,7 +80,7 @@ final class ExploredPeer {
         return disk;
     }
 
-    /** The faults of the current run, or of the last one if the peer is down. */
+    /** Returns the faults of the current run, or of the last one if the peer is down. */
     InjectedFaults injected() {
         return injected;
     }
@@ -101,7 +104,9 @@ final class ExploredPeer {
         }
     }
 
-    /** The index that the peer had applied when it last stopped; 0 if its disk was harmed since. */
+    /**
+     * Returns the index that the peer had applied when it last stopped, or 0 if its disk has had a fault since then.
+     */
     long appliedAtStop() {
         return appliedAtStop;
     }
@@ -122,7 +127,7 @@ final class ExploredPeer {
         return replicated().consensus();
     }
 
-    /** Returns why the peer stopped itself or refused to start, if it did. Each stop is returned only once. */
+    /** Returns why the peer stopped itself or failed to start, if it did. Each stop is returned only once. */
     Optional<Stop> takeStop() {
         Stop found = stop.getNow(null);
         if (found != null) {
@@ -131,7 +136,7 @@ final class ExploredPeer {
         return Optional.ofNullable(found);
     }
 
-    /** @param clusterFlags the flags that say whether the peer founds a cluster, and with which peers */
+    /** @param clusterFlags the flags that determine whether the peer bootstraps a cluster, and with which peers */
     void start(List<String> clusterFlags) throws IOException {
         CompletableFuture<Stop> stopOfRun = new CompletableFuture<>();
         stop = stopOfRun;
@@ -207,7 +212,7 @@ final class ExploredPeer {
         } finally {
             network.disconnect(name);
         }
-        Await.until(name + " has let go of its files", stopping.store()::isReleased);
+        Await.until(name + " has released its files", stopping.store()::isReleased);
         // The files are checked now, because the next start may discard a Raft log that contradicts the snapshot.
         observed.checkFiles(name, disk.raftLog(clusterId, applied), applied);
     }

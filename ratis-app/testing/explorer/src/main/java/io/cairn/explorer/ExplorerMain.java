@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 public final class ExplorerMain {
     private static final int PROGRESS_EVERY = 50;
 
-    /** A scenario takes a minute or so at most, and none of its waits lasts more than a minute. */
+    /** A scenario takes about a minute at most, and none of its waits lasts more than a minute. */
     private static final Duration SCENARIO_TIMEOUT = Duration.ofMinutes(4);
 
     private final Scheduler watchdog = new PooledScheduler("watchdog");
@@ -115,7 +115,7 @@ public final class ExplorerMain {
         }
         if (!run.passed()) {
             failed++;
-            System.out.println("FAILED: " + file + ", with its log beside it\n" + run.text());
+            System.out.println("FAILED: " + file + ", with its log in the same directory\n" + run.text());
         }
         if (++finished % PROGRESS_EVERY == 0) {
             printProgress();

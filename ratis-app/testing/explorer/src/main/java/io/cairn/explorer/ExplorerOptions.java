@@ -17,12 +17,12 @@ import java.util.function.Supplier;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** The command line, which scripts/dev/explore.sh describes. */
+/** The command-line options, which scripts/dev/explore.sh describes. */
 final class ExplorerOptions {
     /** Scenarios mostly wait for timeouts. More than this many on a core cause unplanned elections. */
     private static final int PARALLEL_PER_CORE = 2;
 
-    /** Each running scenario takes ports, a few hundred threads and, at times, 200 MB. */
+    /** Each running scenario uses ports, a few hundred threads and, at times, 200 MB. */
     private static final int PARALLEL_MAX = 12;
 
     private static final int SCENARIOS_DEFAULT = 20;
@@ -62,12 +62,12 @@ final class ExplorerOptions {
         return parallel;
     }
 
-    /** After this time, no further scenario begins. */
+    /** Returns the time after which no further scenario begins. */
     Optional<Duration> time() {
         return time;
     }
 
-    /** Whether scenarios that pass are saved too. */
+    /** Returns whether scenarios that pass are saved too. */
     boolean keepsAll() {
         return keep;
     }
@@ -80,7 +80,10 @@ final class ExplorerOptions {
         return files.isEmpty() && match.isEmpty() ? mixed() : selected();
     }
 
-    /** The kinds take turns, because there are far fewer scenarios with a lasting fault than without one. */
+    /**
+     * Returns a mix of scenarios. It alternates between the kinds, because there are far fewer scenarios with a lasting
+     * fault than without one.
+     */
     private Iterator<Scenario> mixed() {
         Supplier<Scenario> absence = inTurn(shuffled(Scenarios.withAbsences()));
         Supplier<Scenario> lasting = inTurn(shuffled(Scenarios.withLastingFaults()));

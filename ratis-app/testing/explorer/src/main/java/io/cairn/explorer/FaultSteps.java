@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 
-/** Begins lasting faults, and cuts the power in the middle of a write. Use only on the scenario's thread. */
+/** Starts lasting faults, and cuts the power in the middle of a write. Use only on the scenario's thread. */
 record FaultSteps(ExploredCluster cluster, PeerMonitor monitor, ClientRequests clients, Observations observations) {
     /** A torn value consists of this many UUIDs, which span several pages. */
     private static final int TORN_VALUE_UUIDS = 500;
@@ -28,7 +28,10 @@ record FaultSteps(ExploredCluster cluster, PeerMonitor monitor, ClientRequests c
                         other -> other.consensus().replica().status().raftLog().firstIndex() > next);
     }
 
-    /** Crashes the peers while they sync one large write, of which each disk then keeps other sectors. */
+    /**
+     * Crashes the peers while they sync one large write. Each disk then keeps a different subset of the write's
+     * sectors.
+     */
     void tear(ExploredPeer writer, List<ExploredPeer> peers) throws IOException {
         String value = UUID.randomUUID().toString().repeat(TORN_VALUE_UUIDS);
         peers.forEach(peer -> peer.injected().losePowerAt(value));

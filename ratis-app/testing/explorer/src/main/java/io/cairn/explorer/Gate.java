@@ -4,9 +4,12 @@ import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
-/** Holds up the threads of a peer that pass a certain point, for a while or until it is opened. Thread-safe. */
+/**
+ * Blocks the threads of a peer at a certain point in the code, for a given time or until the gate is opened.
+ * Thread-safe.
+ */
 final class Gate {
-    /** Longer than any scenario, so that only {@link #open} ends it. */
+    /** Longer than any scenario, so that only {@link #open} ends the wait. */
     private static final Duration FOREVER = Duration.ofHours(1);
 
     private record State(Duration delay, CountDownLatch opened) {}

@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Stream;
 
-/** The ways in which a peer can be unhealthy although it runs and answers heartbeats. Each lasts until the peer recovers. */
+/**
+ * The ways in which a peer can be unhealthy although it runs and responds to heartbeats. Each lasts until the peer
+ * recovers.
+ */
 enum GrayFailure {
     /** No fsync of the Raft log returns, and no further entry is applied. */
     HUNG_DISK(Verb.HUNG_DISK, STALLED, UNREACHABLE),
@@ -22,7 +25,7 @@ enum GrayFailure {
     STUCK_APPLY(Verb.STUCK_APPLY),
     /** A bit is flipped in each closed segment of the Raft log. */
     CORRUPT_SEGMENTS(Verb.CORRUPT_SEGMENTS),
-    /** The links of the peer carry less than the clients write. */
+    /** The peer's links have less bandwidth than the clients' write rate. */
     THIN_LINK(Verb.THIN_LINK, LAGGING, STALLED),
     /** The links of the peer lose large frames, as a path with too small an MTU does. */
     SMALL_FRAMES(Verb.SMALL_FRAMES, STALLED),
@@ -44,19 +47,23 @@ enum GrayFailure {
     }
 
     /**
-     * Whether the leader may report this state for a member with the fault. Any member that has fallen behind may come to need
-     * a snapshot. Some faults do not keep a member from taking entries, so that they have no symptom.
+     * Returns whether the leader may report this state for a member with the fault. Any member that has fallen behind
+     * may eventually need a snapshot. Some faults do not prevent a member from accepting entries, so they have no
+     * symptom.
      */
     boolean explains(ReplicationState state) {
         return symptoms.isEmpty() || symptoms.contains(state) || state == NEEDS_SNAPSHOT;
     }
 
-    /** Whether a leader with the fault must hand over. Corrupt segments do no harm unless a follower needs them. */
+    /**
+     * Returns whether a leader with the fault must transfer leadership. Corrupt segments do no harm unless a follower
+     * needs them.
+     */
     boolean impairsLeader() {
         return this != CORRUPT_SEGMENTS;
     }
 
-    /** Writes the steps that give the peer this fault, and those that make it matter. */
+    /** Adds the steps that give the peer this fault, and the steps that expose its effects. */
     void begin(Draft draft, String peer, boolean leads) {
         draft.requireMajority();
         switch (this) {
@@ -71,8 +78,8 @@ enum GrayFailure {
     }
 
     /**
-     * Another voter misses the entries of several terms. Each term has a segment of its own, and after a restart Ratis has
-     * only the last two in memory.
+     * Adds steps in which another voter misses the entries of several terms. Each term has a segment of its own, and
+     * after a restart Ratis has only the last two in memory.
      */
     private void corruptNeededSegment(Draft draft, String peer, boolean leads) {
         String laggard = draft.presentVoterBut(peer);

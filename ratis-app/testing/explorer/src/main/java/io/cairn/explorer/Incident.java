@@ -21,7 +21,10 @@ enum Incident {
     TAKEOVER,
     /** The leader crashes when only one other voter knows that the absent voter was removed, before it has promoted the spare. */
     TAKEOVER_INTERRUPTED,
-    /** The Raft log comes to cost more than a snapshot, which an absent peer is then sent although nothing was purged. */
+    /**
+     * Replaying the Raft log becomes more expensive than installing a snapshot, so an absent peer is sent a snapshot
+     * although nothing was purged.
+     */
     LONG_REPLAY,
     /** The leader crashes when only the new member has the joint configuration. */
     JOINT_AT_NEW,
@@ -35,7 +38,10 @@ enum Incident {
      * The leader crashes when one remaining voter has the joint configuration. That voter may then be elected in it.
      */
     JOINT_AT_OTHER,
-    /** The peers activate new code of the state machine, and then get yet another file, which nobody activates. */
+    /**
+     * The peers activate new state machine code. Their jar is then replaced with yet another build, which is never
+     * activated.
+     */
     CHANGE_CODE,
     /** All peers crash, and one peer serves alone before the others start. */
     OUTAGE,
@@ -76,7 +82,7 @@ enum Incident {
             default -> learner;
         };
         if (this == JOINT_AT_OLD) {
-            // A replacement is two changes, and the first to begin is the one that is interrupted.
+            // A replacement consists of two changes, and the interruption hits the first of them.
             draft.promote(learner);
         }
         draft.step(Verb.LEAD, leader)

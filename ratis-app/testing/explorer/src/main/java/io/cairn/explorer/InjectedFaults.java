@@ -9,14 +9,17 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The faults of one run of a peer. The scenario's thread begins and ends them, and the peer's threads run into them. They
- * all end with the run.
+ * The faults of one run of a peer, from its startup until it stops. The scenario's thread starts and ends the faults,
+ * and they affect the peer's threads. All faults end when the peer stops.
  */
 final class InjectedFaults {
-    /** The share of an election timeout that an fsync takes on a slow disk. */
+    /** The percentage of an election timeout that an fsync takes on a slow disk. */
     private static final int SLOW_SYNC_PERCENT = 70;
 
-    /** Ends the thread that writes the Raft log. Ratis would handle an exception by shutting down in good order. */
+    /**
+     * Terminates the thread that writes the Raft log. It is an error rather than an exception, because Ratis would
+     * handle an exception with an orderly shutdown.
+     */
     private static final class PowerLossError extends Error {
         private static final long serialVersionUID = 1L;
     }
@@ -43,7 +46,7 @@ final class InjectedFaults {
         this.electionTimeout = electionTimeout;
     }
 
-    /** The registry to start the peer with. */
+    /** Returns the registry to start the peer with. */
     MetricRegistry metrics() {
         return new SyncInterceptor(this::duringSync);
     }
@@ -57,12 +60,12 @@ final class InjectedFaults {
         sync.pass();
     }
 
-    /** Call on the apply thread for each entry. */
+    /** Applies the faults of the apply thread. Call it on that thread for each entry. */
     void duringApply() {
         apply.pass();
     }
 
-    /** The fsync of the first entry that contains this value will never return. */
+    /** Makes the power fail during the fsync of the first entry that contains this value. That fsync never returns. */
     void losePowerAt(String value) {
         fatalValue = value;
     }

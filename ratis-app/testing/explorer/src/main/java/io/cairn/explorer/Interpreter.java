@@ -17,17 +17,24 @@ import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 
 /**
- * Carries out steps. Any step is allowed at any time: a step that would go beyond the faults that Raft tolerates is
- * {@link Refused}, and progress is demanded exactly while a majority is live. Use only on the scenario's thread.
+ * Executes the steps of a scenario. Any step is allowed at any time. A step that would exceed the faults that Raft
+ * tolerates throws {@link Refused}. The cluster must make progress whenever a majority is live, and only then. Use only
+ * on the scenario's thread.
  */
 final class Interpreter {
-    /** The number of writes in a {@code write} step: ten times what a few other steps add to the Raft log. */
+    /** The number of writes in a {@code write} step. This is ten times what a few other steps add to the Raft log. */
     private static final int WRITES = 60;
 
-    /** The number of commands in a {@code write-slowly} step. A leader estimates their replay at more than two installs. */
+    /**
+     * The number of commands in a {@code write-slowly} step. A leader estimates that replaying them takes longer than
+     * two snapshot installs.
+     */
     private static final int SLOW_WRITES = 180;
 
-    /** The length of a {@code wait} step, in which peers that are not guaranteed a leader must not elect two. */
+    /**
+     * The length of a {@code wait} step. During the step, the peers need not elect a leader, but they must not elect
+     * two.
+     */
     private static final Duration WAIT = Duration.ofSeconds(3);
 
     private final ExploredCluster cluster;
@@ -51,7 +58,8 @@ final class Interpreter {
 
     void begin(int voters) throws IOException {
         cluster.found(voters);
-        monitor.await("the cluster is founded", () -> cluster.peers().stream().allMatch(members::hasJoined));
+        monitor.await(
+                "the cluster is bootstrapped", () -> cluster.peers().stream().allMatch(members::hasJoined));
         monitor.await(
                 "the state machine is active",
                 () -> cluster.peers().stream()
@@ -62,8 +70,8 @@ final class Interpreter {
 
     /**
      * Runs a step concurrently with a write, which goes to a different peer each time. After the step, a live majority
-     * must commit. During a lasting fault, the {@link AvailabilityCheck} also follows a step that was refused, since a change
-     * that was never answered may still have begun.
+     * must commit. During a lasting fault, the {@link AvailabilityCheck} also runs after a step that was rejected,
+     * because a change that got no response may still have begun.
      */
     void run(Step step) throws IOException {
         List<ExploredPeer> running = cluster.running();
@@ -82,8 +90,9 @@ final class Interpreter {
     }
 
     /**
-     * A change of voters that begins with a healthy majority must leave one. That no longer holds once a planned interruption or
-     * split has cut off another peer, which Cairn could not foresee.
+     * Returns whether the cluster must stay available after the step. A change of voters that begins with a healthy
+     * majority must leave a healthy majority. The requirement is lifted once a planned interruption or split has
+     * partitioned another peer, which Cairn could not foresee.
      */
     private BooleanSupplier promise(Step step) {
         boolean made = step.verb().changesVoters() && cluster.hasLiveMajority();
@@ -217,14 +226,20 @@ final class Interpreter {
         });
     }
 
-    /** Cairn may refuse to transfer leadership to an unhealthy peer, or take it back, as long as it goes on serving. */
+    /**
+     * Requests a leadership transfer to an unhealthy peer. Cairn may reject or revert the transfer, as long as it
+     * continues to serve requests.
+     */
     private void offerLeadership(ExploredPeer peer) {
         CompletableFuture<?> transfer = leader().consensus().leadership().transfer(peer.id());
         monitor.await("the transfer is answered", transfer::isDone);
         Refused.unless(ClientRequests.succeeded(transfer), "it is unhealthy");
     }
 
-    /** A peer with a new directory becomes a voter only after it serves, and after its old id has left. */
+    /**
+     * Returns whether the peer has caught up. A peer with a new data directory becomes a voter only after it serves,
+     * and after its old id has left.
+     */
     private boolean hasCaughtUp(ExploredPeer peer) {
         return members.hasJoined(peer) && (peer.harm() == Harm.NONE || peer.harm() == Harm.DAMAGED);
     }
@@ -354,8 +369,8 @@ final class Interpreter {
     }
 
     /**
-     * Settles, and crashes all peers, which compares their Raft log files. A graceful stop would purge those files
-     * first.
+     * Lets the cluster settle, and then crashes all peers, which triggers the comparison of their Raft log files. A
+     * graceful stop would purge those files first.
      */
     void end() throws IOException {
         settle();

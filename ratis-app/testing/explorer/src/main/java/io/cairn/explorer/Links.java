@@ -12,7 +12,10 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Decides when a message between two peers arrives. A cut holds messages, as TCP does, until it is healed. Thread-safe. */
+/**
+ * Decides when a message between two peers arrives. A partition (a "cut") buffers messages until it is healed, as TCP
+ * does. Thread-safe.
+ */
 final class Links {
     /** The one-way delay of a slow link. At this latency a leader keeps the maximum number of entries in flight. */
     private static final Duration DELAY = Duration.ofMillis(16);
@@ -20,8 +23,8 @@ final class Links {
     private record Held(String from, String to, CompletableFuture<Void> arrival) {}
 
     /**
-     * A planned fault: the next joint (or final) configuration reaches only the receiver. Then the leader that sent it
-     * is cut off.
+     * A planned fault in which the next joint (or final) configuration reaches only the receiver. Then the leader that
+     * sent it is cut off.
      */
     private record Interruption(boolean joint, String receiver) {}
 
@@ -32,8 +35,8 @@ final class Links {
     private @Nullable Interruption interruption;
     private boolean sawJoint;
     /**
-     * Two peers, or none. As soon as the first peer leads, the two are cut off from the others, but not from each
-     * other.
+     * The two peers of a planned split, or an empty list. As soon as the first peer becomes the leader, both are
+     * partitioned from the other peers, but not from each other.
      */
     private List<String> plannedSplit = List.of();
 
@@ -72,7 +75,7 @@ final class Links {
         delayed.add(peer);
     }
 
-    /** Holds back this leader's entries. Its heartbeats pass, so that it goes on leading. */
+    /** Withholds this leader's entries. Its heartbeats are delivered, so that it remains the leader. */
     synchronized void holdEntries(String leader) {
         withoutEntries.add(leader);
     }
@@ -91,7 +94,11 @@ final class Links {
         List.copyOf(withoutEntries).stream().filter(peer -> !isCut(peer)).forEach(peer -> heal(peer, true));
     }
 
-    /** @param deliver whether the held messages arrive now, or fail */
+    /**
+     * Heals all links of the peer.
+     *
+     * @param deliver whether the buffered messages arrive now, or fail
+     */
     synchronized void heal(String peer, boolean deliver) {
         cut.remove(peer);
         split = split.contains(peer) ? List.of() : split;
@@ -112,7 +119,10 @@ final class Links {
         }
     }
 
-    /** Completes when the message arrives. Delays are timed on the given thread, which keeps their order. */
+    /**
+     * Returns a future that completes when the message arrives. Delays are timed on the given thread, which keeps their
+     * order.
+     */
     synchronized CompletableFuture<Void> carry(String from, String to, ScheduledExecutorService timer) {
         if (separates(from, to)) {
             return hold(from, to);
@@ -141,8 +151,8 @@ final class Links {
     }
 
     /**
-     * Whether the entries include a joint (or final) configuration. Each new leader also writes a stable configuration,
-     * so only a stable configuration that follows a joint configuration counts as final.
+     * Returns whether the entries include a joint (or final) configuration. Each new leader also writes a stable
+     * configuration, so only a stable configuration that follows a joint configuration counts as final.
      */
     private boolean hasConfiguration(List<ObservedRaftLog.Sent> entries, boolean joint) {
         for (ObservedRaftLog.Sent entry : entries) {

@@ -20,20 +20,20 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 
 /**
- * Changes the members as a careful operator would: never so that the peers that are present lose their majority. The
- * operator does not know of lasting faults, so it is up to Cairn to refuse a change that relies on an unhealthy peer.
+ * Changes the membership as a careful operator would, so that the peers that are present never lose their majority. The
+ * operator is unaware of lasting faults, so Cairn itself must reject a change that relies on an unhealthy peer.
  */
 record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations observations) {
     /**
-     * The promotion of a new learner is refused until the learner has reported its progress, which takes a heartbeat or
-     * two.
+     * The promotion of a new learner is rejected until the learner has reported its progress, which takes a heartbeat
+     * or two.
      */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(3);
 
     /** Long enough that a busy machine does not count as an outage. */
     private static final Duration SPARE_AFTER = Duration.ofSeconds(1);
 
-    /** How long a takeover that Cairn must not make, or need not make, is given to happen. */
+    /** How long to wait for a takeover that Cairn is not required or not allowed to make. */
     private static final Duration TAKEOVER_WAIT = Duration.ofSeconds(6);
 
     void add(String name, boolean learner) throws IOException {
@@ -52,7 +52,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         monitor.await(name + " joins", () -> hasJoined(peer) || !cluster.hasLiveMajority());
     }
 
-    /** Whether the peer serves, under an id that has replaced any earlier id of that peer. */
+    /** Returns whether the peer serves, under an ID that has replaced any earlier ID of that peer. */
     boolean hasJoined(ExploredPeer peer) {
         return peer.serves() && cluster.isStable() && cluster.member(peer).isPresent();
     }
@@ -75,8 +75,9 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
     }
 
     /**
-     * Makes the learner a spare, and puts every other member but the voter under maintenance. So a spare that replaces any other
-     * member makes a peer stop that was never marked as leaving, which is a violation.
+     * Makes the learner a spare, and puts every member other than the spare and the given voter under maintenance. If
+     * the spare replaces the wrong member, a peer that was never marked as leaving stops, which is reported as a
+     * violation.
      */
     void takeOver(ExploredPeer voter, ExploredPeer spare) {
         requireMajorityAfter(voter.id(), spare.id());
@@ -104,7 +105,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
                 "no majority");
     }
 
-    /** A takeover is owed only while the spare is healthy, and no lasting fault is in its way. */
+    /** Waits for the takeover. It is required only while the spare is healthy and no lasting fault prevents it. */
     private void awaitTakeover(ExploredPeer voter, ExploredPeer spare, BooleanSupplier interrupted) {
         long giveUp = System.nanoTime() + TAKEOVER_WAIT.toNanos();
         boolean isVoter = cluster.members().stream().anyMatch(member -> member.voter() && isAt(member, voter));
@@ -123,7 +124,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
                         : interrupted.getAsBoolean() ? "takeovers interrupted" : "takeovers withheld");
     }
 
-    /** Once all peers are healthy, a takeover that was interrupted must be finished or abandoned. */
+    /** Waits until an interrupted takeover is finished or abandoned, which must happen once all peers are healthy. */
     void awaitTakeoverEnd() {
         monitor.await(
                 "a takeover that has begun ends",
@@ -137,7 +138,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         return peer.replicated().store().cluster().spareTable();
     }
 
-    /** Refuses the step unless a majority is live after the change. Either id may be 0, for no peer. */
+    /** Rejects the step unless a majority is live after the change. Either id may be 0, for no peer. */
     private void requireMajorityAfter(long leaving, long promoted) {
         monitor.await("the last membership change ends", () -> cluster.isStable() || !cluster.hasLiveMajority());
         Set<Long> voters = new HashSet<>(ExploredCluster.voters(cluster.members()));
@@ -156,7 +157,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
         Refused.unless(refusal.isEmpty(), refusal);
     }
 
-    /** Returns why the change was refused; empty if it was made, or was interrupted as planned. */
+    /** Returns why the change was rejected, or an empty string if it was made or was interrupted as planned. */
     private String attempt(MemberChange change) {
         Await.pause();
         monitor.await(

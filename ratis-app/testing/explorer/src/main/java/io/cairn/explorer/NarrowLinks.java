@@ -8,15 +8,23 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 
-/** The lasting faults of links. Small frames always pass, so that the peer goes on answering heartbeats. Thread-safe. */
+/**
+ * The lasting faults of links. Small frames always pass, so that the peer continues to respond to heartbeats.
+ * Thread-safe.
+ */
 final class NarrowLinks {
-    /** More than a heartbeat or a vote takes. */
+    /** Larger than a heartbeat or a vote. */
     static final int SMALL_FRAME_BYTES = 1 << 10;
 
     /** The bandwidth of a thin link in each direction, which is a fraction of what {@link AvailabilityCheck} writes. */
     private static final long THIN_BYTES_PER_SECOND = 8 << 10;
 
-    /** @param busyUntilNanos when each direction of a thin link will have carried the frames so far, by sender and receiver */
+    /**
+     * The fault of one peer's links.
+     *
+     * @param busyUntilNanos the time at which each direction of a thin link will have transmitted all frames so far,
+     *     keyed by sender and receiver
+     */
     private record Narrowed(
             GrayFailure fault, List<CompletableFuture<Void>> frames, Map<List<String>, Long> busyUntilNanos) {}
 
@@ -26,7 +34,7 @@ final class NarrowLinks {
         peers.put(peer, new Narrowed(fault, new ArrayList<>(), new HashMap<>()));
     }
 
-    /** Ends the fault. The frames that were on their way arrive now. */
+    /** Ends the fault. The frames that were in flight arrive now. */
     synchronized void restore(String peer) {
         Narrowed narrowed = peers.remove(peer);
         if (narrowed != null) {
@@ -35,7 +43,7 @@ final class NarrowLinks {
     }
 
     /**
-     * Completes when the frame has passed the links of both peers.
+     * Returns a future that completes when the frame has passed the links of both peers.
      *
      * @param chunk whether the frame is a chunk of a snapshot
      */

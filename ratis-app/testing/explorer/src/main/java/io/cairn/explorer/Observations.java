@@ -6,7 +6,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** What one scenario has shown: the guarantees that were broken, and how often things happened. Thread-safe. */
+/** The results of one scenario, which are the violated guarantees and the counts of events. Thread-safe. */
 final class Observations {
     /** One fault breaks a guarantee again with every message. The first few violations are enough to diagnose it. */
     private static final int VIOLATIONS_MAX = 5;

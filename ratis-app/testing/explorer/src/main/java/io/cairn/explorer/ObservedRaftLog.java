@@ -16,13 +16,16 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The single Raft log that all peers must agree on, put together from their messages. It checks Raft's election safety,
- * log matching, leader completeness and state machine safety. Indices are Cairn's, which begin at 1. Thread-safe.
+ * The single Raft log that all peers must agree on, reconstructed from their messages. It checks Raft's election
+ * safety, log matching, leader completeness and state machine safety. Indices are Cairn's, which begin at 1.
+ * Thread-safe.
  */
 final class ObservedRaftLog {
     /**
+     * An entry that a leader has sent.
+     *
      * @param content a hash of the entry
-     * @param configuration the entry's configuration; null unless the entry is a configuration entry
+     * @param configuration the entry's configuration, or null unless the entry is a configuration entry
      */
     record Sent(EntryId entryId, int content, @Nullable Configuration configuration) {}
 
@@ -31,7 +34,11 @@ final class ObservedRaftLog {
 
     private record Linked(EntryId previous, int content) {}
 
-    /** @param knownInTerm a term by which the entry was committed; leaders of earlier terms need not have it */
+    /**
+     * A committed entry.
+     *
+     * @param knownInTerm a term by which the entry was committed. Leaders of earlier terms need not have the entry.
+     */
     private record Committed(long term, long knownInTerm) {}
 
     private final Observations observations;
@@ -63,8 +70,9 @@ final class ObservedRaftLog {
     }
 
     /**
-     * A leader names no previous entry if it has purged that entry and the follower's snapshot ends with it. The entries
-     * must then follow the committed one, if that is known.
+     * Returns the entry that precedes the request's entries. A leader omits the previous entry if it has purged that
+     * entry and the follower's snapshot ends with it. The entries must then follow the committed entry at that index,
+     * if it is known.
      */
     private EntryId predecessor(Append append) {
         EntryId first = append.entries().isEmpty()
@@ -117,7 +125,7 @@ final class ObservedRaftLog {
     /** Checks the Raft log files of a stopped peer, including the entries that its snapshots cover. */
     synchronized void checkFiles(String peer, RaftLogContents files, long applied) {
         if (files.damage() != null) {
-            observations.violation("logs differ: that of " + peer + " is unreadable: " + files.damage());
+            observations.violation("logs differ: the Raft log of " + peer + " is unreadable: " + files.damage());
         }
         // An install or a purge may have deleted applied entries, but those that remain must be the committed ones.
         for (long index = files.first(); index <= Math.min(applied, files.last().index()); index++) {
@@ -176,15 +184,18 @@ final class ObservedRaftLog {
     }
 
     /**
-     * Whether {@code next} directly succeeds {@code before}. A leader uses its next configuration before it has sent it
-     * to anyone.
+     * Returns whether {@code next} directly succeeds {@code before}. A leader uses its next configuration before it has
+     * sent it to anyone.
      */
     private static boolean follows(Configuration next, Configuration before) {
         return next.isStable() != before.isStable()
                 && isSame(next.isStable() ? next.current() : next.previous(), before.current());
     }
 
-    /** The last committed configuration, and then those that may still be committed. Empty before the first commit. */
+    /**
+     * Returns the last committed configuration, and then those that may still be committed. Empty before the first
+     * commit.
+     */
     synchronized List<Configuration> configurationsInForce() {
         Optional<EntryId> last =
                 configurations.keySet().stream().filter(this::isCommitted).max(Comparator.naturalOrder());

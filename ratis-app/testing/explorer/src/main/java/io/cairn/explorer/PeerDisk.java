@@ -19,10 +19,10 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.stream.Stream;
 
-/** The data directory of a peer, and what may happen to it. */
+/** The data directory of a peer, and the faults that can be injected into it. */
 record PeerDisk(Path directory) {
     /**
-     * The bytes that damage a table. They have the length of the magic number at the end of a table, which RocksDB
+     * The bytes that corrupt a table. They have the length of the magic number at the end of a table, which RocksDB
      * checks when it opens the table.
      */
     private static final byte[] GARBAGE = "damaged!".getBytes(StandardCharsets.US_ASCII);
@@ -42,7 +42,7 @@ record PeerDisk(Path directory) {
     }
 
     /**
-     * Damages the tables that the store shares with snapshots, so that the peer cannot recover from its snapshots.
+     * Corrupts the tables that the store shares with snapshots, so that the peer cannot recover from its snapshots.
      * Returns whether there are any such tables.
      */
     boolean damage() throws IOException {
@@ -58,7 +58,10 @@ record PeerDisk(Path directory) {
         return damaged;
     }
 
-    /** Flips a bit in each closed segment of the Raft log, and returns what flips them back. The peer may be running. */
+    /**
+     * Flips a bit in each closed segment of the Raft log, and returns an action that flips them back. The peer may be
+     * running.
+     */
     Runnable corruptClosedSegments() {
         List<Path> closed = segments("log_\\d+-\\d+");
         Refused.unless(!closed.isEmpty(), "no closed segment");
@@ -73,7 +76,7 @@ record PeerDisk(Path directory) {
             file.read(one, IN_FIRST_ENTRY);
             file.write(ByteBuffer.wrap(new byte[] {(byte) (one.get(0) ^ 1)}), IN_FIRST_ENTRY);
         } catch (NoSuchFileException purged) {
-            // The peer has deleted the segment, and with it the damage.
+            // The peer has deleted the segment, and with it the corruption.
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
@@ -83,7 +86,7 @@ record PeerDisk(Path directory) {
         return segments(OPEN_SEGMENT).stream().anyMatch(segment -> text(segment).contains(value));
     }
 
-    /** Blanks some of the sectors from this value to the end of the open segment, as if they had never been written. */
+    /** Zeroes some of the sectors from this value to the end of the open segment, as if they had never been written. */
     void tearFrom(String value) throws IOException {
         Path segment = segments(OPEN_SEGMENT).get(0);
         byte[] bytes = Files.readAllBytes(segment);
@@ -111,8 +114,8 @@ record PeerDisk(Path directory) {
     }
 
     /**
-     * Whether the peer has repaired itself. Removes the evidence as an operator would, since the evidence prevents the
-     * next repair.
+     * Returns whether the peer has repaired itself. Removes the evidence as an operator would, since the evidence
+     * prevents the next repair.
      */
     boolean takeRepairEvidence() {
         RepairEvidence evidence = RepairEvidence.in(directory);

@@ -20,7 +20,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 final class PeerMessages {
     private PeerMessages() {}
 
-    /** The member id of the sender. */
+    /** Returns the member id of the sender. */
     static long sender(RpcMethod method, byte[] request) throws IOException {
         return switch (method) {
             case PING -> throw new IOException("a ping does not name its sender");

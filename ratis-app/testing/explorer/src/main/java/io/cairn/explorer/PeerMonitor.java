@@ -22,8 +22,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks after the peers whenever the scenario waits: keeps a read in flight on each peer, checks the peer's state, and
- * restarts the peer when Cairn or an operator would. Use only on the scenario's thread.
+ * Supervises the peers whenever the scenario waits. It keeps a read in flight on each peer, checks the peer's state,
+ * and restarts the peer when Cairn or an operator would. Use only on the scenario's thread.
  */
 final class PeerMonitor {
     /**
@@ -36,7 +36,7 @@ final class PeerMonitor {
 
     private static final Logger LOG = LoggerFactory.getLogger(PeerMonitor.class);
 
-    /** Ends a scenario that has broken a guarantee. */
+    /** Thrown to abort a scenario that has violated a guarantee. */
     static final class Violated extends RuntimeException {
         private static final long serialVersionUID = 1L;
     }
@@ -85,7 +85,7 @@ final class PeerMonitor {
         await("time passes", () -> System.nanoTime() - end > 0);
     }
 
-    /** Sends a request again and again until it succeeds. Returns false as soon as no majority is live. */
+    /** Retries a request until it succeeds. Returns false as soon as no majority is live. */
     boolean awaitSuccess(String promise, Supplier<Optional<CompletableFuture<?>>> request) {
         AtomicReference<Optional<CompletableFuture<?>>> last = new AtomicReference<>(Optional.empty());
         BooleanSupplier succeeded = () -> Objects.requireNonNull(last.get())
@@ -143,7 +143,7 @@ final class PeerMonitor {
             return;
         }
         if (peer.harm() != Harm.DAMAGED) {
-            observations.violation("needless repair: " + peer.name() + " was not damaged");
+            observations.violation("needless repair: " + peer.name() + " had no corruption");
         }
         observations.count("repairs");
         peer.harm(Harm.NONE);
@@ -167,7 +167,7 @@ final class PeerMonitor {
             observations.count("removed peers that stopped");
             stoppedAsRemoved.add(peer);
         } else if (cluster.isRemoved(peer)) {
-            observations.count("removed peers that stopped without saying so");
+            observations.count("removed peers that stopped without reporting their removal");
             stoppedAsRemoved.add(peer);
         } else if (peer.harm() == Harm.DAMAGED && stop.cause() instanceof RepairableException) {
             cluster.start(peer);

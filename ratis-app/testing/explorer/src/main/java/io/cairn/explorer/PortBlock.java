@@ -10,13 +10,13 @@ import java.util.stream.Stream;
  * port.
  */
 final class PortBlock {
-    /** Five founders and three joiners. */
+    /** Five initial members and three peers that join later. */
     static final int PEERS_MAX = 8;
 
     private final List<Integer> ports =
             Stream.generate(Ports::free).limit(2 * PEERS_MAX).toList();
 
-    /** The address of the peer's proxy, where the other peers reach it. */
+    /** Returns the address of the peer's proxy, where the other peers reach it. */
     HostPort advertised(String peer) {
         return address(2 * position(peer));
     }

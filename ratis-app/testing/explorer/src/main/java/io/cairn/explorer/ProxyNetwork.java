@@ -60,7 +60,7 @@ final class ProxyNetwork implements AutoCloseable {
                 new PeerPort(new InetSocketAddress(address.host(), address.port()), null, () -> new Inbound(peer)));
     }
 
-    /** Makes the peer's address refuse connections, like that of a process that has ended. */
+    /** Makes the peer's address reject connections, like the address of a process that has exited. */
     void disconnect(String peer) {
         PeerPort proxy = proxies.remove(peer);
         if (proxy != null) {
@@ -87,8 +87,8 @@ final class ProxyNetwork implements AutoCloseable {
         @Override
         public CompletableFuture<byte[]> respond(RpcMethod method, byte[] request) throws IOException {
             if (method == RpcMethod.PING) {
-                // The link of an unknown sender cannot be chosen. A late response leaves it to the heartbeats to
-                // measure the distance.
+                // A ping does not identify its sender, so its link is unknown. The response is delayed so much that
+                // only the heartbeats measure the latency.
                 return new CompletableFuture<byte[]>().completeOnTimeout(request, 1, TimeUnit.MINUTES);
             }
             long sender = PeerMessages.sender(method, request);

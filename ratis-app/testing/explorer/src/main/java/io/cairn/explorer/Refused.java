@@ -1,6 +1,6 @@
 package io.cairn.explorer;
 
-/** A step did not take place, for a legitimate reason. The scenario goes on. */
+/** Thrown when a step is skipped for a legitimate reason. The scenario continues. */
 final class Refused extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

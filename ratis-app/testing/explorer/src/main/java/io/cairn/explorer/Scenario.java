@@ -9,9 +9,9 @@ import java.util.Map;
 
 /**
  * A sequence of steps to run on a new cluster. As text, it is a line such as {@code voters 3} and then one step per
- * line; {@code #} begins a comment.
+ * line. A {@code #} begins a comment.
  *
- * @param voters the number of founders, which are named n1, n2 and so on
+ * @param voters the number of initial members, which are named n1, n2 and so on
  */
 record Scenario(String name, int voters, List<Step> steps) {
     private static final String VOTERS = "voters ";
@@ -19,7 +19,7 @@ record Scenario(String name, int voters, List<Step> steps) {
     /** Short, yet long enough for peers that share two cores with other scenarios. */
     private static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofMillis(300);
 
-    /** Cairn's default, for which its other timeouts are made. */
+    /** Cairn's default, for which its other timeouts are designed. */
     private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     Scenario {
@@ -43,7 +43,10 @@ record Scenario(String name, int voters, List<Step> steps) {
                 name, voters, lines.stream().skip(1).map(Step::parse).toList());
     }
 
-    /** Progress during a lasting fault is measured in election timeouts, so such a scenario needs a realistic one. */
+    /**
+     * Returns the election timeout for the scenario. Progress during a lasting fault is measured in election timeouts,
+     * so such a scenario needs a realistic one.
+     */
     Duration electionTimeout() {
         return steps.stream().anyMatch(step -> GrayFailure.of(step.verb()).isPresent())
                 ? DEFAULT_ELECTION_TIMEOUT

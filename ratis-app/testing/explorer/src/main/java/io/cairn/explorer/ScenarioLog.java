@@ -17,7 +17,10 @@ import org.slf4j.LoggerFactory;
 final class ScenarioLog {
     static final String EXPLORER = "--";
 
-    /** Far more than a scenario logs. It bounds the output that shared threads go on writing to. */
+    /**
+     * Far more than a scenario logs. It limits the output that shared threads continue to write after the scenario has
+     * ended.
+     */
     private static final int CHARACTERS_MAX = 4 << 20;
 
     private record Speaker(ScenarioLog log, String name) {}

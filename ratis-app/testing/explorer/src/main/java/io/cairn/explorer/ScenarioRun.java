@@ -13,13 +13,13 @@ import org.slf4j.LoggerFactory;
 /**
  * A scenario that has run.
  *
- * @param text the scenario, with refusals and violations as comments
+ * @param text the scenario, with skipped steps and violations as comments
  * @param log the logging output of all the scenario's peers
  */
 record ScenarioRun(Scenario scenario, Observations observations, String text, String log) {
     private static final Logger LOG = LoggerFactory.getLogger(ScenarioRun.class);
 
-    /** A file system in memory. An fsync costs nothing there, and the explorer tears writes by itself. */
+    /** An in-memory file system. An fsync costs nothing there, and the explorer simulates torn writes itself. */
     private static final Path MEMORY = Path.of("/dev/shm");
 
     /**
@@ -27,7 +27,7 @@ record ScenarioRun(Scenario scenario, Observations observations, String text, St
      */
     private static final long MEMORY_BYTES_MIN = 2L << 30;
 
-    /** Runs the scenario on a new cluster. Blocks. */
+    /** Runs the scenario on a new cluster, and blocks until it has finished. */
     static ScenarioRun of(Scenario scenario, PortBlock ports) throws IOException {
         ScenarioLog log = ScenarioLog.begin();
         Observations observations = new Observations();
@@ -41,8 +41,8 @@ record ScenarioRun(Scenario scenario, Observations observations, String text, St
         } catch (PeerMonitor.Violated recorded) {
             LOG.info("violated: {}", observations.violations());
         } catch (IOException | RuntimeException | AssertionError e) {
-            LOG.error("the scenario broke off", e);
-            observations.violation("broke off: " + e);
+            LOG.error("the scenario was aborted", e);
+            observations.violation("aborted by an exception: " + e);
         } finally {
             Directories.delete(directory);
         }

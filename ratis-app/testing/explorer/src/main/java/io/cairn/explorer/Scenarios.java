@@ -10,7 +10,7 @@ import java.util.function.Function;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.Stream;
 
-/** Composes absences, lasting faults and incidents into scenarios. A name lists what its scenario is made of. */
+/** Composes absences, lasting faults and incidents into scenarios. The name of a scenario lists its parts. */
 final class Scenarios {
     private static final int DRAWN_PARTS_MIN = 4;
     private static final int DRAWN_PARTS_MAX = 7;
@@ -53,7 +53,10 @@ final class Scenarios {
 
     private Scenarios() {}
 
-    /** Enumerated scenarios pick the last voter, which follows unless it is made to lead. */
+    /**
+     * Returns the fault on a leader, a follower and a learner. Enumerated scenarios pick the last voter, which is a
+     * follower unless a step makes it the leader.
+     */
     private static Stream<Part> inEachRole(GrayFailure fault) {
         String name = Step.word(fault) + "-on-";
         return Stream.of(
@@ -68,7 +71,7 @@ final class Scenarios {
         draft.step(Verb.LEAD, peer);
     }
 
-    /** A crash ends a lasting fault, for example in the middle of a transfer. */
+    /** Crashes an absent peer. The crash ends a lasting fault, for example in the middle of a transfer. */
     private static void crashAbsent(Draft draft) {
         draft.leave(draft.absentMember(), Verb.CRASH, Verb.START);
     }
@@ -80,8 +83,8 @@ final class Scenarios {
     }
 
     /**
-     * A learner that has only just left can be promoted if it has nine tenths of the Raft log, so this writes enough
-     * entries before it picks a learner.
+     * Picks a learner after writing enough entries that it can be promoted. A learner that has only just left can be
+     * promoted if it has nine tenths of the Raft log.
      */
     private static String learnerInSync(Draft draft) {
         return draft.step(Verb.WRITE).learner();
@@ -111,7 +114,10 @@ final class Scenarios {
                 .toList();
     }
 
-    /** Returns each lasting fault alone and with each operation, on three voters, and on five of which one is cut off. */
+    /**
+     * Returns each lasting fault alone and with each operation, on three voters, and on five voters of which one is cut
+     * off.
+     */
     static List<Scenario> withLastingFaults() {
         return Stream.of(
                         product(3, List.of(FAULTS)),

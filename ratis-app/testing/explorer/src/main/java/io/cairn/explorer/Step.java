@@ -82,7 +82,7 @@ record Step(Verb verb, List<String> peers) {
         return new Step(verb, words.subList(1, words.size()));
     }
 
-    /** How a constant is written in scenarios and their names. */
+    /** Returns how a constant is written in scenarios and their names. */
     static String word(Enum<?> constant) {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -5,8 +5,9 @@ import com.codahale.metrics.Timer;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The metrics of a peer, as a way into each fsync of its Raft log. Ratis reports the duration of an fsync on the thread
- * that writes the log, before it counts the entries as durable. To the peer, a report that blocks is an fsync that blocks.
+ * A metric registry that intercepts each fsync of a peer's Raft log. Ratis reports the duration of an fsync on the
+ * thread that writes the Raft log, before it counts the entries as durable. Blocking that report therefore has the same
+ * effect on the peer as a blocked fsync.
  */
 final class SyncInterceptor extends MetricRegistry {
     private static final String SYNC_METRIC = "etcd_disk_wal_fsync_duration_seconds";

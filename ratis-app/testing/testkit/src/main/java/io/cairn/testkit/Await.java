@@ -18,21 +18,25 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way in which tests wait: for a condition, a value, assertions, a future, a latch or a thread, or while a condition must
- * keep holding. Every wait has a deadline that is generous enough for a loaded machine. Thread-safe.
+ * The methods that all tests use to wait. Tests can wait for a condition, a value, assertions, a future, a latch or a
+ * thread, or while a condition must keep holding. Every wait has a deadline that is generous enough for a loaded
+ * machine. Thread-safe.
  */
 public final class Await {
     /**
-     * The timeout for anything that takes a second or two on an idle machine; a shorter timeout would prove nothing.
+     * The timeout for anything that takes a second or two on an idle machine. A shorter timeout would prove nothing.
      */
     public static final Duration LONG = Duration.ofMinutes(3);
 
-    /** Polls begin a millisecond apart, for unit tests, and slow down to this, for tests that query servers. */
+    /**
+     * The longest poll interval. Polls begin one millisecond apart, which suits unit tests, and back off to this
+     * interval, which suits tests that query servers.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     private Await() {}
 
-    /** The condition was not met in time. */
+    /** Thrown when a condition is not met in time. */
     public static final class Overdue extends AssertionError {
         private static final long serialVersionUID = 1;
 
@@ -46,7 +50,7 @@ public final class Await {
         void run() throws Exception;
     }
 
-    /** Waits up to {@link #LONG}. */
+    /** Polls until the condition is true, for at most {@link #LONG}. */
     public static void until(String what, Callable<Boolean> condition) {
         until(() -> what, LONG, condition);
     }
@@ -58,7 +62,7 @@ public final class Await {
     /**
      * Polls until the condition is true. An unreachable server counts as false.
      *
-     * @param what describes the condition; evaluated only on failure
+     * @param what describes the condition, and is evaluated only on failure
      * @throws Overdue on timeout
      */
     public static void until(Supplier<String> what, Duration timeout, Callable<Boolean> condition) {
@@ -100,7 +104,7 @@ public final class Await {
         return value(what, call, any -> true);
     }
 
-    /** The result of the future. */
+    /** Waits for the future and returns its result. */
     public static <T> T result(Future<T> future) throws ExecutionException {
         try {
             return future.get(LONG.toNanos(), TimeUnit.NANOSECONDS);
@@ -128,8 +132,9 @@ public final class Await {
     }
 
     /**
-     * Fails as soon as the condition is false, at any time up to and including the end of the period. For showing that
-     * something does not happen; it always takes the whole period, so prefer simulated time.
+     * Checks that the condition stays true throughout the period, including its end. Use it to show that something does
+     * not happen. It fails as soon as the condition is false, but otherwise takes the whole period, so prefer simulated
+     * time.
      */
     public static void holds(String what, Duration period, BooleanSupplier condition) {
         long end = System.nanoTime() + period.toNanos();
@@ -158,9 +163,9 @@ public final class Await {
     }
 
     /**
-     * Retries the assertions until they pass, and reports the last failure on timeout. For conditions that hold only
-     * eventually: when the machine stalls, leaders change and peers lag. An unreachable server counts as a failed
-     * assertion; any other exception ends the wait at once.
+     * Retries the assertions until they pass, and reports the last failure on timeout. Use it for conditions that hold
+     * only eventually, because leaders change and peers lag when the machine stalls. An unreachable server counts as a
+     * failed assertion. Any other exception ends the wait immediately.
      */
     public static void passes(Assertions assertions) {
         AtomicReference<AssertionError> last = new AtomicReference<>();
@@ -180,7 +185,10 @@ public final class Await {
         pause(POLL_INTERVAL);
     }
 
-    /** Sleeps where real time is the subject: a fault lasts, a lease ages. To wait for an event, use {@link #until}. */
+    /**
+     * Sleeps for the given time. Use it only where real time must pass, for example while a fault lasts or a lease
+     * ages. To wait for an event, use {@link #until}.
+     */
     public static void pause(Duration duration) {
         try {
             Thread.sleep(duration.toMillis());

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A server process that can be killed, paused and restarted. Only its own pid is ever signalled. One thread controls
- * it; any thread may query it.
+ * it, and any thread may query it.
  */
 public final class ChildProcess implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
@@ -78,7 +78,7 @@ public final class ChildProcess implements AutoCloseable {
         }
     }
 
-    /** Sends SIGTERM and returns at once. */
+    /** Sends SIGTERM and returns immediately. */
     public void terminate() {
         Process now = process;
         if (now != null) {
@@ -104,7 +104,7 @@ public final class ChildProcess implements AutoCloseable {
         return paused;
     }
 
-    /** Whether the process exited within the timeout or was not running. */
+    /** Returns whether the process exited within the timeout or was not running. */
     public boolean exited(Duration timeout) {
         Process now = process;
         try {
@@ -116,7 +116,7 @@ public final class ChildProcess implements AutoCloseable {
     }
 
     /**
-     * Waits for the process to end by itself.
+     * Waits for the process to exit on its own.
      *
      * @throws AssertionError if the process is still running after the timeout
      */
@@ -127,7 +127,7 @@ public final class ChildProcess implements AutoCloseable {
         return started().exitValue();
     }
 
-    /** Exit codes of all finished runs, oldest first. */
+    /** Returns the exit codes of all finished runs, oldest first. */
     public List<Integer> exits() {
         return all.stream()
                 .filter(one -> !one.isAlive())

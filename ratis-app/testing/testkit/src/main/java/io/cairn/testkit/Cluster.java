@@ -12,7 +12,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Peer processes that bootstrap a cluster together. One thread controls them; any thread may query them. */
+/** Peer processes that bootstrap a cluster together. One thread controls them, and any thread may query them. */
 public final class Cluster implements AutoCloseable {
     private final List<PeerProcess> peers = new ArrayList<>();
 
@@ -44,7 +44,7 @@ public final class Cluster implements AutoCloseable {
         return joiner;
     }
 
-    /** Flags for joining the other peers at their current addresses. */
+    /** Returns the flags for joining the other peers at their current addresses. */
     public List<String> joinerFlags(PeerProcess joiner) {
         return List.of(
                 "--initial-cluster-state=existing",
@@ -54,7 +54,7 @@ public final class Cluster implements AutoCloseable {
                                 .collect(Collectors.joining(",")));
     }
 
-    /** The value of {@code --initial-cluster} that names all peers. */
+    /** Returns the value of {@code --initial-cluster} that names all peers. */
     public String initialCluster() {
         return peers.stream().map(p -> p.name() + "=" + p.peerUrl()).collect(Collectors.joining(","));
     }
@@ -88,7 +88,7 @@ public final class Cluster implements AutoCloseable {
                 .orElseThrow();
     }
 
-    /** The ready leader with the highest term, or null if no candidate reports being one. */
+    /** Returns the ready leader with the highest term, or null if no candidate reports being one. */
     private static @Nullable PeerProcess leader(List<PeerProcess> candidates) {
         PeerProcess leader = null;
         long term = 0;
@@ -128,7 +128,7 @@ public final class Cluster implements AutoCloseable {
         }
     }
 
-    /** The tail of every peer's log file. */
+    /** Returns the tail of every peer's log file. */
     public String tails() {
         return peers.stream().map(PeerProcess::tail).collect(Collectors.joining("\n"));
     }

@@ -40,7 +40,7 @@ public final class Clusters implements BeforeEachCallback, AfterEachCallback, Af
         try {
             if (context.getExecutionException().isPresent()) {
                 created.forEach(c -> System.err.println(
-                        context.getDisplayName() + " failed; the ends of its peers' logs:\n" + c.tails()));
+                        context.getDisplayName() + " failed; the last lines of its peers' logs:\n" + c.tails()));
             }
         } finally {
             closeFrom(sharedCount);

@@ -49,8 +49,8 @@ public final class EtcdClient implements AutoCloseable {
     }
 
     /**
-     * The channel, for stubs of rarely used services. Resets the backoff, so that the channel reconnects to a restarted
-     * peer immediately.
+     * Returns the channel, for stubs of rarely used services. Resets the backoff, so that the channel reconnects to a
+     * restarted peer immediately.
      */
     public Channel channel() {
         channel.resetConnectBackoff();
@@ -91,12 +91,12 @@ public final class EtcdClient implements AutoCloseable {
                 .build();
     }
 
-    /** The current revision, from a linearizable read. */
+    /** Returns the current revision, from a linearizable read. */
     public long revision() {
         return kv().range(range("any", false)).getHeader().getRevision();
     }
 
-    /** Reads a key linearizably; returns null if there is no such key. */
+    /** Reads a key linearizably. Returns null if there is no such key. */
     public @Nullable KeyValue get(String key) {
         return only(kv().range(range(key, false)));
     }
@@ -112,7 +112,7 @@ public final class EtcdClient implements AutoCloseable {
         return response.getKvsCount() == 0 ? null : response.getKvs(0);
     }
 
-    /** Linearizable read of all keys with the prefix, in pages that fit a small heap. */
+    /** Linearizably reads all keys with the prefix, in pages that fit a small heap. */
     public List<KeyValue> all(String prefix) {
         List<KeyValue> found = new ArrayList<>();
         RangeRequest.Builder page = RangeRequest.newBuilder()

@@ -36,7 +36,7 @@ public final class Etcdctl {
         this.directory = directory;
     }
 
-    /** Splits a line into words; a quoted string is one word. */
+    /** Splits a line into words. A quoted string is one word. */
     public static List<String> words(String line) {
         List<String> words = new ArrayList<>();
         Matcher word = WORD.matcher(line);
@@ -46,12 +46,12 @@ public final class Etcdctl {
         return words;
     }
 
-    /** The working directory. */
+    /** Returns the working directory. */
     public Path directory() {
         return directory;
     }
 
-    /** Starts a command that does not end by itself; the caller ends it. */
+    /** Starts a command that runs indefinitely. The caller must terminate it. */
     public Process start(List<String> arguments, Path output) throws IOException {
         return builder(arguments)
                 .redirectErrorStream(true)
@@ -60,7 +60,7 @@ public final class Etcdctl {
                 .start();
     }
 
-    /** Runs a command; fails if it does not exit in time. */
+    /** Runs a command. Fails if it does not exit in time. */
     public Run run(List<String> arguments, String input) throws IOException, InterruptedException {
         return run(arguments, input, EXIT_TIMEOUT, false);
     }

@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 
-/** All peers on one address, for users who cannot create networks. Supports no fault injection. */
+/**
+ * A network with all peers on the loopback address, for users who cannot create network namespaces. It does not support
+ * fault injection.
+ */
 public final class Loopback implements Network {
     private final List<ServerAddress> addresses = new ArrayList<>();
 

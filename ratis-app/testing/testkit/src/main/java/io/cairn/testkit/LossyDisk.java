@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * A disk that can fill up, lose power, fail and stall: an ext4 image mounted on a directory. Needs root, a loop device and
- * {@code perl}, which every Debian has. Thread-safe; operations are serialized.
+ * A disk that can fill up, lose power, fail and stall: an ext4 image mounted on a directory. Needs root, a loop device
+ * and {@code perl}, which every Debian has. Thread-safe. Operations are serialized.
  */
 public final class LossyDisk implements AutoCloseable {
     /**
@@ -40,7 +40,7 @@ public final class LossyDisk implements AutoCloseable {
         this.image = directory.resolveSibling(directory.getFileName() + ".disk");
     }
 
-    /** Whether this machine supports lossy disks. */
+    /** Returns whether this machine supports lossy disks. */
     public static boolean isSupported() {
         return SUPPORTED;
     }
@@ -48,7 +48,7 @@ public final class LossyDisk implements AutoCloseable {
     /**
      * Creates the directory and mounts an empty disk on it. The image file is placed next to the directory.
      *
-     * @param mebibytes size of the file system; the image is sparse
+     * @param mebibytes size of the file system. The image is sparse.
      */
     public static LossyDisk on(Path directory, int mebibytes) {
         LossyDisk disk = new LossyDisk(Directories.make(directory));
@@ -67,7 +67,7 @@ public final class LossyDisk implements AutoCloseable {
         Shell.run("sync -f '" + directory + "'");
     }
 
-    /** Cuts power to this disk; see {@link #cut(Collection)}. */
+    /** Cuts power to this disk. See {@link #cut(Collection)}. */
     public void cut() {
         cut(List.of(this));
     }
@@ -91,8 +91,8 @@ public final class LossyDisk implements AutoCloseable {
     }
 
     /**
-     * While set, the device fails all writes, as one that has lost its connection does. The file system survives that as
-     * long as nothing commits its journal.
+     * Sets whether the device fails all writes, like a device that has lost its connection. The file system survives
+     * the failures as long as nothing commits its journal.
      */
     public synchronized void failWrites(boolean failing) {
         Shell.run("chattr " + (failing ? "+i" : "-i") + " '" + image + "'");
@@ -131,8 +131,8 @@ public final class LossyDisk implements AutoCloseable {
     }
 
     /**
-     * Checks and remounts the disk as on a reboot; the peer must be stopped. Mounts a copy of the image, because other
-     * peers' processes may still hold the old image, which would remain in its state after the cut.
+     * Checks and remounts the disk as on a reboot. The peer must be stopped. The method mounts a copy of the image,
+     * because other peers' processes may still hold the old image, which would remain in its state after the cut.
      */
     public synchronized void powerOn() {
         if (closed) {

@@ -3,7 +3,7 @@ package io.cairn.testkit;
 import java.util.List;
 import java.util.Set;
 
-/** The network between peers, which are numbered from 1. One thread injects and heals faults; any may query it. */
+/** The network between peers, which are numbered from 1. One thread injects and heals faults, and any may query it. */
 public sealed interface Network extends AutoCloseable permits Loopback, NetworkNamespaces {
     /** The faults that a network can inject. */
     enum Capability {

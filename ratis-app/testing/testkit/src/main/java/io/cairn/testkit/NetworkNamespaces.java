@@ -7,13 +7,13 @@ import java.util.Set;
 
 /**
  * One network namespace per peer, bridged to this process, so that peers can be partitioned while clients still reach
- * all of them. Needs root and {@code ip}; filters need {@code nft}. Names include this process's pid, so that runs do
+ * all of them. Needs root and {@code ip}. Filters need {@code nft}. Names include this process's pid, so that runs do
  * not collide and a script can clean up leftovers. One thread injects and heals faults.
  */
 public final class NetworkNamespaces implements Network {
     private static final String PID = Long.toString(ProcessHandle.current().pid());
 
-    /** Private subnets; a run takes the first unused one. */
+    /** The prefix of the private subnets. A run takes the first unused one. */
     private static final String RANGE = "10.214.";
 
     private static final int RANGES = 250;
@@ -33,7 +33,7 @@ public final class NetworkNamespaces implements Network {
     private final boolean nft = Shell.tryRun("nft --version").succeeded();
     private final List<ServerAddress> addresses = new ArrayList<>();
 
-    /** @throws IllegalStateException if the namespaces cannot be created; nothing is left behind */
+    /** @throws IllegalStateException if the namespaces cannot be created. Nothing is left behind. */
     public NetworkNamespaces(int size) {
         net = freeRange();
         try {
@@ -48,7 +48,7 @@ public final class NetworkNamespaces implements Network {
         }
     }
 
-    /** Whether namespaces can be created on this machine. */
+    /** Returns whether namespaces can be created on this machine. */
     public static boolean isSupported() {
         String probe = "cc" + PID + "-probe";
         return Shell.isRoot()
@@ -112,7 +112,7 @@ public final class NetworkNamespaces implements Network {
         return List.copyOf(addresses);
     }
 
-    /** Drops packets from one peer to another; the reverse direction is unaffected. */
+    /** Drops packets from one peer to another. The reverse direction is unaffected. */
     public void silence(int from, int to) {
         filter(to, sentBy(from) + " drop");
     }
@@ -192,7 +192,9 @@ public final class NetworkNamespaces implements Network {
         return "ip netns exec " + namespace(number) + " nft delete table ip testkitway";
     }
 
-    /** An address of this process under which a proxy acts for a peer. Filters treat its packets as that peer's. */
+    /**
+     * Returns an address of this process under which a proxy acts for a peer. Filters treat its packets as that peer's.
+     */
     public String standIn(int number) {
         return net + (STAND_INS + number);
     }

@@ -24,18 +24,20 @@ public final class PeerJvm {
     private static final Path TARGET = Path.of("target").toAbsolutePath();
 
     /**
-     * Peers live for seconds: just enough heap for the default memory limit, no optimizing compiler, and no garbage collection triggered by class
-     * metadata.
+     * The JVM flags for peers that live for seconds. They give just enough heap for the default memory limit, disable
+     * the optimizing compiler, and avoid garbage collections that class metadata would trigger.
      */
     private static final List<String> JVM_FLAGS =
             List.of("-Xmx512m", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", "-XX:MetaspaceSize=96m");
 
-    /** As in the start scripts: suppresses stderr warnings about RocksDB's native library and Unsafe in Ratis. */
+    /**
+     * Suppresses the stderr warnings about RocksDB's native library and about Unsafe in Ratis, as the start scripts do.
+     */
     private static final List<String> QUIET = Runtime.version().feature() < 24
             ? List.of()
             : List.of("--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow");
 
-    /** The class path without test classes: peers do not need them, and only jars can be archived. */
+    /** The class path without test classes, because peers do not need them and only jars can be archived. */
     private static final String PATH = Stream.of(
                     System.getProperty("java.class.path").split(File.pathSeparator))
             .filter(entry -> !entry.endsWith("test-classes") && !entry.endsWith("-tests.jar"))
@@ -52,7 +54,7 @@ public final class PeerJvm {
 
     private PeerJvm() {}
 
-    /** The command line for one of the server's main classes; the caller appends the arguments. */
+    /** Returns the command line for one of the server's main classes. The caller appends the arguments. */
     public static List<String> command(String mainClass) {
         return command(ARCHIVE, mainClass);
     }
@@ -64,7 +66,7 @@ public final class PeerJvm {
                 .toList();
     }
 
-    /** Flags that enable the class archive; empty if there is none. */
+    /** Returns the flags that enable the class archive, or empty if there is none. */
     static List<String> archived() {
         return ARCHIVE;
     }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 
 /**
  * One peer in its own process, run as an operator would but from the test class path. It can be killed, stopped, paused
- * and restarted on the same addresses. One thread controls it; any thread may query it.
+ * and restarted on the same addresses. One thread controls it, and any thread may query it.
  */
 public final class PeerProcess implements AutoCloseable {
     /** The timeout for a status request, needed because a paused peer accepts the connection but never responds. */
@@ -58,7 +58,7 @@ public final class PeerProcess implements AutoCloseable {
         return name;
     }
 
-    /** The peer's data directory. */
+    /** Returns the peer's data directory. */
     public Path data() {
         return directory.resolve(name);
     }
@@ -91,7 +91,7 @@ public final class PeerProcess implements AutoCloseable {
         jvm = List.of(next);
     }
 
-    /** Whether {@link #dropPrivilege} works on this machine. */
+    /** Returns whether {@link #dropPrivilege} works on this machine. */
     public static boolean canDropPrivilege() {
         return !Shell.isRoot() || Shell.tryRun(WITHOUT_PRIVILEGE + " true").succeeded();
     }
@@ -102,7 +102,7 @@ public final class PeerProcess implements AutoCloseable {
     }
 
     /**
-     * Starts the process and returns at once.
+     * Starts the process and returns immediately.
      *
      * @param changed flags that add to or override the peer's flags for this start only
      */
@@ -143,12 +143,12 @@ public final class PeerProcess implements AutoCloseable {
         return directory.resolve(name + ".err");
     }
 
-    /** The stdout and stderr of all runs so far. */
+    /** Returns the stdout and stderr of all runs so far. */
     public String errors() {
         return text(stderr());
     }
 
-    /** The contents of the peer's log file, from all runs so far. */
+    /** Returns the contents of the peer's log file, from all runs so far. */
     public String logged() {
         return text(log());
     }
@@ -165,7 +165,7 @@ public final class PeerProcess implements AutoCloseable {
         return process.alive();
     }
 
-    /** The peer's client, which is replaced on each start. */
+    /** Returns the peer's client, which is replaced on each start. */
     public EtcdClient client() {
         return client;
     }
@@ -215,7 +215,10 @@ public final class PeerProcess implements AutoCloseable {
         return Shell.tryRun("'" + jcmd + "' " + process.pid() + " Thread.print").output();
     }
 
-    /** Waits for the process to end by itself; fails if it is still running after the timeout. */
+    /**
+     * Waits for the process to exit on its own, and returns its exit code. Fails if the process is still running after
+     * the timeout.
+     */
     public int exitCode(Duration timeout) {
         return process.exitCode(timeout);
     }
@@ -257,7 +260,7 @@ public final class PeerProcess implements AutoCloseable {
         Directories.delete(data());
     }
 
-    /** The tail of the peer's log file, for diagnosing failures. */
+    /** Returns the tail of the peer's log file, for diagnosing failures. */
     public String tail() {
         List<String> lines = logged().lines().toList();
         String log = String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
@@ -271,7 +274,10 @@ public final class PeerProcess implements AutoCloseable {
         process.close();
     }
 
-    /** The bytes that the running process has read from files and the page cache; see {@code rchar} in proc_pid_io(5). */
+    /**
+     * Returns the bytes that the running process has read from files and the page cache. See {@code rchar} in
+     * proc_pid_io(5).
+     */
     public long bytesRead() throws IOException {
         return Long.parseLong(Files.readAllLines(Path.of("/proc/" + process.pid() + "/io"))
                 .get(0)

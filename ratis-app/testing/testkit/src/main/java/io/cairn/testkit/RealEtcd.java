@@ -14,7 +14,9 @@ import java.util.stream.Stream;
 
 /** A real single-member etcd on loopback, with its own data directory. */
 public final class RealEtcd implements AutoCloseable {
-    /** The system property that names the directory of etcd and etcdctl; tests that need them are skipped without it. */
+    /**
+     * The system property that names the directory of etcd and etcdctl. Tests that need them are skipped without it.
+     */
     public static final String BIN = "cairn.etcd.bin";
 
     /**
@@ -58,12 +60,12 @@ public final class RealEtcd implements AutoCloseable {
         }
     }
 
-    /** The path of an executable in {@link #BIN}. */
+    /** Returns the path of an executable in {@link #BIN}. */
     public static Path binary(String name) {
         return Path.of(System.getProperty(BIN), name);
     }
 
-    /** The etcd of {@link #BIN}, and in the long tier each older release that Cairn imports from. */
+    /** Returns the etcd of {@link #BIN}, and in the long tier each older release that Cairn imports from. */
     public static List<Path> releases() {
         String older = System.getProperty(OLDER, "");
         Stream<String> versions = older.isEmpty() ? Stream.empty() : Stream.of("3.4", "3.5", "3.6");
@@ -85,12 +87,12 @@ public final class RealEtcd implements AutoCloseable {
         return address;
     }
 
-    /** Whether the process still runs. */
+    /** Returns whether the process still runs. */
     public boolean alive() {
         return process.alive();
     }
 
-    /** The tail of etcd's output, for diagnosing failures. */
+    /** Returns the tail of etcd's output, for diagnosing failures. */
     public String tail() {
         try {
             String all = Files.readString(output);

@@ -5,7 +5,7 @@ import java.util.List;
 /**
  * The host and ports of a peer or an etcd member.
  *
- * @param prefix command prefix that runs the peer in its own network; empty for this process's network
+ * @param prefix command prefix that runs the peer in its own network, or empty for this process's network
  * @param host the listen address
  * @param clientPort the port for the etcd API
  * @param peerPort the port for the other peers
@@ -23,7 +23,7 @@ public record ServerAddress(
         this(prefix, host, clientPort, peerPort, httpPort, false);
     }
 
-    /** An address on loopback with currently free ports. */
+    /** Returns an address on loopback with currently free ports. */
     public static ServerAddress onLoopback() {
         return new ServerAddress(List.of(), "127.0.0.1", Ports.free(), Ports.free(), Ports.free());
     }
@@ -53,7 +53,7 @@ public record ServerAddress(
         return (tls ? "https://" : "http://") + host + ":" + port;
     }
 
-    /** The flags that make a peer listen on this address. */
+    /** Returns the flags that make a peer listen on this address. */
     public List<String> flags() {
         return List.of(
                 "--listen-client-urls=" + clientUrl(),

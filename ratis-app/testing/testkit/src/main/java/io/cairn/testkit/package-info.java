@@ -1,4 +1,7 @@
-/** Real peers, real etcd and real faults for tests. Correctness checks are left to the tests. */
+/**
+ * Runs real peer processes and etcd for tests, and injects process, network and disk faults. Correctness checks are
+ * left to the tests.
+ */
 @NullMarked
 package io.cairn.testkit;
 

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * An acknowledged append or command is in its log once, whole, at the reported position and after all that was known
- * when it was sent. One with an unknown outcome is there in the same way or not at all. Nothing else is there.
+ * Checks the appends and commands of one log. An acknowledged append must be in the log exactly once and complete. It
+ * must be at the reported position, after every record that was known when it was sent. An append with an unknown
+ * outcome must either meet the same conditions or be absent. The log must contain no other records.
  */
 final class AppendCheck {
     private static final String REJECTED = "REJECTED: ";

@@ -7,7 +7,7 @@ public interface Check {
     /**
      * Returns the violations of the guarantee, if any.
      *
-     * @param evidence from a run that has ended
+     * @param evidence the evidence of a run that has ended
      */
     List<Violation> check(Evidence evidence);
 }

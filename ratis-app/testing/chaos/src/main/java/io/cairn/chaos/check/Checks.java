@@ -19,7 +19,7 @@ import java.util.List;
 public final class Checks {
     private Checks() {}
 
-    /** Every check there is. */
+    /** Returns all checks. */
     public static List<Check> all(Bounds bounds) {
         return List.of(
                 new LogCheck(),
@@ -38,7 +38,7 @@ public final class Checks {
                 new RegisterCheck(bounds.registers()));
     }
 
-    /** Checks of invariants that hold throughout a run, not just at its end. */
+    /** Returns the checks of invariants that hold throughout a run, not just at its end. */
     private static List<Check> always(Bounds bounds) {
         return List.of(
                 new AgreementCheck(),
@@ -59,7 +59,11 @@ public final class Checks {
         return check(history, bounds, all(bounds));
     }
 
-    /** @param ofLast the checks for the last timeline; earlier ones have ended, so they get all */
+    /**
+     * Checks each timeline of the history.
+     *
+     * @param ofLast the checks for the last timeline. Earlier timelines have ended, so all checks apply to them.
+     */
     private static List<Violation> check(History history, Bounds bounds, List<Check> ofLast) {
         SplitHistory split = new SplitHistory(history);
         List<Violation> found = new ArrayList<>(RestoreChecks.check(split));
@@ -79,13 +83,13 @@ public final class Checks {
     }
 
     /**
-     * The limits a run must stay within.
+     * The limits that a run must stay within.
      *
-     * @param raftLogBytes maximum size of a peer's log on disk
-     * @param recovery maximum time from healing until every peer serves requests
+     * @param raftLogBytes the maximum size of a peer's Raft log on disk
+     * @param recovery the maximum time from healing until every peer serves requests
      * @param leaseGrace how long a lease may outlive its TTL
-     * @param registers prefix of the keys that are checked individually, ignoring revision order; each has few clients
-     *     and few operations (see {@link RegisterCheck})
+     * @param registers the prefix of the keys that {@link RegisterCheck} checks individually, ignoring revision order.
+     *     Each of these keys has few clients and few operations.
      */
     public record Bounds(long raftLogBytes, Duration recovery, Duration leaseGrace, ByteString registers) {}
 }

@@ -8,8 +8,9 @@ import io.cairn.chaos.history.Invocation.Completion;
 import java.util.List;
 
 /**
- * A linearizable read issued after a compaction cannot read a compacted revision. Uncompacted revisions stay readable
- * and never cancel a watch. A revision that a client has seen is never rejected as a future revision.
+ * Checks compaction. A linearizable read issued after a compaction cannot read a compacted revision. Uncompacted
+ * revisions stay readable and never cancel a watch. A revision that a client has seen is never rejected as a future
+ * revision.
  */
 final class CompactionCheck implements Check {
     private static final String COMPACTED = "required revision has been compacted";
@@ -34,7 +35,10 @@ final class CompactionCheck implements Check {
         return findings.all();
     }
 
-    /** A watch that resumes at the reported revision skips earlier ones, so they must really be compacted. */
+    /**
+     * Checks a watch that was cancelled as compacted. Its client resumes at the reported revision and skips earlier
+     * revisions, so those must really have been compacted.
+     */
     private static void ended(WatchReceived received, Evidence evidence, Findings findings) {
         long output = received.response().getCompactRevision();
         if (output > evidence.compacted(received.at()) && output > 0) {

@@ -5,7 +5,7 @@ import io.cairn.api.etcd.Compare.CompareResult;
 import io.cairn.api.etcd.KeyValue;
 import java.util.List;
 
-/** The comparisons of a txn in the model. */
+/** Evaluates the comparisons of a txn in the model. */
 final class Compares {
     private Compares() {}
 

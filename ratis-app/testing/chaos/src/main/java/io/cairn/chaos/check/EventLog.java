@@ -15,12 +15,12 @@ import java.util.TreeMap;
 public final class EventLog {
     private final NavigableMap<Long, List<Event>> revisions = new TreeMap<>();
     private final Map<ByteString, KeyValue> state = new HashMap<>();
-    /** Previous values of the keys that the latest revision changed; null for a key that did not exist. */
+    /** Previous values of the keys that the latest revision changed, or null for a key that did not exist. */
     private final Map<ByteString, KeyValue> before = new HashMap<>();
 
     private long last;
 
-    /** The log of a store that began empty. */
+    /** Creates the event log of a store that began empty. */
     public EventLog() {
         this(List.of());
     }
@@ -66,19 +66,19 @@ public final class EventLog {
                 && event.getKv().getCreateRevision() == event.getKv().getModRevision();
     }
 
-    /** The revision's events in order; empty if there are none. */
+    /** Returns the revision's events in order, or empty if there are none. */
     public List<Event> at(long revision) {
         return revisions.getOrDefault(revision, List.of());
     }
 
-    /** The revisions in the inclusive range that have events. */
+    /** Returns the revisions in the inclusive range that have events. */
     public List<Long> between(long from, long to) {
         return from > to
                 ? List.of()
                 : List.copyOf(revisions.subMap(from, true, to, true).keySet());
     }
 
-    /** The newest revision, 0 if there is none. */
+    /** Returns the newest revision, or 0 if there is none. */
     public long last() {
         return last;
     }

@@ -10,7 +10,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** Rebuilds the log from the all-keys watches. The watch check reports any differences between them. */
+/** Rebuilds the event log from the all-keys watches. The watch check reports any differences between them. */
 final class EventLogBuilder {
     private EventLogBuilder() {}
 

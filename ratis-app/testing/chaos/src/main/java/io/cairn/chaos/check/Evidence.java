@@ -18,13 +18,13 @@ import java.util.stream.Stream;
 
 /**
  * A run's history and the data derived from it. The event log is rebuilt from the all-keys watches that every run keeps
- * on each peer from the start; the checks compare everything else with that log.
+ * on each peer from the start. The checks compare everything else with the event log.
  */
 public final class Evidence {
     /** The revision of a store that was never written to. */
     private static final long NEW = 1;
 
-    /** Nothing was ever compacted. */
+    /** The compaction revision of a store that was never compacted. */
     private static final long NEVER = -1;
 
     private final History history;
@@ -69,17 +69,17 @@ public final class Evidence {
                 .orElse(NEW);
     }
 
-    /** Whether the cluster was restored, and so began with keys and leases that this history did not create. */
+    /** Returns whether the cluster was restored, and so began with keys and leases that this history did not create. */
     boolean isRestored() {
         return !history.all(Restored.class).isEmpty();
     }
 
-    /** The keys at revision {@link #began()}. */
+    /** Returns the keys at revision {@link #began()}. */
     List<KeyValue> firstState() {
         return firstState;
     }
 
-    /** The store's first revision; lower ones belong to an earlier run or timeline. */
+    /** Returns the store's first revision. Lower revisions belong to an earlier run or timeline. */
     long began() {
         return began;
     }
@@ -104,12 +104,12 @@ public final class Evidence {
         return writers;
     }
 
-    /** The highest revision that may have been compacted by the end of the run. */
+    /** Returns the highest revision that may have been compacted by the end of the run. */
     long compacted() {
         return compacted(Long.MAX_VALUE);
     }
 
-    /** The greatest revision that may have been compacted by then. */
+    /** Returns the highest revision that may have been compacted by the given time. */
     long compacted(long by) {
         return compactions.floorEntry(by).getValue();
     }

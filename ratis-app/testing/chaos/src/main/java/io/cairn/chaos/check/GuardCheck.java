@@ -10,15 +10,15 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * A guarded append takes effect only while its lock's key exists, as the watches saw it, and together with its own key
- * or not at all.
+ * Checks fencing. A guarded append may take effect only while the key of its lock exists, according to the watches. The
+ * append and the key that it writes must take effect together or not at all.
  */
 final class GuardCheck {
     private static final ByteString KEYS = ByteString.copyFromUtf8(LogCall.KEYS);
 
     private GuardCheck() {}
 
-    /** Whether the event is of a lock or a guarded append. */
+    /** Returns whether the event belongs to a lock or to a guarded append. */
     static boolean covers(Event event) {
         return event.getKv().getKey().startsWith(KEYS);
     }
@@ -43,7 +43,10 @@ final class GuardCheck {
         return findings.all();
     }
 
-    /** Only a revision of this timeline can be judged, and only if watches delivered all before it. */
+    /**
+     * Returns whether the key was written while its lock did not exist. The result is false unless the key's revision
+     * belongs to this timeline and the watches delivered all revisions up to it.
+     */
     private static boolean wasFenced(KeyValue key, Evidence evidence) {
         long revision = key.getModRevision();
         return revision > evidence.began()

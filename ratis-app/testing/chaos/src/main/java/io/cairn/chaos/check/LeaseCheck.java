@@ -14,8 +14,9 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * No lease expires before its TTL has elapsed since the last acknowledged renewal was sent, by the clients' monotonic
- * clock. Once all faults are healed, no lease outlives its TTL for long.
+ * Checks lease expiry. A lease must not expire before its TTL has elapsed since the last acknowledged renewal was sent,
+ * measured with the clients' monotonic clock. Once all faults are healed, a lease may outlive its TTL only by a grace
+ * period.
  */
 final class LeaseCheck implements Check {
     private final Duration grace;
@@ -53,7 +54,7 @@ final class LeaseCheck implements Check {
         return seen < lease.safeUntil && seen < lease.revoked;
     }
 
-    /** The ID of the lease that the response reports as gone, or 0 if there is none. */
+    /** Returns the ID of the lease that the response reports as gone, or 0 if there is none. */
     private static long gone(Invocation operation) {
         return Responses.of(operation)
                 .map(response -> {

@@ -13,12 +13,12 @@ import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 
-/** What clients did with one lease. Times use the history's clock. */
+/** The grants, renewals and revocations of one lease. Times use the history's clock. */
 final class LeaseHistory {
     /** The lease must not end before this time, unless it is revoked. */
     long safeUntil = Long.MIN_VALUE;
 
-    /** When the last possibly applied grant or renewal returned, and the TTL. */
+    /** The time at which the last grant or renewal that may have been applied returned. */
     long renewed = Long.MIN_VALUE;
 
     long ttl;

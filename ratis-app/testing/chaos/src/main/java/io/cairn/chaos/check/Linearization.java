@@ -14,8 +14,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Searches for an order of the steps on one key in which each takes effect between its call and its return: Wing and
- * Gong's algorithm with Lowe's memoization. The worst case is exponential, so the search is bounded.
+ * Searches for an order of the steps on one key in which each takes effect between its call and its return. It uses
+ * Wing and Gong's algorithm with Lowe's memoization. The worst case is exponential, so the search is bounded.
  */
 final class Linearization {
     enum Verdict {
@@ -24,7 +24,7 @@ final class Linearization {
         UNDECIDED
     }
 
-    /** About a second's worth. Histories with few clients need a few thousand tries. */
+    /** Bounds the search to about one second. Histories with few clients need a few thousand tries. */
     private static final int TRIES_MAX = 1_000_000;
 
     private record Tried(BitSet done, Register state) {}
@@ -109,7 +109,7 @@ final class Linearization {
         return Verdict.LEGAL;
     }
 
-    /** The step that could not be placed after the longest valid prefix found. */
+    /** Returns the step that could not be placed after the longest valid prefix found. */
     RegisterStep stuck() {
         return steps.get(stuck);
     }

@@ -5,7 +5,7 @@ import io.cairn.chaos.history.Invocation;
 import java.time.Duration;
 import java.util.List;
 
-/** Once all faults are healed, every peer soon serves reads and writes again. */
+/** Checks that every peer serves requests again soon after all faults are healed. */
 final class LivenessCheck implements Check {
     private final Duration limit;
 

@@ -15,7 +15,10 @@ import java.util.NavigableMap;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The calls for one log, and what they show of it. Records that were trimmed before anyone read them are unknown. */
+/**
+ * The calls that concern one log, and the contents of the log that they reveal. Records that were trimmed before any
+ * client read them are unknown.
+ */
 final class LogHistory {
     private final List<LogCall> calls;
     private final NavigableMap<Long, Stored> records = new TreeMap<>();
@@ -23,7 +26,7 @@ final class LogHistory {
     private final Map<String, Append> appends = new HashMap<>();
     private final RisingBound next = new RisingBound();
 
-    /** @param calls at least one */
+    /** @param calls the calls that concern the log, at least one */
     LogHistory(List<LogCall> calls) {
         this.calls = List.copyOf(calls);
         for (Append append : all(Append.class)) {
@@ -39,7 +42,7 @@ final class LogHistory {
     private void add(Stored record, long seen) {
         records.putIfAbsent(record.position(), record);
         positions.putIfAbsent(record.value(), record.position());
-        // A batch is atomic, so whoever sees one of its records knows of the rest.
+        // A batch is atomic, so a reader that sees one of its records proves that the other records exist too.
         Append append = appends.get(record.value());
         int rest =
                 append == null ? 1 : append.records().size() - append.records().indexOf(record.value());
@@ -54,7 +57,7 @@ final class LogHistory {
         return calls.stream().filter(kind::isInstance).map(kind::cast).toList();
     }
 
-    /** By position, as the first reader got them. */
+    /** Returns the records in order of position, each as its first reader received it. */
     Collection<Stored> records() {
         return records.values();
     }
@@ -64,13 +67,16 @@ final class LogHistory {
         return records.get(position);
     }
 
-    /** The call that sent this record, if any did. */
+    /** Returns the call that sent this record, or null if there is none. */
     @Nullable
     Append appendOf(Stored record) {
         return appends.get(record.value());
     }
 
-    /** Where the first record is, according to the response or else to readers; 0 if neither tells. */
+    /**
+     * Returns the position of the append's first record, according to the response or else to the readers. Returns 0 if
+     * the position is unknown.
+     */
     long position(Append append) {
         if (append.ending().applied() == Applied.YES && append.ending().position() > 0) {
             return append.ending().position();
@@ -84,12 +90,12 @@ final class LogHistory {
         return 0;
     }
 
-    /** The highest next position that any client knew of before that time. */
+    /** Returns the highest next position that any client knew of before the given time. */
     long nextBefore(long time) {
         return next.before(time);
     }
 
-    /** Whether the run ended in this timeline, and read the log to its end. */
+    /** Returns whether the run ended in this timeline and read the log to its end. */
     boolean isFinal() {
         return all(Read.class).stream()
                 .anyMatch(read -> read.reader() == Reader.FINAL && read.error().isEmpty());

@@ -14,9 +14,11 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The calls that explain the logs of one timeline. A restored cluster continues the logs of its copy, so responses from
- * before that copy was taken still hold. Any other earlier write may be in the copy, or may have been retried at the
- * new cluster; and any other response says nothing about this timeline.
+ * Selects the calls that explain the logs of one timeline.
+ *
+ * <p>A restored cluster continues the logs of the copy that it was restored from, so responses from before that copy
+ * was taken remain valid. Any other earlier write has an unknown outcome, because it may be in the copy or may have
+ * been retried on the new cluster. Any other earlier response is irrelevant to this timeline.
  */
 final class LogLineage {
     private LogLineage() {}
@@ -53,7 +55,10 @@ final class LogLineage {
         return periods;
     }
 
-    /** Appends have no revisions, but one that had returned before a put was sent is in every copy that has the put. */
+    /**
+     * Returns a time such that the copy at this revision contains every append that returned earlier. Appends have no
+     * revisions, but an append that returned before a put was sent is in every copy that contains the put.
+     */
     private static long copiedUntil(List<Invocation> operations, long revision) {
         return operations.stream()
                 .filter(op -> Responses.of(op)

@@ -16,7 +16,9 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** What the clients of logs must achieve in a run. Without it, the checks would pass for lack of evidence. */
+/**
+ * The goals that the log clients must reach in a run. Without these goals, the checks could pass for lack of evidence.
+ */
 public final class LogProgress {
     private static final Map<String, Predicate<LogCall>> GOALS = new TreeMap<>();
 
@@ -51,7 +53,7 @@ public final class LogProgress {
                 read -> read.reader() == Reader.TO_END && !read.records().isEmpty());
         goal("TRIMMED", Read.class, read -> read.firstLeft() > 0);
         goal(
-                "a timer that a follower sees",
+                "a timer that a subscriber sees",
                 Read.class,
                 read -> read.reader() == Reader.FOLLOWER
                         && read.records().stream()
@@ -65,7 +67,7 @@ public final class LogProgress {
         GOALS.put(name, call -> kind.isInstance(call) && reached.test(kind.cast(call)));
     }
 
-    /** Names what no call that returned after that time has achieved. */
+    /** Returns the names of the goals that no call has reached since the given time. */
     public static List<String> missing(History history, long since) {
         List<LogCall> calls = history.all(LogCall.class).stream()
                 .filter(call -> call.returned() > since)
@@ -76,7 +78,11 @@ public final class LogProgress {
                 .toList();
     }
 
-    /** @param journal the state machine's, from its first record */
+    /**
+     * Returns whether any timer has neither fired nor been cancelled.
+     *
+     * @param journal the state machine's journal, starting at its first record
+     */
     public static boolean hasPendingTimers(List<Stored> journal) {
         return new TimerCheck(journal).hasPending();
     }

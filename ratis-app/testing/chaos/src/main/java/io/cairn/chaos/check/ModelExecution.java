@@ -63,7 +63,7 @@ final class ModelExecution implements ModelState {
         throw new IllegalArgumentException("not in the model: " + request);
     }
 
-    /** The events produced, without previous values. */
+    /** Returns the events produced, without previous values. */
     List<Event> events() {
         return events;
     }
@@ -147,7 +147,7 @@ final class ModelExecution implements ModelState {
         return List.copyOf(found.values());
     }
 
-    /** Reads in the model. */
+    /** Executes range requests in the model. */
     static final class Ranges {
         private Ranges() {}
 

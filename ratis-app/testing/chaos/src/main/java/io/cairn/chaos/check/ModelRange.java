@@ -6,7 +6,7 @@ import java.util.Comparator;
 /**
  * A request's key range, in etcd's encoding.
  *
- * @param end the exclusive end; empty for a single key, or a single zero byte for no upper bound
+ * @param end the exclusive end, or empty for a single key, or a single zero byte for no upper bound
  */
 record ModelRange(ByteString from, ByteString end) {
     static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();

@@ -5,12 +5,12 @@ import io.cairn.api.etcd.KeyValue;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** What is in the store at one moment. */
+/** The contents of the store at one point in time. */
 interface ModelState {
-    /** Null if the key is not there. */
+    /** Returns the key and its value, or null if the key does not exist. */
     @Nullable
     KeyValue get(ByteString key);
 
-    /** Ascending by key. */
+    /** Returns the keys in the range, in ascending order. */
     List<KeyValue> in(ModelRange range);
 }

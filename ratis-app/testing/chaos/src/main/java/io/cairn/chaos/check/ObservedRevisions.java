@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** When clients learned that the store had reached each revision. */
+/** Records when clients learned that the store had reached each revision. */
 final class ObservedRevisions {
     private final NavigableMap<Long, Long> revisionByTime = new TreeMap<>();
     private final NavigableMap<Long, Long> timeByRevision = new TreeMap<>();
@@ -39,13 +39,16 @@ final class ObservedRevisions {
         timeByRevision.merge(revision, time, Math::min);
     }
 
-    /** The greatest revision that anyone had seen before that time, 0 for none. */
+    /** Returns the highest revision that any client had seen before the given time, or 0 if there is none. */
     long before(long time) {
         Map.Entry<Long, Long> entry = revisionByTime.lowerEntry(time);
         return entry == null ? 0 : entry.getValue();
     }
 
-    /** When a client first saw this revision or a higher one; {@code Long.MAX_VALUE} if none did. */
+    /**
+     * Returns the time at which a client first saw this revision or a higher one, or {@code Long.MAX_VALUE} if none
+     * did.
+     */
     long first(long revision) {
         Map.Entry<Long, Long> entry = timeByRevision.ceilingEntry(revision);
         return entry == null ? Long.MAX_VALUE : entry.getValue();

@@ -17,9 +17,9 @@ final class OrderChecks {
     private OrderChecks() {}
 
     /**
-     * Revision order respects real time: an operation issued after a revision was seen is ordered after it, and no
-     * revision is seen before the operation that created it was issued. Together with the read and write checks, this
-     * amounts to strict serializability.
+     * Checks that revision order respects real time. An operation issued after a revision was seen is ordered after it,
+     * and no revision is seen before the operation that created it was issued. Together with the read and write checks,
+     * this amounts to strict serializability.
      */
     static final class RealTimeCheck implements Check {
         @Override
@@ -47,7 +47,7 @@ final class OrderChecks {
         }
     }
 
-    /** Revisions never decrease on one connection to one process, even for serializable reads. */
+    /** Checks that revisions never decrease on one connection to one process, even for serializable reads. */
     static final class ConnectionCheck implements Check {
         @Override
         public List<Violation> check(Evidence evidence) {
@@ -76,12 +76,15 @@ final class OrderChecks {
     }
 
     /**
-     * A process serves no client until it has caught up with everything clients saw before it started. So no read, even
-     * a serializable one, returns older state, and a watch from the current revision receives no older events. Only a
-     * process that cannot reach a majority may serve its own stale state.
+     * Checks that a process serves no client until it has caught up with everything that clients saw before it started.
+     * No read may return older state, not even a serializable read, and a watch from the current revision must not
+     * receive older events. Only a process that cannot reach a majority may serve its own stale state.
      */
     static final class StartCheck implements Check {
-        /** Reports only the first bad response and watch per process: a lagging one produces thousands. */
+        /**
+         * Reports only the first wrong response and watch of each process, because a lagging process produces
+         * thousands.
+         */
         @Override
         public List<Violation> check(Evidence evidence) {
             Findings findings = new Findings("start");

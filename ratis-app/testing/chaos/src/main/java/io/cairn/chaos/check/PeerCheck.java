@@ -8,13 +8,14 @@ import java.util.Map;
 import java.util.function.ToLongFunction;
 
 /**
- * A running peer's status counters never decrease, and its term does not even across restarts. Each term has at most
- * one leader, and the log stays within its size limit.
+ * Checks the status samples of peers. The counters of a running peer must never decrease, and its term must not
+ * decrease even across restarts. Each term must have at most one leader, and the Raft log must stay within its size
+ * limit.
  */
 final class PeerCheck implements Check {
     private final long raftLogBytesMax;
 
-    /** @param raftLogBytesMax maximum size of a peer's log on disk */
+    /** @param raftLogBytesMax maximum size of a peer's Raft log on disk */
     PeerCheck(long raftLogBytesMax) {
         this.raftLogBytesMax = raftLogBytesMax;
     }
@@ -60,8 +61,8 @@ final class PeerCheck implements Check {
     }
 
     /**
-     * A term in which a peer voted or accepted entries is persisted. A later process on the same directory must not
-     * start in a lower term, or it could vote twice.
+     * Checks that a peer persists a term in which it voted or accepted entries. A later process on the same data
+     * directory must not start in a lower term, or it could vote twice.
      */
     static final class KeptTerms {
         /** A recent term may not be persisted yet, if the peer has not responded to anyone in it. */

@@ -10,17 +10,18 @@ import io.cairn.client.CairnException.Applied;
 import java.util.List;
 
 /**
- * All readers get the same records, without a gap. Reads, infos and queries are linearizable. A log begins exactly
- * where its trims and its retention put its beginning.
+ * Checks the readers of one log. All readers must receive the same records, without gaps. Reads, info requests and
+ * queries must be linearizable. The first position of the log must be exactly the one that its trims and its retention
+ * produce.
  */
 final class ReaderCheck {
     private final LogHistory log;
     private final Findings findings = new Findings("readers");
 
-    /** The first position has certainly reached this. */
+    /** A lower bound of the log's first position over time. */
     private final RisingBound first = new RisingBound();
 
-    /** Trims may have moved it this far. */
+    /** The highest position to which trims may have moved the log's first position over time. */
     private final RisingBound trimmed = new RisingBound();
 
     private final RisingBound retained = new RisingBound();

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * The state of a single key.
  *
- * @param version number of puts since the key was created; 0 if it is absent
+ * @param version number of puts since the key was created, or 0 if it is absent
  * @param mod revision of the last put, used only to identify that put, not to order it
  */
 record Register(ByteString value, long version, long mod) {
@@ -27,7 +27,7 @@ record Register(ByteString value, long version, long mod) {
         return version > 0;
     }
 
-    /** A store that contains only this key. */
+    /** Returns a store that contains only this key. */
     ModelState state(ByteString key) {
         KeyValue kv = KeyValue.newBuilder()
                 .setKey(key)
@@ -50,7 +50,7 @@ record Register(ByteString value, long version, long mod) {
 
     /** One change to the key, or observation of it, by an operation. */
     interface Act {
-        /** The resulting state, or null if the action is impossible in the given state. */
+        /** Returns the resulting state, or null if the action is impossible in the given state. */
         @Nullable
         Register on(Register before);
     }
@@ -63,7 +63,11 @@ record Register(ByteString value, long version, long mod) {
         return before -> new Register(value, before.version + 1, mod);
     }
 
-    /** @param was whether the key existed */
+    /**
+     * Returns an action that deletes the key.
+     *
+     * @param was whether the key existed
+     */
     static Act delete(boolean was) {
         return before -> before.exists() == was ? ABSENT : null;
     }
@@ -74,7 +78,7 @@ record Register(ByteString value, long version, long mod) {
      * @param operation null for a lease expiry or a restore
      */
     record RegisterStep(@Nullable Invocation operation, long called, long returned, List<Register.Act> acts) {
-        /** The resulting state, or null if the step is impossible in the given state. */
+        /** Returns the resulting state, or null if the step is impossible in the given state. */
         @Nullable
         Register on(Register before) {
             Register state = before;

@@ -9,11 +9,12 @@ import java.util.Map;
 import java.util.Objects;
 
 /**
- * An independent check that does not trust revisions: the operations on each key must have an order that explains every
- * response and respects real time. The log is used only for writes whose outcome no response shows.
+ * Checks linearizability per key, without trusting revisions. The operations on each key must have an order that
+ * explains every response and respects real time. The event log is used only for writes whose outcome no response
+ * shows.
  *
- * <p>The search is fast only with few clients and operations, so a key with more is an error in the run. An undecided
- * key counts as a violation.
+ * <p>The search is fast only with few clients and operations, so a key that exceeds the limits is a bug in the
+ * workload. A key for which the search is undecided counts as a violation.
  */
 final class RegisterCheck implements Check {
     /** The search space explodes with more concurrent clients. */
@@ -23,7 +24,7 @@ final class RegisterCheck implements Check {
 
     private final ByteString prefix;
 
-    /** @param prefix the prefix of the keys to check; empty for all */
+    /** @param prefix the prefix of the keys to check, or empty for all */
     RegisterCheck(ByteString prefix) {
         this.prefix = prefix;
     }

@@ -16,8 +16,8 @@ final class ReplicationChecks {
     private ReplicationChecks() {}
 
     /**
-     * Revisions have no gaps, and on each peer still serving at the end, the all-keys watches delivered them up to the
-     * last.
+     * Checks that revisions have no gaps, and that the all-keys watches reached the last revision on each peer that
+     * still serves at the end of the run.
      */
     static final class LogCheck implements Check {
         @Override
@@ -52,8 +52,8 @@ final class ReplicationChecks {
     }
 
     /**
-     * Each revision is created by exactly one operation, and all peers report the same events for it. This also applies
-     * to unfinished runs, because a divergence is permanent.
+     * Checks that each revision is created by exactly one operation, and that all peers report the same events for it.
+     * This also applies to unfinished runs, because a divergence is permanent.
      */
     static final class AgreementCheck implements Check {
         @Override
@@ -103,7 +103,7 @@ final class ReplicationChecks {
         }
     }
 
-    /** All peers have the same history. The hashes are taken after writes and compactions have stopped. */
+    /** Checks that all peers have the same history. The hashes are taken after writes and compactions have stopped. */
     static final class HashCheck implements Check {
         @Override
         public List<Violation> check(Evidence evidence) {

@@ -12,7 +12,10 @@ import java.util.List;
 final class ResponseChecks {
     private ResponseChecks() {}
 
-    /** Every acknowledged write is logged exactly once and got the correct response; no revision is unexplained. */
+    /**
+     * Checks that every acknowledged write is in the event log exactly once and got the correct response, and that
+     * every revision has an explanation.
+     */
     static final class WriteCheck implements Check {
         @Override
         public List<Violation> check(Evidence evidence) {
@@ -34,7 +37,7 @@ final class ResponseChecks {
         }
     }
 
-    /** Reads, and writes that changed nothing, see the state at their response's revision. */
+    /** Checks that reads, and writes that changed nothing, see the state at their response's revision. */
     static final class ReadCheck implements Check {
         @Override
         public List<Violation> check(Evidence evidence) {
@@ -48,7 +51,8 @@ final class ResponseChecks {
         private static void check(Invocation operation, Message response, Evidence evidence, Findings findings) {
             long revision = Revisions.of(response);
             if (revision < evidence.began()) {
-                // From an earlier run. Only serializable reads may return it; the real-time check flags the rest.
+                // The revision is from an earlier run. Only serializable reads may return it, and the real-time check
+                // reports any other request that does.
                 return;
             } else if (revision > Math.max(evidence.began(), evidence.log().last())) {
                 findings.add("revision " + revision + " does not exist", operation);
@@ -62,7 +66,7 @@ final class ResponseChecks {
                     revision = range.getRevision();
                     request = range.toBuilder().clearRevision().build();
                 }
-                // Anything it writes would go to the next revision.
+                // Any write of this request would go to the next revision.
                 Message expected = new ModelExecution(evidence.timeline().at(revision), revision + 1).run(request);
                 if (!expected.equals(Responses.bare(response))) {
                     findings.add("at revision " + revision + " it should be " + ShortFormat.text(expected), operation);
@@ -75,7 +79,7 @@ final class ResponseChecks {
         }
     }
 
-    /** Checks each watch against the log for etcd's watch guarantees; see {@link WatchChecker}. */
+    /** Checks etcd's watch guarantees for each watch against the event log. See {@link WatchChecker}. */
     static final class WatchCheck implements Check {
         @Override
         public List<Violation> check(Evidence evidence) {

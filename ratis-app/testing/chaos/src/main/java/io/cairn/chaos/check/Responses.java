@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 final class Responses {
     private Responses() {}
 
-    /** The response, if the operation was acknowledged. */
+    /** Returns the response, if the operation was acknowledged. */
     static Optional<Message> of(Invocation operation) {
         return operation.outcome() instanceof Completion.Acknowledged done
                 ? Optional.of(done.response())
@@ -57,7 +57,7 @@ final class Responses {
         return bare.build();
     }
 
-    /** Whether the response shows that the operation created a revision. */
+    /** Returns whether the response shows that the operation created a revision. */
     static boolean changed(Message response) {
         if (response instanceof DeleteRangeResponse delete) {
             return delete.getDeleted() > 0;
@@ -73,7 +73,7 @@ final class Responses {
                 || op.hasResponseTxn() && changed(op.getResponseTxn());
     }
 
-    /** Whether this is a key-value request, which the model can execute. */
+    /** Returns whether this is a key-value request, which the model can execute. */
     static boolean isKeyValue(Message request) {
         return request instanceof RangeRequest
                 || request instanceof TxnRequest
@@ -81,7 +81,7 @@ final class Responses {
                 || request instanceof io.cairn.api.etcd.DeleteRangeRequest;
     }
 
-    /** Whether the request must take effect between its call and its response. Serializable reads need not. */
+    /** Returns whether the request must take effect between its call and its response. Serializable reads need not. */
     static boolean isLinearizable(Message request) {
         if (request instanceof RangeRequest range) {
             return !range.getSerializable();

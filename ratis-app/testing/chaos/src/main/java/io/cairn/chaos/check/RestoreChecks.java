@@ -41,7 +41,7 @@ final class RestoreChecks {
         return found;
     }
 
-    /** Every peer begins with exactly the keys that the old cluster had at the revision of the copy. */
+    /** Checks that every peer begins with exactly the keys that the old cluster had at the revision of the copy. */
     private static List<Violation> nothingIsLost(History history, Restored restored, Evidence old) {
         Findings findings = new Findings("restore");
         for (FirstState state : history.all(FirstState.class)) {
@@ -84,7 +84,10 @@ final class RestoreChecks {
         return findings.all();
     }
 
-    /** All revisions are above those of every earlier cluster, so none has two meanings and fencing tokens only rise. */
+    /**
+     * Checks that all revisions are higher than those of every earlier cluster. No revision may have two meanings, and
+     * fencing tokens must only increase.
+     */
     private static List<Violation> revisionsAreNew(History history, NavigableMap<Long, HistoryEntry> earlier) {
         Findings findings = new Findings("revisions");
         NavigableMap<Long, HistoryEntry> old = revisions(history).headMap(earlier.lastKey(), true);
@@ -119,14 +122,14 @@ final class RestoreChecks {
                                     .map(event -> event.getKv().getModRevision()))
                     .forEach(revision -> received.putIfAbsent(revision, watch));
         }
-        // A response without a header.
+        // Revision 0 stands for a response without a header.
         received.remove(0L);
         return received;
     }
 
     /**
-     * A client that continues from a revision of an earlier cluster gets a compaction error. Events, progress and
-     * silence would all let it keep what it knows of writes that were lost.
+     * Checks that a client that resumes from a revision of an earlier cluster gets a compaction error. If the client
+     * got events, a progress response or no response, it would keep cached writes that the restore has lost.
      */
     private static List<Violation> clientsRelist(History history, long highestOld) {
         Findings findings = new Findings("relist");

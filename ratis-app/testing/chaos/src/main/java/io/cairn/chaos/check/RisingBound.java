@@ -4,7 +4,7 @@ import java.util.Map;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** The highest value that was known at each time. */
+/** Tracks the highest value that was known at each point in time. */
 final class RisingBound {
     private final NavigableMap<Long, Long> byTime = new TreeMap<>();
 
@@ -18,7 +18,7 @@ final class RisingBound {
         }
     }
 
-    /** 0 if nothing was known before that time. */
+    /** Returns the highest value that was known before the given time, or 0 if there is none. */
     long before(long time) {
         Map.Entry<Long, Long> known = byTime.lowerEntry(time);
         return known == null ? 0 : known.getValue();

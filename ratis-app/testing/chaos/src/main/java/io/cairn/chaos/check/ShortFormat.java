@@ -9,7 +9,7 @@ import java.util.stream.Collectors;
 
 /** Formats events concisely. */
 final class ShortFormat {
-    /** Characters shown of a value: enough to recognize it. */
+    /** The number of characters that are shown of a value, which is enough to recognize it. */
     private static final int VALUE_MAX = 40;
 
     private ShortFormat() {}

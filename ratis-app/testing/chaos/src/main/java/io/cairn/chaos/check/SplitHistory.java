@@ -25,8 +25,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * A run's history, split into timelines: one for each cluster that served the clients. A run without a restore has
- * one. They are numbered from 0.
+ * A run's history, split into one timeline for each cluster that served the clients. A run without a restore has a
+ * single timeline. Timelines are numbered from 0.
  */
 final class SplitHistory {
     private final List<Restored> restores;
@@ -44,22 +44,22 @@ final class SplitHistory {
         return timelines.size();
     }
 
-    /** The timeline that was current at that time. */
+    /** Returns the timeline that was current at the given time. */
     int at(long time) {
         return (int) restores.stream().filter(restored -> restored.at() <= time).count();
     }
 
-    /** How a timeline other than the first began. */
+    /** Returns the restore with which a timeline began. The first timeline has none. */
     Restored restore(int timeline) {
         return restores.get(timeline - 1);
     }
 
-    /** Everything that happened in a timeline. */
+    /** Returns everything that happened in a timeline. */
     History history(int timeline) {
         return timelines.get(timeline);
     }
 
-    /** What can be checked of a timeline by itself. */
+    /** Returns the evidence for checking a timeline in isolation. */
     Evidence evidence(int timeline) {
         return evidence.get(timeline);
     }
@@ -75,7 +75,10 @@ final class SplitHistory {
         return parts.stream().map(History::of).toList();
     }
 
-    /** Responses belong to the cluster that got the request, however late they are recorded. */
+    /**
+     * Returns the time that determines the entry's timeline. A response belongs to the cluster that received the
+     * request, however late it is recorded.
+     */
     private static long time(HistoryEntry entry, Map<Long, Long> opened) {
         if (entry instanceof Invocation operation) {
             return operation.called();
@@ -106,8 +109,9 @@ final class SplitHistory {
     }
 
     /**
-     * A cluster is destroyed before watches have delivered its last revisions, so there is nothing to compare responses
-     * at those revisions with. They count as never received.
+     * Returns the part of a destroyed cluster's history that watches cover. A cluster is destroyed before watches have
+     * delivered its last revisions, so responses at those revisions cannot be verified. They are treated as if they had
+     * never been received.
      */
     private static History watchedPart(History destroyed) {
         long last = lastWatched(destroyed);
@@ -126,7 +130,7 @@ final class SplitHistory {
         return History.of(entries);
     }
 
-    /** The revision up to which watches delivered every revision. */
+    /** Returns the revision up to which watches delivered every revision. */
     private static long lastWatched(History history) {
         EventLog log = EventLogBuilder.of(List.of(), WatchHistory.all(history));
         long last = Evidence.began(history);

@@ -15,7 +15,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 
-/** What each process must have caught up with before serving clients. */
+/** Determines what each process must have caught up with before serving clients. */
 final class StartRequirements {
     /** A process tries to reach a majority for at least this long before serving without one. */
     private static final Duration POLLS_FOR = Duration.ofSeconds(5);
@@ -30,7 +30,7 @@ final class StartRequirements {
      * @param compacted revisions below this are no longer readable
      */
     record Requirement(PeerStarted started, long revision, long compacted) {
-        /** Human-readable suffix for the description of a wrong response. */
+        /** Returns a human-readable suffix for the description of a wrong response. */
         String text() {
             return ", but before this process was started clients had seen revision " + revision
                     + (compacted > 0 ? " and a compaction at " + compacted : "");
@@ -53,8 +53,8 @@ final class StartRequirements {
     }
 
     /**
-     * What the process running at the call time had to know. If a new process started just afterwards and handled the
-     * call, the result is too lenient for it.
+     * Returns the requirement for the process that was running at the time of the call. If a new process started just
+     * afterwards and handled the call, the requirement is too lenient for that process.
      */
     Optional<Requirement> of(String peer, long called) {
         return Optional.ofNullable(byTime.getOrDefault(peer, new TreeMap<>()).floorEntry(called))
@@ -71,8 +71,9 @@ final class StartRequirements {
     }
 
     /**
-     * Whether a majority served other peers' clients while this process sought one, before its first response, and no
-     * fault can have cut it off from them.
+     * Returns whether this process could have reached a majority before its first response. That is the case if a
+     * majority served the clients of other peers at the time, and no network fault can have partitioned the process
+     * from that majority.
      */
     private static boolean couldFindMajority(PeerStarted started, History history) {
         List<Invocation> operations = history.operations();

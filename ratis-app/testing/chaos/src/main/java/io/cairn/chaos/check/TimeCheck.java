@@ -6,7 +6,10 @@ import io.cairn.client.CairnException.Applied;
 import java.time.Duration;
 import java.util.List;
 
-/** The times of a log's records never decrease, and are near the clients' clock even while one peer's is wrong. */
+/**
+ * Checks that the timestamps of a log's records never decrease, and that they stay close to the clients' clock even
+ * while one peer's clock is wrong.
+ */
 final class TimeCheck {
     /** Peers compare clocks through messages, which faults delay for seconds. Clocks jump by up to an hour. */
     private static final long TOLERANCE_MILLIS = 30_000;

@@ -7,8 +7,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Replays the journal of {@link JournalMachine}: a timer fires once, not before it is due by the log's time and not
- * after it was cancelled, and by the end of a run all have fired.
+ * Checks timers by replaying the journal of {@link JournalMachine}. A timer must fire exactly once, and not before it
+ * is due according to the log's timestamps. A cancelled timer must not fire. All other timers must have fired by the
+ * end of the run.
  */
 final class TimerCheck {
     private final Findings findings = new Findings("timers");
@@ -16,7 +17,7 @@ final class TimerCheck {
     /** When each pending timer is due. */
     private final Map<String, Long> pending = new TreeMap<>();
 
-    /** Stops at the first record that nobody has read. */
+    /** Replays the journal up to the first record that no client has read. */
     TimerCheck(Iterable<Stored> journal) {
         long position = 1;
         for (Stored record : journal) {
@@ -35,7 +36,7 @@ final class TimerCheck {
         return check.findings.all();
     }
 
-    /** Empty for a record that is not of a journal. */
+    /** Returns the verb of a journal record, or an empty string for any other record. */
     static String verb(String record) {
         String[] words = record.split(" ", -1);
         return words.length > 1 ? words[1] : "";

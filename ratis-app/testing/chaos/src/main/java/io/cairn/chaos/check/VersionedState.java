@@ -12,7 +12,10 @@ import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The store's state at every revision, as versions per key. A plain map of maps, unlike anything in the server. */
+/**
+ * The store's state at every revision, kept as a list of versions per key. It is a plain map of maps, unlike any data
+ * structure of the server.
+ */
 final class VersionedState {
     private final NavigableMap<ByteString, NavigableMap<Long, Optional<KeyValue>>> keys =
             new TreeMap<>(ModelRange.ORDER);

@@ -11,14 +11,14 @@ import java.util.stream.Collectors;
  *
  * @param guarantee the name of the guarantee
  * @param what what is wrong, and where: revision, key, peer
- * @param entries the entries that contradict each other or the guarantee; empty if the problem is an omission
+ * @param entries the entries that contradict each other or the guarantee, or empty if the problem is an omission
  */
 public record Violation(String guarantee, String what, List<HistoryEntry> entries) {
     public Violation {
         entries = List.copyOf(entries);
     }
 
-    /** The description followed by the entries, one per line. */
+    /** Returns the description followed by the entries, one per line. */
     @Override
     public String toString() {
         return guarantee + ": " + what

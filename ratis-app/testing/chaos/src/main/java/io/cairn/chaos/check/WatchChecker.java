@@ -30,14 +30,14 @@ public final class WatchChecker {
 
     private boolean ended;
 
-    /** @param compacted the highest compacted revision; older previous values may be missing */
+    /** @param compacted the highest compacted revision. Older previous values may be missing. */
     public WatchChecker(EventLog truth, long compacted) {
         this(truth, at -> compacted);
     }
 
     /**
-     * @param compactedBy maps a time to the highest revision that may have been compacted by then; older previous
-     *     values may be missing
+     * @param compactedBy maps a time to the highest revision that may have been compacted by then. Older previous
+     *     values may be missing.
      */
     WatchChecker(EventLog truth, LongUnaryOperator compactedBy) {
         this.truth = truth;
@@ -74,7 +74,7 @@ public final class WatchChecker {
         return joined;
     }
 
-    /** A response is complete when its last fragment arrives. */
+    /** Returns the time at which each response was complete, which is when its last fragment arrived. */
     private static List<Long> completionTimes(Recording of) {
         return IntStream.range(0, of.responses().size())
                 .filter(i -> !of.responses().get(i).getFragment())
@@ -149,14 +149,16 @@ public final class WatchChecker {
             return;
         }
         if (revision < next) {
-            broken.add("unique: " + revision + " although all below " + next + " was delivered");
+            broken.add(
+                    "unique: revision " + revision + " arrived after all revisions below " + next + " were delivered");
             return;
         }
         expectNothing(next, revision - 1, "reliable: before " + revision);
         next = revision + 1;
         List<Event> expected = wanted(revision);
         if (received.size() != expected.size()) {
-            broken.add("atomic: of revision " + revision + " came " + received.size() + " of " + expected.size());
+            broken.add("atomic: revision " + revision + " arrived with " + received.size() + " events instead of "
+                    + expected.size());
             return;
         }
         for (int i = 0; i < received.size(); i++) {
@@ -219,7 +221,7 @@ public final class WatchChecker {
             times = List.copyOf(times);
         }
 
-        /** A recording with unknown arrival times. */
+        /** Creates a recording with unknown arrival times. */
         public Recording(WatchCreateRequest request, long from, List<WatchResponse> responses) {
             this(request, from, responses, Collections.nCopies(responses.size(), 0L));
         }

@@ -25,7 +25,7 @@ record WatchHistory(WatchOpened opened, long from, List<WatchReceived> received,
     /** The watch ID of stream-wide progress responses. */
     private static final long EVERY_WATCH = -1;
 
-    /** The watches that were created; a rejected watch carries no guarantees. */
+    /** Returns the watches that were created. Rejected watches are omitted, because no guarantees apply to them. */
     static List<WatchHistory> all(History history) {
         Map<Long, List<WatchReceived>> streams = new HashMap<>();
         for (WatchReceived received : history.all(WatchReceived.class)) {
@@ -59,7 +59,10 @@ record WatchHistory(WatchOpened opened, long from, List<WatchReceived> received,
         }
     }
 
-    /** A stream may end between two fragments; the partial response counts as undelivered. */
+    /**
+     * Removes a partial response at the end. A stream may close between two fragments, in which case the response
+     * counts as undelivered.
+     */
     private static List<WatchReceived> complete(List<WatchReceived> received, boolean closed) {
         int end = received.size();
         while (closed && end > 0 && received.get(end - 1).response().getFragment()) {
@@ -72,7 +75,7 @@ record WatchHistory(WatchOpened opened, long from, List<WatchReceived> received,
         return received.stream().map(WatchReceived::response).toList();
     }
 
-    /** Whether the watch covers all keys, unfiltered. */
+    /** Returns whether the watch covers all keys, unfiltered. */
     boolean coversAllKeys() {
         WatchCreateRequest request = opened.request();
         return request.getFiltersCount() == 0 && new ModelRange(request.getKey(), request.getRangeEnd()).isEverything();

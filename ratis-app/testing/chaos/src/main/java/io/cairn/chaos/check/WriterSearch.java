@@ -55,7 +55,8 @@ final class WriterSearch {
             }
         }
         revoked.forEach(this::revoked);
-        // Match revisions that need an operation first: a lease expiry needs none, but looks like a client's delete.
+        // First match the revisions that only an operation can explain. A lease expiry needs no operation, but it looks
+        // like a client's delete.
         List<Long> open = log.between(0, log.last()).stream()
                 .filter(r -> !writers.containsKey(r) && !log.at(r).stream().allMatch(GuardCheck::covers))
                 .sorted(Comparator.comparing(r -> ended(r) != 0))
@@ -85,7 +86,10 @@ final class WriterSearch {
         }
     }
 
-    /** A revoke response does not show whether keys were deleted, so a write claiming the revision takes priority. */
+    /**
+     * Attributes a revision to a lease revocation. The response to a revocation does not show whether keys were
+     * deleted, so a write that claims the same revision takes priority.
+     */
     private void revoked(Invocation operation) {
         long revision = Responses.of(operation).map(Revisions::of).orElseThrow();
         if (couldHaveCreated(revision, operation)) {
@@ -120,7 +124,7 @@ final class WriterSearch {
         }
     }
 
-    /** The lease whose expiry would explain the revision, or 0 if there is none. */
+    /** Returns the lease whose expiry would explain the revision, or 0 if there is none. */
     private long ended(long revision) {
         ModelState before = timeline.at(revision - 1);
         long lease = log.at(revision).stream()
@@ -146,7 +150,9 @@ final class WriterSearch {
      */
     record WriterIndex(Map<Long, Invocation> operations, Map<Long, Long> leaseExpiries, List<Violation> violations) {}
 
-    /** Maximum matching of revisions to the operations that could have created them, using augmenting paths. */
+    /**
+     * Computes a maximum matching of revisions to the operations that could have created them, using augmenting paths.
+     */
     static final class Matching {
         interface Edge {
             boolean couldHaveCreated(long revision, Invocation operation);

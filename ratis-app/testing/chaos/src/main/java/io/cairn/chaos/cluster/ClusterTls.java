@@ -31,7 +31,7 @@ import javax.net.ssl.SSLException;
 
 /**
  * Credentials for a secure cluster: a CA, a certificate shared by all peers, one for the root user, who sends all
- * recorded requests, and one for another user with the same rights. One thread modifies it; any thread may connect.
+ * recorded requests, and one for another user with the same rights. One thread modifies it, and any thread may connect.
  */
 public final class ClusterTls {
     private static final String ROOT = "root";
@@ -55,7 +55,7 @@ public final class ClusterTls {
 
     /**
      * @param directory where the peers' TLS files are written
-     * @param host one peer's address; the others have the same or neighbouring addresses
+     * @param host one peer's address. The others have the same or neighbouring addresses.
      */
     public ClusterTls(Path directory, String host) {
         this.directory = directory;
@@ -105,7 +105,7 @@ public final class ClusterTls {
         }
     }
 
-    /** The TLS flags for every peer. */
+    /** Returns the TLS flags for every peer. */
     List<String> flags() {
         String certificate = "cert-file=" + directory.resolve("peer.pem");
         String key = "key-file=" + directory.resolve("peer.key");
@@ -121,7 +121,7 @@ public final class ClusterTls {
                 "--peer-cert-allowed-cn=" + PEER);
     }
 
-    /** The flags with which the command line connects as the root user. */
+    /** Returns the flags with which the CLI connects as the root user. */
     List<String> rootFlags() {
         return List.of(
                 "--cacert=" + directory.resolve("ca.pem"),
@@ -142,7 +142,7 @@ public final class ClusterTls {
         return otherUser;
     }
 
-    /** Enables authentication: every later request needs an authorized user. */
+    /** Enables authentication, so that every later request needs an authorized user. */
     void enableUsers(PeerClient peer) {
         step(
                 peer,
@@ -172,7 +172,7 @@ public final class ClusterTls {
         void run(AuthBlockingStub auth);
     }
 
-    /** Retries until the step succeeds; an attempt that got no response may have been applied. */
+    /** Retries until the step succeeds. An attempt that got no response may have been applied. */
     private static void step(PeerClient peer, Step step) {
         Await.until("users are enabled", () -> {
             try {

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** The peers of one run. One thread controls the cluster; any thread may query it. */
+/** The peers of one run. One thread controls the cluster, and any thread may query it. */
 public final class ClusterUnderTest implements AutoCloseable {
     /** Allows for three JVMs on two cores that may have other load. */
     public static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
@@ -70,12 +70,12 @@ public final class ClusterUnderTest implements AutoCloseable {
         return new PeerUnderTest(peers.size() + retired.size() + 1, directory, address, home, jvmFlags, tls);
     }
 
-    /** The current peers, as the value of {@code --initial-cluster}. */
+    /** Returns the current peers, as the value of {@code --initial-cluster}. */
     public String initialCluster() {
         return peers.stream().map(p -> p.name() + "=" + p.peerUrl()).collect(Collectors.joining(","));
     }
 
-    /** Holds each peer's data directory, under the peer's name. */
+    /** Returns the directory that contains each peer's data directory, under the peer's name. */
     public Path directory() {
         return directory;
     }
@@ -84,7 +84,7 @@ public final class ClusterUnderTest implements AutoCloseable {
         return new CommandLine(home, tls == null ? List.of() : tls.rootFlags());
     }
 
-    /** The flag that gives the peers their state machine; absent if they have none. */
+    /** Returns the flag that configures the peers' state machine, or empty if they have none. */
     public Optional<String> stateMachineFlag() {
         return flags.stream().filter(flag -> flag.startsWith(JournalJar.FLAG)).findAny();
     }
@@ -101,12 +101,12 @@ public final class ClusterUnderTest implements AutoCloseable {
         return network;
     }
 
-    /** The peers that are members or about to join. */
+    /** Returns the peers that are members or about to join. */
     public List<PeerUnderTest> peers() {
         return List.copyOf(peers);
     }
 
-    /** The peers that were removed from the cluster. */
+    /** Returns the peers that were removed from the cluster. */
     public List<PeerUnderTest> retired() {
         return List.copyOf(retired);
     }
@@ -115,17 +115,17 @@ public final class ClusterUnderTest implements AutoCloseable {
         return peers.stream().filter(p -> p != without).toList();
     }
 
-    /** Whether its peers have run before. */
+    /** Returns whether any peer has been started before. */
     public boolean started() {
         return peers.stream().anyMatch(peer -> peer.starts() > 0);
     }
 
-    /** Present if the cluster is secure. */
+    /** Returns the TLS credentials, or empty if the cluster does not use TLS. */
     public Optional<ClusterTls> tls() {
         return Optional.ofNullable(tls);
     }
 
-    /** Starts its peers for the first time, and waits until every one is ready. */
+    /** Starts the peers for the first time, and waits until all of them are ready. */
     public void start() {
         peers.forEach(PeerUnderTest::start);
         peers.forEach(ClusterUnderTest::awaitReady);
@@ -138,7 +138,7 @@ public final class ClusterUnderTest implements AutoCloseable {
         Await.until(peer.name() + " is ready", READY_TIMEOUT, peer::ready);
     }
 
-    /** The ready leader with the highest term. */
+    /** Returns the ready leader with the highest term. */
     public Optional<PeerUnderTest> leader() {
         PeerUnderTest leader = null;
         long term = -1;
@@ -159,7 +159,10 @@ public final class ClusterUnderTest implements AutoCloseable {
         return Await.value("a peer leads", this::leader, Optional::isPresent).orElseThrow();
     }
 
-    /** Waits until all peers are ready and a failure is tolerated; only then has a wiped peer regained its vote. */
+    /**
+     * Waits until all peers are ready and the cluster tolerates a failure. Only then has a wiped peer regained its
+     * vote.
+     */
     public void awaitFaultTolerant() {
         peers.forEach(ClusterUnderTest::awaitReady);
         Await.until(
@@ -189,12 +192,12 @@ public final class ClusterUnderTest implements AutoCloseable {
         peer.flags(joining);
     }
 
-    /** Whether each peer has a disk of its own. */
+    /** Returns whether each peer has a disk of its own. */
     public boolean hasDisks() {
         return peers.stream().allMatch(peer -> peer.disk().isPresent());
     }
 
-    /** All process starts since {@link #clearProcessHistory}, including those of removed peers. */
+    /** Returns all process starts since {@link #clearProcessHistory}, including those of removed peers. */
     public List<PeerStarted> processes() {
         return Stream.concat(peers.stream(), retired.stream())
                 .flatMap(peer -> peer.started().stream())
@@ -207,7 +210,9 @@ public final class ClusterUnderTest implements AutoCloseable {
         retired.forEach(PeerUnderTest::clearProcessHistory);
     }
 
-    /** Kills all peers and deletes their data. At their next start they are the initial members of a new cluster. */
+    /**
+     * Kills all peers and deletes their data. When they next start, they become the initial members of a new cluster.
+     */
     public void destroy() {
         peers.forEach(PeerUnderTest::kill);
         peers.forEach(PeerUnderTest::wipe);

@@ -14,7 +14,7 @@ public final class CommandLine {
     private final Path script;
     private final List<String> tlsFlags;
 
-    /** A command ended with an error. */
+    /** Thrown when a command exits with an error. */
     public static final class Failed extends RuntimeException {
         private static final long serialVersionUID = 1;
 
@@ -26,8 +26,8 @@ public final class CommandLine {
     /**
      * A finding of {@code cairn doctor}.
      *
-     * @param member empty if it concerns the cluster
-     * @param rule identifies the cause; empty if the finding or the build has no such identifier
+     * @param member the member's name, or empty if the finding concerns the cluster
+     * @param rule the identifier of the cause, or empty if the finding or the build has no such identifier
      */
     public record Diagnosis(String member, String rule, String problem) {}
 
@@ -39,7 +39,7 @@ public final class CommandLine {
     /**
      * Runs a command and returns its output, including that on standard error.
      *
-     * @param command its words, such as "backup restore"
+     * @param command the words of the command, such as "backup restore"
      */
     public String run(String command, List<?> arguments) {
         String line = line(command, arguments);

@@ -20,18 +20,18 @@ public record DataChecks(ClusterUnderTest cluster) {
     /** Logged by a peer that finds different data and no majority. */
     public static final String ALARM = "raising the CORRUPT alarm";
 
-    /** Most faults last longer, so that they hit a check. */
+    /** The time between checks. Most faults last longer, so they overlap with a check. */
     private static final Duration INTERVAL = Duration.ofSeconds(2);
 
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(3);
     private static final Duration COMPLETE_TIMEOUT = Duration.ofSeconds(90);
 
-    /** False for etcd and for builds without checks. */
+    /** Returns whether the cluster supports full checks. It returns false for etcd and for builds without them. */
     public boolean isSupported() {
         return cluster.peers().stream().flatMap(peer -> peer.status().stream()).anyMatch(PeerStatusResponse::hasChecks);
     }
 
-    /** Keeps beginning checks through any peer, whatever state it is in, until the scheduler is closed. */
+    /** Starts checks repeatedly through a random peer, whatever its state, until the scheduler is closed. */
     public void repeatOn(Scheduler thread) {
         thread.every(INTERVAL, () -> {
             try {
@@ -41,7 +41,7 @@ public record DataChecks(ClusterUnderTest cluster) {
                     begin(peer);
                 }
             } catch (StatusRuntimeException duringAFault) {
-                // The next one may get through.
+                // The next attempt may succeed.
             }
         });
     }
@@ -62,7 +62,7 @@ public record DataChecks(ClusterUnderTest cluster) {
         return peer.client().admin(CALL_TIMEOUT).describeCheck(DescribeCheckRequest.getDefaultInstance());
     }
 
-    /** Begins a check and waits for its end, or for that of a later one. */
+    /** Starts a check and waits until that check or a later one has finished. */
     public DescribeCheckResponse run(PeerUnderTest through) {
         long index = Await.response("a check begins", () -> begin(through));
         return Await.value(
@@ -71,7 +71,10 @@ public record DataChecks(ClusterUnderTest cluster) {
                 check -> check.getIndex() >= index && check.getEnded());
     }
 
-    /** Runs checks until one is complete; an earlier one may find damage, or miss a peer that is repairing itself. */
+    /**
+     * Runs checks until one is complete. An incomplete check may have found corruption, or missed a peer that is
+     * repairing itself.
+     */
     public void awaitComplete() {
         StringBuilder last = new StringBuilder();
         Await.until(() -> "a full check is complete; the last one: " + last, COMPLETE_TIMEOUT, () -> {

@@ -30,7 +30,7 @@ public final class DelayedCalls implements AutoCloseable {
                 () -> Files.readAllLines(status).contains("TracerPid:\t" + tracer.pid()));
     }
 
-    /** Whether strace is installed and may attach to a peer. The first call takes two seconds. */
+    /** Returns whether strace is installed and may attach to a peer. The first call takes two seconds. */
     public static boolean isSupported() {
         return FailedSync.possible();
     }
@@ -45,7 +45,7 @@ public final class DelayedCalls implements AutoCloseable {
         return new DelayedCalls(peer, "write,pwrite64", INDEFINITELY, List.of("-P", file.toString()));
     }
 
-    /** Lets the waiting calls proceed at once. */
+    /** Stops delaying calls. The calls that are waiting proceed immediately. */
     @Override
     public void close() {
         tracer.kill();

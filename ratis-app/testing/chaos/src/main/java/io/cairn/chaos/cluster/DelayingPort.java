@@ -25,7 +25,7 @@ final class DelayingPort implements AutoCloseable {
     private static final int WAITING_MAX = 64;
     private static final int CHUNK_BYTES = 64 << 10;
 
-    /** Maximum chunks in flight per direction; a faster sender blocks, as on any slow link. */
+    /** The maximum number of chunks in flight per direction. A faster sender blocks, as on any slow link. */
     private static final int CHUNKS_MAX = 256;
 
     private static final int CONNECT_MILLIS = 2_000;
@@ -122,7 +122,7 @@ final class DelayingPort implements AutoCloseable {
         }
     }
 
-    /** Delivers chunks until the connection closes, polling for that while idle. */
+    /** Delivers chunks until the connection closes. While idle, it polls for whether the connection has closed. */
     private static void deliver(BlockingQueue<Chunk> queue, Socket to) {
         try {
             OutputStream out = to.getOutputStream();

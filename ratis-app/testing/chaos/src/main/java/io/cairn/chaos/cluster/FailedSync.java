@@ -28,7 +28,10 @@ public final class FailedSync {
         return "strace -f -qq -p " + pid + " -e trace=" + SYNCS + " -e inject=" + SYNCS + ":error=EIO:when=1 " + more;
     }
 
-    /** Whether strace is installed and may attach to a process it did not start. The first call takes two seconds. */
+    /**
+     * Returns whether strace is installed and may attach to a process it did not start. The first call takes two
+     * seconds.
+     */
     public static boolean possible() {
         return Here.POSSIBLE;
     }
@@ -45,7 +48,7 @@ public final class FailedSync {
      * Fails the process's next fsync of the file, and waits for that to happen.
      *
      * @param file a file that the process has open
-     * @return whether an fsync failed; if not, this call causes no later failure either
+     * @return whether an fsync failed. If none did, no later fsync fails because of this call.
      */
     public static boolean once(PeerUnderTest peer, Path file, Duration timeout) {
         try {
@@ -86,7 +89,7 @@ public final class FailedSync {
         return false;
     }
 
-    /** Detaches strace; the traced process continues normally. */
+    /** Detaches strace. The traced process continues normally. */
     private static void detach(Process tracer) {
         tracer.destroy();
         try {

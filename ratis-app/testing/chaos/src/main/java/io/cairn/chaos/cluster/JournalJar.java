@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/** Packages {@link JournalMachine} as a user would. Its source would cost every start of a peer a compilation. */
+/**
+ * Packages {@link JournalMachine} in a jar, as a user would. With a source file, each peer would have to compile the
+ * class at every startup.
+ */
 public final class JournalJar {
     static final String FLAG = "--state-machine=";
 

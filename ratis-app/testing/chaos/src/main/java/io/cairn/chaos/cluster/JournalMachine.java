@@ -54,7 +54,7 @@ public final class JournalMachine implements StateMachine {
         return number;
     }
 
-    /** A timer's id is the record that it appends. */
+    /** Returns the ID of the command's timer, which is also the record that the timer appends when it fires. */
     private static Bytes timer(String[] command) {
         return Bytes.utf8(command[0] + " " + FIRED + " " + command[3]);
     }

@@ -28,7 +28,7 @@ public final class LatencyProxy implements AutoCloseable {
         this.jitter = jitter;
     }
 
-    /** Delays the links between the slow peers and all others; resets their connections. Call once. */
+    /** Delays the links between the slow peers and all other peers, and resets their connections. Call it only once. */
     public void delay(List<PeerUnderTest> slow, List<PeerUnderTest> all) {
         for (PeerUnderTest from : all) {
             for (PeerUnderTest to : all) {
@@ -47,7 +47,7 @@ public final class LatencyProxy implements AutoCloseable {
         network.redirect(from, to, port.port());
     }
 
-    /** Closes all proxied connections. New ones are direct. */
+    /** Closes all proxied connections. New connections are direct. */
     @Override
     public void close() {
         network.removeRedirections();

@@ -61,7 +61,7 @@ public final class PeerClient implements AutoCloseable {
                 .build();
     }
 
-    /** For calls that no stub would make. */
+    /** Returns the channel, for calls that the generated stubs cannot make. */
     public Channel channel() {
         return channel;
     }
@@ -70,12 +70,12 @@ public final class PeerClient implements AutoCloseable {
         return KVGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** An asynchronous stub. */
+    /** Returns an asynchronous stub. */
     public KVGrpc.KVStub kvAsync(Duration timeout) {
         return KVGrpc.newStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Whether the channel is ready to send; if not, starts connecting. */
+    /** Returns whether the channel is ready to send. If it is not, starts connecting. */
     public boolean connected() {
         if (channel.getState(true) == ConnectivityState.READY) {
             return true;
@@ -104,12 +104,12 @@ public final class PeerClient implements AutoCloseable {
         return AdminGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Streams have no deadline: the caller must close them. */
+    /** Returns a stub for watches. Its streams have no deadline, so the caller must close them. */
     public WatchGrpc.WatchStub watches() {
         return WatchGrpc.newStub(channel);
     }
 
-    /** Streams that end when the peer has no leader for a while. */
+    /** Returns a stub for watches whose streams are closed when the peer has had no leader for a while. */
     public WatchGrpc.WatchStub watchesWithLeader() {
         return watches().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(REQUIRES_LEADER));
     }
@@ -118,7 +118,7 @@ public final class PeerClient implements AutoCloseable {
         return LeaseGrpc.newStub(channel);
     }
 
-    /** The peer's status. Also works for etcd, with the fields that etcd reports. */
+    /** Returns the peer's status. For etcd, only the fields that etcd reports are set. */
     public PeerStatusResponse status() {
         if (ofEtcd) {
             return EtcdStatus.of(maintenance(STATUS_TIMEOUT));
@@ -144,11 +144,16 @@ public final class PeerClient implements AutoCloseable {
         channel.shutdownNow();
     }
 
-    /** Converts an etcd member's status to a peer status, so that the harness can query its control the same way. */
+    /**
+     * Converts an etcd member's status to a peer status, so that the harness can query an etcd cluster in the same way.
+     */
     static final class EtcdStatus {
         private EtcdStatus() {}
 
-        /** etcd reports neither its log size nor its fault tolerance; the latter assumes three members and a leader. */
+        /**
+         * Returns the member's status. etcd reports neither its log size nor its fault tolerance, so the fault
+         * tolerance assumes three members and is 1 whenever there is a leader.
+         */
         static PeerStatusResponse of(MaintenanceBlockingStub member) {
             StatusResponse output = member.status(StatusRequest.getDefaultInstance());
             long self = output.getHeader().getMemberId();

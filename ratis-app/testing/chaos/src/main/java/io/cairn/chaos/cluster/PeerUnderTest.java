@@ -28,8 +28,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A peer run as an operator would: through {@code scripts/start-peer.sh}, which execs the JVM. Tracks its processes and
- * what happened to its files. One thread controls it; any thread may query it.
+ * A peer that is started as an operator would start it, through {@code scripts/start-peer.sh}, which execs the JVM.
+ * This class tracks the peer's processes and what happened to its files. One thread controls it, and any thread may
+ * query it.
  */
 public final class PeerUnderTest implements AutoCloseable {
     /** The environment variable from which the script reads extra JVM flags. */
@@ -70,8 +71,8 @@ public final class PeerUnderTest implements AutoCloseable {
     private record Start(int number, long at, long logged) {}
 
     /**
-     * @param number from 1, as in its name
-     * @param directory holds its data directory and its logs
+     * @param number the peer's number, starting at 1 as in its name
+     * @param directory the parent of its data directory and log files
      * @param home the directory that contains the scripts directory
      * @param jvmFlags JVM flags in addition to those the script sets
      * @param tls null for plaintext
@@ -98,22 +99,22 @@ public final class PeerUnderTest implements AutoCloseable {
         return name;
     }
 
-    /** The peer's number, from 1. */
+    /** Returns the peer's number, from 1. */
     public int number() {
         return number;
     }
 
-    /** Its data directory. */
+    /** Returns the peer's data directory. */
     public Path data() {
         return directory.resolve(name);
     }
 
-    /** Where other peers reach it. */
+    /** Returns the URL at which other peers reach this peer. */
     public String peerUrl() {
         return address.peerUrl();
     }
 
-    /** The connection for the harness's queries; workload clients have their own. */
+    /** Returns the connection for the harness's queries. Workload clients have their own. */
     public PeerClient client() {
         return client;
     }
@@ -123,12 +124,15 @@ public final class PeerUnderTest implements AutoCloseable {
         return new PeerClient(address, tls == null ? null : tls.root());
     }
 
-    /** The same, for a client that the peer must tell from all others, also where it tells them by user. */
+    /**
+     * Like {@link #connect}, but authenticates as another user in a secure cluster. A peer that identifies clients by
+     * user can then distinguish this client from all others.
+     */
     public PeerClient connectAsOtherUser() {
         return new PeerClient(address, tls == null ? null : tls.otherUser());
     }
 
-    /** Its host and ports. */
+    /** Returns the peer's host and ports. */
     public ServerAddress address() {
         return address;
     }
@@ -158,12 +162,12 @@ public final class PeerUnderTest implements AutoCloseable {
         }
     }
 
-    /** The peer's dedicated disk, if any. */
+    /** Returns the peer's dedicated disk, if any. */
     public Optional<LossyDisk> disk() {
         return Optional.ofNullable(disk);
     }
 
-    /** Starts the process and returns at once. */
+    /** Starts the process and returns immediately. */
     public void start() {
         start("");
     }
@@ -189,12 +193,12 @@ public final class PeerUnderTest implements AutoCloseable {
         client.reconnect();
     }
 
-    /** How many times the peer has been started. */
+    /** Returns how many times the peer has been started. */
     public int starts() {
         return starts;
     }
 
-    /** How many data directories the peer has had, including the current one. */
+    /** Returns how many data directories the peer has had, including the current one. */
     public int directories() {
         return directories;
     }
@@ -218,17 +222,17 @@ public final class PeerUnderTest implements AutoCloseable {
         peers.forEach(PeerUnderTest::kill);
     }
 
-    /** SIGTERM. */
+    /** Sends SIGTERM. */
     public void terminate() {
         process.terminate();
     }
 
-    /** SIGSTOP. */
+    /** Sends SIGSTOP. */
     public void pause() {
         process.pause();
     }
 
-    /** SIGCONT. */
+    /** Sends SIGCONT if the peer is paused. */
     public void resume() {
         process.resume();
     }
@@ -237,17 +241,17 @@ public final class PeerUnderTest implements AutoCloseable {
         return process.paused();
     }
 
-    /** The process ID; the peer must have been started. */
+    /** Returns the process ID. The peer must have been started. */
     long pid() {
         return process.pid();
     }
 
-    /** Whether the process exited within the timeout. */
+    /** Returns whether the process exited within the timeout. */
     public boolean exited(Duration timeout) {
         return process.exited(timeout);
     }
 
-    /** The exit codes of this peer's finished processes, oldest first. */
+    /** Returns the exit codes of this peer's finished processes, oldest first. */
     public List<Integer> exits() {
         List<Integer> all = process.exits();
         return IntStream.range(forgottenExits, all.size())
@@ -256,7 +260,7 @@ public final class PeerUnderTest implements AutoCloseable {
                 .toList();
     }
 
-    /** Leaves the latest exit out of {@link #exits} if it had this code. */
+    /** Excludes the latest exit from {@link #exits} if it had this exit code. */
     public void expectExit(int code) {
         List<Integer> all = process.exits();
         if (all.get(all.size() - 1) == code) {
@@ -270,7 +274,10 @@ public final class PeerUnderTest implements AutoCloseable {
         begun.clear();
     }
 
-    /** This peer's process starts, oldest first, noting which have logged that they serve without a majority. */
+    /**
+     * Returns this peer's process starts, oldest first. Each notes whether the process logged that it serves without a
+     * majority.
+     */
     List<PeerStarted> started() {
         String logged = begun.isEmpty() ? "" : logged();
         List<PeerStarted> all = new ArrayList<>();
@@ -286,12 +293,12 @@ public final class PeerUnderTest implements AutoCloseable {
         return all;
     }
 
-    /** Whether any of its processes has logged this text. */
+    /** Returns whether any of its processes has logged this text. */
     public boolean hasLogged(String text) {
         return logged().contains(text);
     }
 
-    /** The log file's contents, one character per byte. */
+    /** Returns the log file's contents, one character per byte. */
     private String logged() {
         try {
             return Files.exists(log()) ? Files.readString(log(), StandardCharsets.ISO_8859_1) : "";
@@ -300,7 +307,7 @@ public final class PeerUnderTest implements AutoCloseable {
         }
     }
 
-    /** Empty while the peer is unreachable. */
+    /** Returns the peer's status, or empty if the peer is unreachable. */
     public Optional<PeerStatusResponse> status() {
         if (!alive() || paused()) {
             return Optional.empty();
@@ -313,7 +320,7 @@ public final class PeerUnderTest implements AutoCloseable {
         }
     }
 
-    /** Whether the peer responds and has reached the revision. */
+    /** Returns whether the peer responds and has reached the revision. */
     public boolean hasApplied(long revision) {
         return status().filter(status -> status.getRevision() >= revision).isPresent();
     }
@@ -344,7 +351,10 @@ public final class PeerUnderTest implements AutoCloseable {
         }
     }
 
-    /** Stops the peer permanently: not even a fault still in progress at harness shutdown can restart it. */
+    /**
+     * Stops the peer permanently. Not even a fault that is still in progress when the harness shuts down can restart
+     * it.
+     */
     @Override
     public synchronized void close() {
         closed = true;

@@ -11,12 +11,12 @@ import java.util.Optional;
 
 /** Finds the files of a peer's Raft log. It reads only names, because a running peer is changing these files. */
 public record RaftLogDirectory(PeerUnderTest peer) {
-    /** The segment that the peer is writing; empty during a rollover. */
+    /** Returns the segment that the peer is writing, or empty during a rollover. */
     public Optional<Path> openSegment() {
         return files("log_inprogress_*").stream().findAny();
     }
 
-    /** The closed segments that have entries after this index. */
+    /** Returns the closed segments that have entries after this index. */
     public List<Path> closedSegmentsAfter(long index) {
         return files("log_[0-9]*-*[0-9]").stream()
                 .filter(segment -> lastIndex(segment) > index)
@@ -24,14 +24,16 @@ public record RaftLogDirectory(PeerUnderTest peer) {
                 .toList();
     }
 
-    /** The file in which the peer stores its commit index before it applies an entry. */
+    /** Returns the file in which the peer stores its commit index before it applies an entry. */
     public Path commitIndex() {
         return files("commit-index").stream()
                 .findAny()
                 .orElseThrow(() -> new IllegalStateException(peer.name() + " has no stored commit index"));
     }
 
-    /** The names of segments have Ratis' indexes, which begin at 0 rather than 1. */
+    /**
+     * Returns the index of the segment's last entry. Segment names use Ratis indexes, which begin at 0 rather than 1.
+     */
     private static long lastIndex(Path segment) {
         String name = segment.toString();
         return Long.parseLong(name.substring(name.lastIndexOf('-') + 1)) + 1;

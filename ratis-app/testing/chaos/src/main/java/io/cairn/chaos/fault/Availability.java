@@ -14,11 +14,13 @@ import java.util.concurrent.Callable;
 import java.util.function.Supplier;
 
 /**
- * What a cluster with a healthy majority must do during a {@link LastingFault}. From its creation on, writes and
- * linearizable reads must succeed through every voter that is not excused. Not thread-safe.
+ * Checks that a cluster with a healthy majority stays available during a {@link LastingFault}. From the creation of
+ * this object on, writes and linearizable reads must succeed through every voter that is not exempt. Not thread-safe.
  */
 final class Availability implements AutoCloseable {
-    /** The bound for a request, a handover and a diagnosis. It is also the least time that a fault lasts. */
+    /**
+     * The time limit for a request, a leadership transfer and a diagnosis. It is also the minimum duration of a fault.
+     */
     private static final Duration LIMIT = Fault.ELECTION_TIMEOUT.multipliedBy(10);
 
     private static final RangeRequest READ =
@@ -46,7 +48,7 @@ final class Availability implements AutoCloseable {
                         timeout -> peer.client().kv(timeout).range(READ)));
     }
 
-    /** Expects no more progress through this peer. */
+    /** Exempts this peer from the progress check. */
     void excuse(PeerUnderTest peer) {
         progress.excuse(peer.name());
     }
@@ -56,7 +58,7 @@ final class Availability implements AutoCloseable {
         return progress.awaitProgress();
     }
 
-    /** A peer that is no worse than the others must keep the lead. */
+    /** Checks that the leader stays in its term when it is no more impaired than the other peers. */
     void expectStableLeader(PeerUnderTest leader) {
         long before = leader.client().status().getTerm();
         Await.pause(LIMIT);
@@ -66,7 +68,7 @@ final class Availability implements AutoCloseable {
         }
     }
 
-    /** An unhealthy peer must not keep the lead. */
+    /** Checks that another peer takes over leadership from the unhealthy peer. */
     void expectOtherLeader(PeerUnderTest unhealthy) {
         expect(
                 "leadership",
@@ -77,7 +79,10 @@ final class Availability implements AutoCloseable {
                         .isPresent());
     }
 
-    /** {@code cairn doctor} must report one of the findings for the unhealthy peer, unless that has stopped itself. */
+    /**
+     * Checks that {@code cairn doctor} reports one of the given findings for the unhealthy peer. If that peer has
+     * exited, any finding about it is accepted.
+     */
     void expectDiagnosis(PeerUnderTest unhealthy, Set<String> findings) {
         List<PeerUnderTest> endpoints =
                 voters.stream().filter(peer -> peer != unhealthy).toList();
@@ -95,7 +100,10 @@ final class Availability implements AutoCloseable {
         context.log("doctor reports " + last);
     }
 
-    /** Lets the fault last for its least time, and reports the progress check's violations. Returns true if it has none. */
+    /**
+     * Waits until the fault has lasted for its minimum duration, and reports the violations of the progress check.
+     * Returns true if there are none.
+     */
     boolean finish() {
         Await.until(
                 "the fault has lasted", () -> !progress.awaitProgress() || System.nanoTime() - began > LIMIT.toNanos());

@@ -22,11 +22,11 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Flips a bit in the oldest table of a running peer. A full check must find it, and the peer must repair itself within its
- * process.
+ * Flips a bit in the oldest table of a running peer. A full check must detect the corruption, and the peer must repair
+ * its store without exiting.
  *
- * @param inRows whether to hit a block of rows, which a compaction may read first. Otherwise it hits the table's properties,
- *     which nothing but a check reads once the table is open
+ * @param inRows whether to corrupt a block of rows, which a compaction may read first. Otherwise the fault corrupts the
+ *     table's properties, which only a check reads once the table is open.
  */
 record BitRot(boolean inRows) implements Fault {
     /** The store may delete the table before anything has read it. */
@@ -37,7 +37,7 @@ record BitRot(boolean inRows) implements Fault {
     /** The first name in a table's block of properties. */
     private static final String PROPERTIES = "rocksdb.block.based.table";
 
-    /** No table has less in its first block, or in its properties. */
+    /** A lower bound on the size of a table's first block and of its properties block. */
     private static final int BLOCK_BYTES_MIN = 24;
 
     @Override
@@ -48,7 +48,7 @@ record BitRot(boolean inRows) implements Fault {
     @Override
     public void inject(FaultContext context) {
         ClusterUnderTest cluster = context.cluster();
-        // A peer repairs itself only once a day.
+        // A peer repairs itself only once per day.
         PeerUnderTest victim = context.oneOf(cluster.peers().stream()
                 .filter(peer -> !peer.hasLogged(DataChecks.REPAIR))
                 .toList());
@@ -70,7 +70,7 @@ record BitRot(boolean inRows) implements Fault {
         DataChecks checks = new DataChecks(context.cluster());
         PeerUnderTest other = context.oneOf(context.cluster().others(victim));
         for (int flips = 0; flips < FLIPS_MAX; flips++) {
-            // Makes sure that there is a table.
+            // The snapshot ensures that a table exists.
             Await.response(
                     "a snapshot",
                     () -> victim.client()
@@ -94,10 +94,13 @@ record BitRot(boolean inRows) implements Fault {
                 return false;
             }
         }
-        throw new IllegalStateException("the store deleted each damaged table before a check reached it");
+        throw new IllegalStateException("the store deleted each corrupt table before a check reached it");
     }
 
-    /** Like decay, leaves the time of modification as it is. */
+    /**
+     * Flips a bit in the oldest table and returns that table. Like real bit rot, it leaves the modification time
+     * unchanged.
+     */
     private Path flip(PeerUnderTest victim, FaultContext context) throws NoSuchFileException {
         Random random = context.random();
         try {

@@ -9,7 +9,7 @@ import io.cairn.testkit.Network;
 import java.time.Duration;
 import java.util.Set;
 
-/** The state machine's code changes under load, and then another fault follows. */
+/** Changes the state machine's code under load, and then injects another fault. */
 record ChangeCode(int changes, Fault then) implements Fault {
     /** Long enough for each build to run a few commands that the other would treat differently. */
     private static final Duration BETWEEN = Duration.ofSeconds(1);
@@ -24,8 +24,8 @@ record ChangeCode(int changes, Fault then) implements Fault {
     }
 
     /**
-     * Activates one build at random, and leaves the peers with a file of the other, which must not run when they
-     * restart.
+     * Activates the strict or the lenient build at random, and then replaces the peers' jar with the other build. The
+     * peers must not run that other build when they restart.
      */
     static void change(FaultContext context) {
         context.cluster().stateMachineFlag().ifPresent(flag -> {

@@ -18,14 +18,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Destroys all peers and starts a new cluster from a copy, as an operator would. Used once. */
+/**
+ * Destroys all peers and starts a new cluster from a copy, as an operator would. Each instance performs one restore.
+ */
 final class ClusterRestore {
     private static final Duration TIMEOUT = ClusterUnderTest.READY_TIMEOUT;
 
     /** The exit code of a peer that refuses to start. */
     private static final int REFUSED = 2;
 
-    /** As both ends of a range it stands for all keys. */
+    /** Selects all keys when it is used as both ends of a range. */
     private static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
     private final FaultContext context;
@@ -43,7 +45,10 @@ final class ClusterRestore {
         this.copy = copy;
     }
 
-    /** Returns false if the new cluster is so wrong that clients cannot go on. */
+    /**
+     * Performs the restore. Returns false if the new cluster has violated a guarantee, so that the clients cannot
+     * continue.
+     */
     boolean run(Method method) {
         // The new cluster's first revision must stay readable until every peer has been queried for it.
         clients.allowCompaction(false);
@@ -57,7 +62,7 @@ final class ClusterRestore {
             expectRefusal(mismatched);
         }
         cluster.awaitFaultTolerant();
-        // The checks go by the first state recorded, which must not be that of the member with other data.
+        // The checks rely on the first recorded state, so that state must not come from the member with different data.
         long first = cluster.others(mismatched).stream()
                 .map(this::recordFirstState)
                 .toList()
@@ -109,7 +114,10 @@ final class ClusterRestore {
         }
     }
 
-    /** The member with other data must stop by itself. Started empty, it joins the others. */
+    /**
+     * Checks that the member that was restored from different data exits, and then restarts it with an empty data
+     * directory so that it joins the others.
+     */
     private void expectRefusal(PeerUnderTest mismatched) {
         Await.until(mismatched.name() + " is refused", TIMEOUT, () -> !mismatched.alive() || mismatched.ready());
         if (mismatched.alive()) {

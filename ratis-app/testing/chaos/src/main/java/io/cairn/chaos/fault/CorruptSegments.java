@@ -15,14 +15,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A byte changes in each closed Raft log segment that a lagging follower needs from the running victim. A victim that
- * does not lead is made the leader, since no other peer reads its segments.
+ * Corrupts one byte in each closed Raft log segment that a lagging follower needs from the running victim. The victim
+ * is made the leader if necessary, because only the leader reads its segments for other peers.
  */
 record CorruptSegments() implements Impairment {
-    /** More than a peer caches, so that it has to read one of them from its disk. */
+    /** More segments than a peer caches, so that the peer has to read one of them from disk. */
     private static final int SEGMENTS_MIN = 4;
 
-    /** Segments are at most 8 MiB, and smaller with the heap of these peers. More would cause a purge. */
+    /** Segments are at most 8 MiB, and smaller with the heap size of these peers. More fills would cause a purge. */
     private static final int FILLS_MAX = 3;
 
     @Override

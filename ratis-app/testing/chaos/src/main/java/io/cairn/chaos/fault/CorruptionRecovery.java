@@ -16,9 +16,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Treats a peer with damaged files as an operator would: lets it try to start, and wipes it if it refuses. */
+/**
+ * Handles a peer with corrupt files as an operator would. It lets the peer try to start, and wipes the peer if startup
+ * fails.
+ */
 final class CorruptionRecovery {
-    /** The second start mimics a supervisor: a damaged table may have been dropped or refetched by then. */
+    /** The second start mimics a supervisor. A corrupt table may have been dropped or fetched again by then. */
     private static final int STARTS = 2;
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
@@ -31,7 +34,7 @@ final class CorruptionRecovery {
 
     private CorruptionRecovery() {}
 
-    /** The peer's non-empty files. The peer must be stopped or paused, or files may vanish during the scan. */
+    /** Returns the peer's non-empty files. The peer must be stopped or paused, or files may vanish during the scan. */
     static List<Path> files(PeerUnderTest peer, BitFlip.Where where) {
         try (Stream<Path> all = Files.walk(peer.data())) {
             return all.filter(where::holds)
@@ -47,14 +50,14 @@ final class CorruptionRecovery {
     static void recover(FaultContext context, PeerUnderTest victim) {
         for (int start = 1; start <= STARTS; start++) {
             if (becomesReady(victim) && readsAll(victim)) {
-                context.log(victim.name() + " runs in spite of the damage");
+                context.log(victim.name() + " is running despite the corruption");
                 return;
             }
             if (victim.alive()) {
                 context.log(victim.name() + " is running but not ready");
                 victim.kill();
             }
-            context.log(victim.name() + " refused its files; exit codes so far: " + victim.exits());
+            context.log(victim.name() + " failed to start from its files; exit codes so far: " + victim.exits());
             if (start < STARTS) {
                 victim.start();
             }

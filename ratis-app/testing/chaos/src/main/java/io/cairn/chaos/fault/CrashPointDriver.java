@@ -14,7 +14,7 @@ final class CrashPointDriver {
     private static final Duration BACKUP_TIMEOUT = Duration.ofSeconds(10);
     private static final Duration BETWEEN = Duration.ofMillis(300);
 
-    /** Gives up after this many fills, whether or not the peer will need a snapshot. */
+    /** The maximum number of times that the Raft log is filled, whether or not the victim needs a snapshot by then. */
     private static final int FILLS_MAX = 4;
 
     private CrashPointDriver() {}
@@ -56,7 +56,9 @@ final class CrashPointDriver {
         }
     }
 
-    /** Fills and purges the other peers' logs until they no longer have the entries that the stopped victim needs. */
+    /**
+     * Fills and purges the other peers' Raft logs until they no longer have the entries that the stopped victim needs.
+     */
     static void leaveBehind(FaultContext context, PeerUnderTest victim) {
         List<PeerUnderTest> others = context.cluster().others(victim);
         long known =

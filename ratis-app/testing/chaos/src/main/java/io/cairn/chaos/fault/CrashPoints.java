@@ -30,10 +30,13 @@ record CrashPoints(List<Step> steps, boolean power) implements Fault {
 
     private static final int STEPS = 2;
 
-    /** About the number of hits in a second or two. */
+    /** About the number of times that a frequent crash point is hit in a second or two. */
     private static final int TIMES_MAX = 50;
 
-    /** Not every crash point is reached in every run; missing one is not a violation. */
+    /**
+     * How long to wait for the crash. Not every crash point is reached in every run, and missing one is not a
+     * violation.
+     */
     private static final Duration REACHED_TIMEOUT = Duration.ofSeconds(20);
 
     /** @param among the triggers whose crash points may be chosen */

@@ -18,14 +18,14 @@ public enum CrashTrigger {
     BACKUP,
     /** The peer bootstraps or joins a cluster, which a fault in a running cluster cannot trigger. */
     BOOTSTRAP,
-    /** Its log is filled, snapshotted and purged. */
+    /** The peer's Raft log is filled, and the peer takes a snapshot and purges it. */
     SNAPSHOT,
     /** The peer starts after the others have purged the entries it needs. */
     INSTALL,
     /** The point is in the restore command, not in a peer. */
     RESTORE;
 
-    /** Snapshots are taken and sent, and the log behind them is dropped. */
+    /** The triggers that make peers take and send snapshots and purge the Raft log. */
     static final Set<CrashTrigger> SNAPSHOTS = EnumSet.of(SNAPSHOT, INSTALL);
 
     static final Set<CrashTrigger> OTHERS = EnumSet.of(NONE, ELECTION, LEADING, BACKUP);

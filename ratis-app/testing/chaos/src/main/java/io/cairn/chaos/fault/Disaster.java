@@ -7,11 +7,11 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * All peers are destroyed and a new cluster is restored at their addresses, once or twice, while the same clients keep
- * sending requests.
+ * Destroys all peers and restores a new cluster at their addresses, once or twice, while the same clients keep sending
+ * requests.
  */
 record Disaster(List<Restore> restores) implements Fault {
-    /** What the new cluster is made from. */
+    /** The data from which the new cluster is restored. */
     enum Source {
         NEWEST_BACKUP,
         /** The first backup of the run, although there is a newer one. */
@@ -20,15 +20,15 @@ record Disaster(List<Restore> restores) implements Fault {
         SNAPSHOT_FILE,
         /** A follower's data directory, through {@code cairn recover commit}. */
         SURVIVOR,
-        /** Whatever the previous restore used, with no backup in between. */
+        /** The same source as in the previous restore, with no backup in between. */
         SAME_AGAIN
     }
 
-    /** How the data directories are made. */
+    /** How the data directories are created. */
     enum Method {
         ALL_AT_ONCE,
         MEMBER_BY_MEMBER,
-        /** Member by member, but one of them from a different backup. */
+        /** Member by member, with one member restored from a different backup. */
         MIXED
     }
 
@@ -48,7 +48,7 @@ record Disaster(List<Restore> restores) implements Fault {
         restores.add(draw(
                 random, List.of(Source.NEWEST_BACKUP, Source.OLDER_BACKUP, Source.SNAPSHOT_FILE, Source.SURVIVOR)));
         if (random.nextInt(2) == 0) {
-            // Going back to earlier data is what makes revisions repeat, so it is drawn most often.
+            // Restoring earlier data is what could make revisions repeat, so it is chosen most often.
             Source again = random.nextBoolean() ? Source.SAME_AGAIN : Source.OLDER_BACKUP;
             restores.add(draw(random, random.nextBoolean() ? List.of(again) : List.of(Source.values())));
         }

@@ -12,13 +12,17 @@ import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One peer silently drops a write, and must be found and repaired without help. The write adds a role: a key would be read
- * by the workload in the second before the peer stops.
+ * Makes one peer silently drop a write. The cluster must detect the divergence and repair the peer automatically. The
+ * dropped write adds a role rather than a key, because the workload would read a key in the second before the peer
+ * stops.
  */
 record DropWrite(Target target) implements Fault {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(12);
 
-    /** Two seconds are promised; the rest is for a busy machine. The log of the run has the time. */
+    /**
+     * Cairn promises detection within two seconds, and the rest is a margin for a busy machine. The run's log records
+     * the actual time.
+     */
     private static final Duration FOUND_TIMEOUT = Duration.ofSeconds(10);
 
     @Override

@@ -10,17 +10,20 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** The victim needs a snapshot, which takes minutes over its link. Meanwhile it answers heartbeats but takes no entries. */
+/**
+ * The victim needs a snapshot, which takes minutes to transfer over its link. In the meantime, it responds to
+ * heartbeats but accepts no entries.
+ */
 record EndlessTransfer() implements Impairment {
     /** A log that makes the snapshot large. Unlike keys, it creates no revisions that the history would have to explain. */
     private static final String BALLAST = "ballast";
 
     private static final int RECORD_BYTES = 512 << 10;
 
-    /** Together more than a segment of the Raft log, so that the entries which the victim needs can be purged. */
+    /** Together, the records exceed one Raft log segment, so that the entries that the victim needs can be purged. */
     private static final int RECORDS = 18;
 
-    /** The ballast takes two and a half minutes at this rate. */
+    /** The ballast takes two and a half minutes to transfer at this rate. */
     private static final int KILOBITS_PER_SECOND = 512;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

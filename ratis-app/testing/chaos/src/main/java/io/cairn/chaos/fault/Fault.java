@@ -5,7 +5,7 @@ import io.cairn.testkit.Network;
 import java.time.Duration;
 import java.util.Set;
 
-/** A fault whose random parameters are already chosen; its string form lists them. */
+/** A fault whose random parameters are already chosen. Its string form lists them. */
 public sealed interface Fault
         permits BitRot,
                 ChangeCode,
@@ -28,58 +28,68 @@ public sealed interface Fault
     /** The peers' default, set explicitly because reproducing a run depends on it. */
     Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
-    /** The network capabilities that the fault requires. */
+    /** Returns the network capabilities that the fault requires. */
     default Set<Network.Capability> requiredCapabilities() {
         return Set.of();
     }
 
-    /** Whether the tools that it needs are on this machine. */
+    /** Returns whether this machine has the tools that the fault needs. */
     default boolean isSupported() {
         return true;
     }
 
-    /** The minimum number of peers required. */
+    /** Returns the minimum number of peers required. */
     default int peers() {
         return PEERS;
     }
 
-    /** Whether the cluster must be secure. */
+    /** Returns whether the cluster must be secure. */
     default boolean needsTls() {
         return false;
     }
 
-    /** Whether peers must keep several segments of the Raft log. Otherwise they purge it as often as possible. */
+    /**
+     * Returns whether peers must keep several segments of the Raft log. Otherwise they purge it as often as possible.
+     */
     default boolean needsLongRaftLog() {
         return false;
     }
 
     /**
-     * Such a fault needs large keys to read, and a healthy cluster: otherwise the quiet client could fail for other
-     * reasons.
+     * Returns whether the fault is a hostile client. Such a fault needs large keys to read. It also needs a healthy
+     * cluster, because the quiet client could otherwise fail for unrelated reasons.
      */
     default boolean isHostileClient() {
         return false;
     }
 
-    /** Such a fault replaces the cluster. It needs a healthy one to take its backups from. */
+    /**
+     * Returns whether the fault replaces the cluster. Such a fault needs a healthy cluster to take its backups from.
+     */
     default boolean isDisaster() {
         return false;
     }
 
-    /** Such a fault checks progress while it lasts. It takes as long as two others, so it has a run to itself. */
+    /**
+     * Returns whether the fault checks progress while it lasts. Such a fault takes as long as two other faults, so it
+     * is the only fault of its run.
+     */
     default boolean isLasting() {
         return false;
     }
 
-    /** Peers see a corrected clock only seconds later, so a second such fault would leave most clocks wrong. */
+    /**
+     * Returns whether the fault changes a peer's clock. Peers see a corrected clock only seconds later, so a second
+     * fault of this kind would leave most clocks wrong.
+     */
     default boolean isClockJump() {
         return false;
     }
 
-    /** Called before the first peer starts. */
+    /** Prepares the cluster for the fault. It is called before the first peer starts. */
     default void prepare(FaultContext context) {}
 
-    /** Whether the fault can be injected into a running cluster that was not prepared for it. */
+    /** Returns whether the fault can be injected into a running cluster that was not prepared for it. */
     default boolean canInject(ClusterUnderTest running) {
         return true;
     }
@@ -88,8 +98,8 @@ public sealed interface Fault
     void inject(FaultContext context);
 
     /**
-     * Whether a peer may lose its data. A second loss before it recovers would destroy the majority, which no cluster
-     * survives.
+     * Returns whether a peer may lose its data in this fault. A second loss before it recovers would destroy the
+     * majority, which no cluster survives.
      */
     default boolean mayLoseData() {
         return false;

@@ -13,12 +13,12 @@ import java.util.function.Supplier;
 /**
  * The context in which faults are injected.
  *
- * @param clients supplies the running clients; not available before the first peer starts
+ * @param clients supplies the running clients, which are not available before the first peer starts
  * @param random makes the choices that were left open when a fault was created
  * @param log receives progress messages, one line each
  * @param marks receives the names of the crash points reached, for counting
  * @param allowedExits receives the peers that are allowed to exit on their own
- * @param violations receives what a fault itself finds wrong, as "guarantee: details"
+ * @param violations receives the violations that a fault detects itself, as "guarantee: details"
  */
 public record FaultContext(
         ClusterUnderTest cluster,
@@ -28,7 +28,7 @@ public record FaultContext(
         Consumer<String> marks,
         Consumer<PeerUnderTest> allowedExits,
         Consumer<String> violations) {
-    /** The peers that currently match the target; never empty. */
+    /** Returns the peers that currently match the target. The list is never empty. */
     List<PeerUnderTest> peers(Target target) {
         return switch (target) {
             case ALL -> cluster.peers();
@@ -58,7 +58,7 @@ public record FaultContext(
         cluster.peers().forEach(PeerUnderTest::giveDisk);
     }
 
-    /** Allows the peer to exit on its own from now on, because its files or disk are about to be damaged. */
+    /** Allows the peer to exit on its own from now on, because its files or disk are about to be corrupted. */
     void allowExit(PeerUnderTest victim) {
         allowedExits.accept(victim);
     }

@@ -47,7 +47,10 @@ import java.util.function.Function;
 public final class Faults {
     private static final Map<String, Function<Random, Fault>> KINDS = new LinkedHashMap<>();
 
-    /** The faults that break a stream of batches or entries, or change its leader. */
+    /**
+     * The faults that also have a "far-" variant, with latency between all peers. They interrupt a stream of batches or
+     * entries, or change the leader.
+     */
     private static final List<String> ALSO_FAR = List.of(
             "kill-leader",
             "resets",
@@ -60,13 +63,16 @@ public final class Faults {
             "one-way",
             "cut-install");
 
-    /** The faults that make a peer run old commands again, or get them from a snapshot. */
+    /**
+     * The faults that also have a "code-" variant, in which they follow a change of the state machine's code. They make
+     * a peer replay old commands, or receive their results in a snapshot.
+     */
     private static final List<String> AFTER_CHANGES_OF_CODE =
             List.of("kill-all", "power-loss-all", "wipe", "purge-install");
 
     private static final List<Victim> ONE_PEER = List.of(LEADER, FOLLOWER, LEARNER);
 
-    /** For an impairment that is most dangerous if it hits every peer. */
+    /** The victims to choose from for an impairment that is most dangerous when it affects every peer. */
     private static final List<Victim> MOSTLY_ALL = List.of(ALL, ALL, ALL, ALL, LEADER, FOLLOWER, LEARNER);
 
     static {
@@ -144,7 +150,7 @@ public final class Faults {
         return List.copyOf(KINDS.keySet());
     }
 
-    /** Whether this kind of fault {@link Fault#isLasting lasts}. */
+    /** Returns whether this kind of fault {@link Fault#isLasting lasts}. */
     public static boolean isLasting(String name) {
         return make(name, new Random(0)).isLasting();
     }
@@ -175,7 +181,7 @@ public final class Faults {
         return random.nextBoolean() ? Target.LEADER : Target.ANY;
     }
 
-    /** One long stall or many short ones. */
+    /** Returns either one long disk stall or many short ones. */
     private static Fault stalls(Random random) {
         return random.nextBoolean()
                 ? new DiskStalls(leaderOrAny(random), 1, millis(random, 1_000, 4_000))

@@ -12,12 +12,12 @@ import java.nio.file.StandardCopyOption;
 import java.time.Duration;
 import java.util.List;
 
-/** Damage to a peer's files. */
+/** A fault that corrupts or deletes a peer's files. */
 sealed interface FileFault extends Fault {
 
     /** Flips one bit in a stopped peer's file. The corruption must be detected, and never served or replicated. */
     record BitFlip(Where where) implements FileFault {
-        /** Which files to corrupt. Only the used part of a log file is targeted. */
+        /** Which files to corrupt. Only the used part of a Raft log segment is targeted. */
         enum Where {
             LOG,
             TABLE,
@@ -72,9 +72,9 @@ sealed interface FileFault extends Fault {
 
     /**
      * A peer starts with one file missing or replaced by an older version, as after a careless copy. Some cases are
-     * undetectable; a healthy majority compensates for them.
+     * undetectable, but a healthy majority compensates for them.
      *
-     * @param age the age of the restored version; zero deletes the file
+     * @param age the age of the older version, or zero to delete the file
      */
     record LostFile(Duration age) implements FileFault {
         @Override
@@ -115,7 +115,7 @@ sealed interface FileFault extends Fault {
                 victim.kill();
                 Files.createDirectories(file.getParent());
                 Files.copy(old, file, StandardCopyOption.REPLACE_EXISTING);
-                context.log(file + " is as it was " + age.toMillis() + " ms ago");
+                context.log(file + " was replaced with its version from " + age.toMillis() + " ms ago");
             } finally {
                 Files.delete(old);
             }
@@ -127,7 +127,7 @@ sealed interface FileFault extends Fault {
         }
     }
 
-    /** Appends a partially written entry to a killed peer's log. */
+    /** Appends a partially written entry to a killed peer's Raft log. */
     record TornEntry(int bytes) implements FileFault {
         @Override
         public boolean mayLoseData() {
@@ -156,7 +156,7 @@ sealed interface FileFault extends Fault {
             CorruptionRecovery.recover(context, victim);
         }
 
-        /** The file's length in bytes, excluding the preallocated zeros at its end. */
+        /** Returns the file's length in bytes, excluding the preallocated zeros at its end. */
         static long used(Path file) {
             try {
                 byte[] all = Files.readAllBytes(file);

@@ -6,7 +6,10 @@ import io.cairn.chaos.hostile.Attacker;
 import io.cairn.chaos.hostile.QuietClient;
 import java.time.Duration;
 
-/** A client tries to exhaust one peer. No peer may stop, and that peer must serve a quiet client meanwhile. */
+/**
+ * A client tries to exhaust the resources of one peer. No peer may stop, and the attacked peer must keep serving a
+ * quiet client.
+ */
 record HostileClient(Attack attack, Target target, Duration duration) implements Fault {
     @Override
     public boolean isHostileClient() {

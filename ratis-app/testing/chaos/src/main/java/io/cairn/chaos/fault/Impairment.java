@@ -10,7 +10,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Consumer;
 
-/** What is wrong with the victims of a {@link LastingFault}. It knows neither their role nor what is checked. */
+/**
+ * The defect that the victims of a {@link LastingFault} suffer from. An impairment is independent of the victims' role
+ * and of what is checked.
+ */
 sealed interface Impairment
         permits CorruptSegments,
                 EndlessTransfer,
@@ -21,12 +24,12 @@ sealed interface Impairment
                 Impairment.StuckApply,
                 Impairment.ThinLink,
                 TornPages {
-    /** What an impairment needs, apart from the network's capabilities. */
+    /** A prerequisite of an impairment, other than a network capability. */
     enum Need {
-        /** A disk of its own for each peer. */
+        /** A dedicated disk for each peer. */
         DISKS,
         STRACE,
-        /** A new cluster, whose peers take snapshots as seldom as by default. */
+        /** A new cluster whose peers use the default snapshot thresholds. */
         LONG_RAFT_LOG
     }
 
@@ -39,15 +42,16 @@ sealed interface Impairment
     }
 
     /**
-     * The findings of {@code cairn doctor} that name this impairment; any one of them is enough. Empty if a peer must
-     * overcome it without help, and so counts as healthy.
+     * Returns the findings of {@code cairn doctor} that identify this impairment. Any one of them is enough. The set is
+     * empty if a peer must recover automatically and therefore counts as healthy.
      */
     Set<String> findings();
 
     /**
-     * Impairs the victims and returns while the impairment lasts.
+     * Impairs the victims, and returns while the impairment is still in effect.
      *
-     * @param repairs receives the steps that end it, each as soon as it is needed; they run in reverse order
+     * @param repairs receives each step that undoes the impairment, as soon as that step becomes necessary. The steps
+     *     run in reverse order.
      */
     void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs);
 
@@ -73,7 +77,7 @@ sealed interface Impairment
         }
     }
 
-    /** Every sync takes this much longer. */
+    /** Every sync takes longer by the given delay. */
     record SlowDisk(Duration delay) implements Impairment {
         @Override
         public Set<Need> needs() {
@@ -134,7 +138,7 @@ sealed interface Impairment
         }
     }
 
-    /** The link to the other peers carries less than the cluster writes. Clients are not limited. */
+    /** The link to the other peers has less bandwidth than the cluster's write rate. Client traffic is not limited. */
     record ThinLink(int kilobitsPerSecond) implements Impairment {
         @Override
         public Set<Network.Capability> capabilities() {
@@ -153,7 +157,10 @@ sealed interface Impairment
         }
     }
 
-    /** The link to the other peers silently drops large packets, as with a wrong MTU. Heartbeats fit; most entries do not. */
+    /**
+     * The link to the other peers silently drops large packets, as with a wrong MTU. Heartbeats get through, but most
+     * entries do not.
+     */
     record SmallFrames(int bytesMax) implements Impairment {
         @Override
         public Set<Network.Capability> capabilities() {

@@ -12,17 +12,17 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A fault that lasts until the cluster has shown that it serves in spite of it. It combines three independent choices:
- * what is wrong, with whom, and what an operator does meanwhile. {@link Availability} says what must hold.
+ * A fault that lasts until the cluster has shown that it keeps serving requests. It combines three independent choices:
+ * the impairment, the victim, and the operator's actions during the fault. {@link Availability} checks the guarantees.
  */
 record LastingFault(Impairment impairment, Victim role, List<OperatorStep> changes) implements Fault {
-    /** Who is impaired. */
+    /** The peers that are impaired. */
     enum Victim {
         LEADER,
         FOLLOWER,
         /** A learner that is added for this fault. */
         LEARNER,
-        /** All peers alike. The changes treat the leader as the victim. */
+        /** All peers equally. The operator's steps treat the leader as the victim. */
         ALL
     }
 

@@ -12,15 +12,18 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.concurrent.Future;
 
-/** Grows the log without changing the store, using txns with a large write in the branch that is never taken. */
+/** Grows the Raft log without changing the store, using txns with a large write in the branch that is never taken. */
 final class LogFiller {
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
     private static final int BYTES_EACH = 1 << 20;
 
-    /** Slightly more than one log segment, so that the previous segment can be purged. */
+    /** Slightly more than one Raft log segment, so that the previous segment can be purged. */
     private static final int PER_LOG_FILE = 9;
 
-    /** Several pages of a disk and several packets, and ten of these a second are more than a thin link carries. */
+    /**
+     * A write of this size spans several disk pages and several packets. Ten such writes per second exceed the
+     * bandwidth of a thin link.
+     */
     private static final int PAGES_BYTES = 16 << 10;
 
     private static final TxnRequest REQUEST = request(BYTES_EACH);
@@ -55,7 +58,7 @@ final class LogFiller {
                 .txn(PAGES);
     }
 
-    /** Best effort: stops at the first failed request. */
+    /** Writes enough to fill one Raft log segment. It stops at the first failed request. */
     static void fillOneLogFile(FaultContext context, PeerUnderTest through) {
         for (int i = 0; i < PER_LOG_FILE; i++) {
             try {

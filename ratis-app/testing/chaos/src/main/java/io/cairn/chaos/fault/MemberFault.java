@@ -41,7 +41,7 @@ sealed interface MemberFault extends Fault {
                                 MoveLeaderRequest.newBuilder().setTargetID(id).build());
                 context.log(leader.name() + " transferred leadership to " + next.name());
             } catch (StatusRuntimeException e) {
-                // A transfer is not guaranteed to succeed; the cluster only has to keep working.
+                // A transfer is not guaranteed to succeed. The cluster only has to keep working.
                 context.log(leader.name() + " did not transfer leadership to " + next.name() + ": " + e.getMessage());
             }
         }
@@ -101,7 +101,7 @@ sealed interface MemberFault extends Fault {
         }
     }
 
-    /** Restarts a peer with an empty disk; it rejoins automatically as a new member. */
+    /** Restarts a peer with an empty disk. It rejoins automatically as a new member. */
     record Wipe(Target target, Duration down) implements MemberFault {
         @Override
         public boolean mayLoseData() {

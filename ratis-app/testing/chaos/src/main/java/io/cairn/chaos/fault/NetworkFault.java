@@ -14,7 +14,7 @@ import java.util.Set;
 /** A fault of the network between peers. */
 sealed interface NetworkFault extends Fault {
 
-    /** A partition that silently drops packets between peers; clients still reach every peer. */
+    /** A partition that silently drops packets between peers. Clients still reach every peer. */
     record Partition(Target target, Shape shape, Duration length) implements NetworkFault {
         /** The shape of the partition, from the victim's point of view. */
         enum Shape {
@@ -24,11 +24,11 @@ sealed interface NetworkFault extends Fault {
             DEAF,
             /** Can receive, but not send. */
             MUTE,
-            /** Cannot send to one other peer; all other links work. */
+            /** Cannot send to one other peer. All other links work. */
             ONE_WAY,
             /** The other peers are partitioned from each other. */
             BRIDGE,
-            /** Five peers form a ring and reach only their two neighbours, so each sees a different majority. */
+            /** Five peers form a ring and reach only their two neighbours, so each peer sees a different majority. */
             RING
         }
 
@@ -114,15 +114,18 @@ sealed interface NetworkFault extends Fault {
     }
 
     /**
-     * Another fault, and the recovery from it, while all peers are far apart. It then hits several batches and entries in
-     * flight.
+     * Injects another fault, and waits for recovery, while there is high latency between all peers. The fault then
+     * affects several batches and entries that are in flight.
      *
      * @param each the delay in one direction
      * @param jitter the maximum deviation from the delay, up or down
-     * @param fault one that needs no preparation and loses no data
+     * @param fault a fault that needs no preparation and loses no data
      */
     record Far(Duration each, Duration jitter, Fault fault) implements NetworkFault {
-        /** For the peers to reconnect and adapt to the distance, and at the end to work at it again. */
+        /**
+         * The time for the peers to reconnect and adapt to the latency before the fault, and to serve traffic at that
+         * latency after it.
+         */
         private static final Duration TRAFFIC = Duration.ofSeconds(2);
 
         @Override
@@ -145,7 +148,7 @@ sealed interface NetworkFault extends Fault {
         }
     }
 
-    /** Packets between peers get lost. */
+    /** Drops a percentage of the packets between peers. */
     record Loss(int percent, Duration length) implements NetworkFault {
         @Override
         public Set<Network.Capability> requiredCapabilities() {

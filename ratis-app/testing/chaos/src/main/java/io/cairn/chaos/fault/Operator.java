@@ -25,11 +25,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * An operator who changes the membership without regard to a fault, and relies on the cluster to refuse what is unsafe.
+ * An operator who changes the membership without regard to a fault, and relies on the cluster to reject unsafe changes.
  * Each change is requested once. Not thread-safe.
  */
 final class Operator {
-    /** A new peer may be fetching its snapshot from the victim. The change is then requested while it still joins. */
+    /**
+     * How long to wait for a new peer to join. The peer may be fetching its snapshot from the victim, in which case the
+     * change is requested while it is still joining.
+     */
     private static final Duration JOIN_TIMEOUT = Duration.ofSeconds(10);
 
     private final FaultContext context;
@@ -49,7 +52,7 @@ final class Operator {
         UNKNOWN
     }
 
-    /** All peers must be healthy voters. */
+    /** Creates an operator. All peers must be healthy voters. */
     Operator(FaultContext context) {
         this.context = context;
         this.cluster = context.cluster();
@@ -57,7 +60,7 @@ final class Operator {
         initialMembers.forEach(peer -> ids.put(peer, MemberOperations.id(peer)));
     }
 
-    /** The peers that were voters at the beginning. */
+    /** Returns the peers that were voters at the beginning. */
     List<PeerUnderTest> initialMembers() {
         return initialMembers;
     }
@@ -72,7 +75,7 @@ final class Operator {
         return learner;
     }
 
-    /** Requests a change, and logs the answer. Returns false if the victim may no longer be a member. */
+    /** Requests a change, and logs the response. Returns false if the victim may no longer be a member. */
     boolean request(OperatorStep change, PeerUnderTest victim, PeerUnderTest healthy) {
         switch (change) {
             case REMOVE_VICTIM -> remove(victim);
@@ -87,7 +90,7 @@ final class Operator {
         return !leaving.contains(victim);
     }
 
-    /** Once the fault is over, returns to as many voters as there were, without learners. */
+    /** Restores the original number of voters and removes all learners. Call it after the fault has ended. */
     void restoreSize() {
         cluster.peers().stream()
                 .filter(peer -> !peer.alive() && !leaving.contains(peer))
@@ -105,12 +108,12 @@ final class Operator {
         leaving.forEach(peer -> MemberOperations.remove(context, peer));
     }
 
-    /** Instead of {@link #restoreSize}, if the cluster has failed: a removed peer is right to exit. */
+    /** Allows the removed peers to exit. Call it instead of {@link #restoreSize} if the cluster has failed. */
     void giveUp() {
         leaving.forEach(context::allowExit);
     }
 
-    /** The first peer that was added, which may have been promoted since, or else a new learner. */
+    /** Returns the oldest added peer, which may have been promoted since. If there is none, adds a new learner. */
     private Optional<PeerUnderTest> learnerOtherThan(PeerUnderTest other) {
         return added.stream()
                 .filter(peer -> peer != other && !leaving.contains(peer))
@@ -207,7 +210,10 @@ final class Operator {
         }
     }
 
-    /** etcd's API also uses UNAVAILABLE for a change that would endanger the quorum. */
+    /**
+     * Returns whether the status means that the change was rejected. etcd's API also uses UNAVAILABLE for a change that
+     * would endanger the quorum.
+     */
     private static boolean isRefusal(Status status) {
         return switch (status.getCode()) {
             case FAILED_PRECONDITION, NOT_FOUND, INVALID_ARGUMENT -> true;

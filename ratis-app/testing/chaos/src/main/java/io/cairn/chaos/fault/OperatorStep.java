@@ -8,34 +8,34 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * What an {@link Operator} asks for during a {@link LastingFault}. "Healthy" is one voter other than the victim, the
- * same for all changes of a fault.
+ * A change that an {@link Operator} requests during a {@link LastingFault}. "Healthy" refers to one voter other than
+ * the victim, which is the same for all changes of a fault.
  */
 enum OperatorStep {
     REMOVE_VICTIM,
     REMOVE_HEALTHY,
-    /** By a new learner. */
+    /** Replaces the victim with a new learner. */
     REPLACE_VICTIM,
-    /** By the victim if that is a learner, otherwise by a new learner. */
+    /** Replaces the healthy voter with the victim if the victim is a learner, and otherwise with a new learner. */
     REPLACE_HEALTHY,
     TRANSFER_TO_VICTIM,
     TRANSFER_TO_HEALTHY,
-    /** Of the victim if that is a learner, otherwise of a new learner. */
+    /** Promotes the victim if it is a learner, and otherwise promotes a new learner. */
     PROMOTE,
-    /** Of a new voter. */
+    /** Adds a new voter. */
     ADD;
 
-    /** A refusal takes no time, so one fault can meet several changes. */
+    /** The number of changes per fault. A rejection takes no time, so there is time for several changes. */
     private static final int PER_FAULT = 4;
 
-    /** Some different changes, in random order. */
+    /** Returns a few distinct changes in random order. */
     static List<OperatorStep> draw(Random random) {
         List<OperatorStep> all = new ArrayList<>(List.of(values()));
         Collections.shuffle(all, random);
         return List.copyOf(all.subList(0, PER_FAULT));
     }
 
-    /** The peer that stops serving if this change is accepted. */
+    /** Returns the peer that stops serving if this change is accepted. */
     Optional<PeerUnderTest> removed(PeerUnderTest victim, PeerUnderTest healthy) {
         return switch (this) {
             case REMOVE_VICTIM, REPLACE_VICTIM -> Optional.of(victim);

@@ -16,7 +16,7 @@ import java.util.Optional;
 /** A process fault: a kill, pause, restart or clock jump. */
 sealed interface ProcessFault extends Fault {
 
-    /** SIGKILL, and after a while a new process on the same data. */
+    /** Sends SIGKILL, and after a while starts a new process on the same data. */
     record Kill(Target target, Duration down) implements ProcessFault {
         @Override
         public void inject(FaultContext context) {
@@ -28,7 +28,7 @@ sealed interface ProcessFault extends Fault {
         }
     }
 
-    /** SIGSTOP, then SIGCONT after a while. The peer resumes unaware that it was paused. */
+    /** Sends SIGSTOP, and then SIGCONT after a while. The peer resumes unaware that it was paused. */
     record Pause(Target target, Duration length) implements ProcessFault {
         @Override
         public void inject(FaultContext context) {
@@ -40,7 +40,7 @@ sealed interface ProcessFault extends Fault {
         }
     }
 
-    /** SIGTERM and a new process, for one peer or for one after the other, as in an upgrade. */
+    /** Sends SIGTERM and starts a new process, for one peer or for each peer in sequence, as in an upgrade. */
     record RollingRestart(Target target) implements ProcessFault {
         /** A clean stop hands over leadership and takes a snapshot. */
         private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(40);

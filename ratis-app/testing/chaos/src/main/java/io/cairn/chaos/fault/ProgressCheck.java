@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Checks progress while a fault lasts: it keeps sending requests through each healthy peer, and each request must
- * succeed within a limit, retries included. One thread controls it.
+ * Checks progress while a fault lasts. It keeps sending requests through each healthy peer, and each request must
+ * succeed within a time limit, including retries. One thread controls it.
  */
 final class ProgressCheck implements AutoCloseable {
     /** Keeps the check's own load small. */
@@ -34,7 +34,7 @@ final class ProgressCheck implements AutoCloseable {
         this.limit = limit;
     }
 
-    /** Begins to send these requests in turn, on a thread of their own. */
+    /** Starts sending these requests round-robin, on a dedicated thread. */
     void watch(String peer, List<Request> requests) {
         Probe probe = new Probe(peer, requests);
         probes.put(peer, probe);
@@ -43,7 +43,7 @@ final class ProgressCheck implements AutoCloseable {
         thread.start();
     }
 
-    /** Expects nothing more of a peer, because it is about to be stopped or removed. */
+    /** Exempts a peer from the check, because it is about to be stopped or removed. */
     void excuse(String peer) {
         probes.remove(peer);
     }
@@ -57,12 +57,12 @@ final class ProgressCheck implements AutoCloseable {
         return violations.isEmpty();
     }
 
-    /** At most one line for each peer. */
+    /** Returns the violations, at most one line for each peer. */
     List<String> violations() {
         return List.copyOf(violations);
     }
 
-    /** The longest time that a successful request took. */
+    /** Returns the longest time that a successful request took. */
     Duration longestWait() {
         return Duration.ofNanos(longestNanos.get());
     }
@@ -76,7 +76,7 @@ final class ProgressCheck implements AutoCloseable {
         private final String peer;
         private final List<Request> requests;
 
-        /** When the latest round began in which all requests succeeded. */
+        /** The start time of the latest round in which all requests succeeded. */
         private volatile long servedSince = System.nanoTime();
 
         Probe(String peer, List<Request> requests) {

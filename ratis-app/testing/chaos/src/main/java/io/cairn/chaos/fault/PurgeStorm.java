@@ -11,8 +11,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Fills, snapshots and purges the log several times, either with all peers present or with one absent, which can then
- * catch up only from a snapshot.
+ * Fills the Raft log, takes snapshots and purges the Raft log several times. One peer may be absent in the meantime,
+ * and can then catch up only from a snapshot.
  */
 record PurgeStorm(int rounds, Absent absent) implements Fault {
     /** How one peer is kept away in the meantime. */
@@ -20,7 +20,7 @@ record PurgeStorm(int rounds, Absent absent) implements Fault {
         NONE,
         /** The peer is down, and installs the snapshot at startup. */
         DOWN,
-        /** The peer is isolated from the others; its clients and watches stay connected through the install. */
+        /** The peer is isolated from the others. Its clients and watches stay connected through the install. */
         CUT_OFF
     }
 

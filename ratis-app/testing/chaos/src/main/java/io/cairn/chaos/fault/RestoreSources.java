@@ -31,15 +31,18 @@ final class RestoreSources {
     private final Path directory;
     private final List<Copy> saved = new ArrayList<>();
 
-    /** A snapshot file does not name its cluster, so backups from before and after its restore look unrelated. */
+    /**
+     * Whether all backups share a lineage. A snapshot file does not identify its cluster, so backups from before and
+     * after a restore from such a file look unrelated.
+     */
     private boolean lineageKnown = true;
 
     /**
      * A backup, a snapshot file or a surviving directory. It holds the state at one revision, which may be known only
      * within bounds.
      *
-     * @param command the words of the command that makes data directories from it
-     * @param taken a time at which the cluster that it is a copy of was running
+     * @param command the words of the command that creates data directories from the copy
+     * @param taken a time at which the source cluster was running
      */
     record Copy(String command, Path path, long taken, long revisionMin, long revisionMax) {
         boolean isSurvivor() {
@@ -64,7 +67,7 @@ final class RestoreSources {
                 long revision = output.get("revision").getAsLong();
                 return Optional.of(backup(Path.of(output.get("path").getAsString()), revision, revision));
             } catch (CommandLine.Failed e) {
-                // A peer declines if compactions keep overtaking its snapshots.
+                // A peer rejects the backup if compactions keep overtaking its snapshots.
                 context.log("retrying: " + e.getMessage());
                 return Optional.empty();
             }
@@ -85,14 +88,15 @@ final class RestoreSources {
         return saved.get(0);
     }
 
-    /** Any saved backup but this one. */
+    /** Returns a random saved backup other than the given one. */
     Copy otherThan(Copy copy) {
         List<Copy> others = saved.stream().filter(other -> !other.equals(copy)).toList();
         return others.get(context.random().nextInt(others.size()));
     }
 
     /**
-     * What an operator gives the command: for the newest backup only the location, so that the command must find it.
+     * Returns the path that an operator would pass to the restore command. For the newest backup, this is only the
+     * backup location, so that the command has to find the backup.
      */
     Path argument(Copy copy) {
         boolean newest = !saved.isEmpty() && copy.equals(saved.get(saved.size() - 1));
@@ -117,8 +121,9 @@ final class RestoreSources {
     }
 
     /**
-     * Kills a follower and copies its directory. A recovery keeps entries that were never committed, and no client can
-     * tell what they should be; so this is repeated unless the leader goes on to commit all that the follower has.
+     * Kills a follower and copies its data directory. A recovery keeps entries that were never committed, and no client
+     * can know what those entries should contain. The attempt is therefore repeated unless the leader subsequently
+     * commits all entries that the follower has.
      */
     Copy survivor() {
         return take("a follower's directory survives", () -> {
@@ -145,7 +150,10 @@ final class RestoreSources {
         });
     }
 
-    /** Retries until there is a copy, then lets clients write more, so that the next copy differs and some is lost. */
+    /**
+     * Retries until it has a copy, and then lets the clients write more. The next copy therefore differs, and a restore
+     * loses some writes.
+     */
     private Copy take(String what, Callable<Optional<Copy>> attempt) {
         Copy copy = Await.value(what, attempt, Optional::isPresent).orElseThrow();
         context.log(what + ": " + copy);

@@ -10,11 +10,11 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A single fsync of one peer's log fails. The next would succeed, but the first one's data may be lost, so the peer
- * must exit rather than retry.
+ * A single fsync of one peer's Raft log fails. The next would succeed, but the first one's data may be lost, so the
+ * peer must exit rather than retry.
  */
 record SyncError(Target target) implements Fault {
-    /** The timeout per attempt; by then the peer may be writing to another log segment. */
+    /** The timeout per attempt. After this time, the peer may be writing to another Raft log segment. */
     private static final Duration EACH = Duration.ofSeconds(5);
 
     private static final Duration SYNCS_TIMEOUT = Duration.ofSeconds(60);

@@ -24,14 +24,14 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * The victims lose power while they sync large entries, and their disks have stored the pages in any order. The pages
- * that were not synced are found by comparing the open segment before and after a real loss of unsynced data, so this
- * cannot damage anything that a peer has acknowledged.
+ * The victims lose power while they sync large entries, and their disks have stored the pages in arbitrary order. The
+ * unsynced pages are found by comparing the open segment before and after a real loss of unsynced data. The fault
+ * therefore cannot corrupt anything that a peer has acknowledged.
  *
  * @param pageBytes the unit that the disks write atomically
  */
 record TornPages(int pageBytes) implements Impairment {
-    /** So long that a peer is nearly always in the middle of a sync. */
+    /** Long enough that a peer is nearly always in the middle of a sync. */
     private static final Duration SYNC_DELAY = Duration.ofMillis(800);
 
     /** Long enough for a few syncs, after which every entry holds large writes. */
@@ -74,7 +74,7 @@ record TornPages(int pageBytes) implements Impairment {
         }
     }
 
-    /** What the killed processes have written stays in the page cache. */
+    /** Kills the victims in the middle of a sync. The data that they have written stays in the page cache. */
     private static void killDuringSyncs(FaultContext context, List<PeerUnderTest> victims) {
         PeerUnderTest leader = context.cluster().awaitLeader();
         List<DelayedCalls> delays = new ArrayList<>();
@@ -110,9 +110,9 @@ record TornPages(int pageBytes) implements Impairment {
     }
 
     /**
-     * Copies most of the pages that differ from {@code written} to {@code stored}.
+     * Copies most of the differing pages from {@code written} to {@code stored}.
      *
-     * @return the offsets of the others; at least one, unless no page differs
+     * @return the offsets of the pages that were not copied. There is at least one, unless no page differs.
      */
     List<Integer> storeAllButSome(byte[] written, byte[] stored, Random random) {
         List<Integer> pages = unsyncedPages(written, stored);

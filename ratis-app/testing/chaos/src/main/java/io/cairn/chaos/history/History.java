@@ -13,7 +13,7 @@ public record History(List<HistoryEntry> entries) {
         return new History(List.copyOf(entries));
     }
 
-    /** The entries of one kind, in order. */
+    /** Returns the entries of one kind, in order. */
     public <F extends HistoryEntry> List<F> all(Class<F> kind) {
         return entries.stream().filter(kind::isInstance).map(kind::cast).toList();
     }

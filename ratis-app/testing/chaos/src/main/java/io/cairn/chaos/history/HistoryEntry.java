@@ -36,13 +36,13 @@ public sealed interface HistoryEntry
      *
      * @param source describes the copy: a backup, a snapshot file or a surviving directory
      * @param taken a time in the timeline that the copy was taken from
-     * @param revisionMin the copy holds the state at this revision or a later one
-     * @param revisionMax and at this one or an earlier one
+     * @param revisionMin the lowest revision whose state the copy may hold
+     * @param revisionMax the highest revision whose state the copy may hold
      */
     record Restored(String source, long taken, long revisionMin, long revisionMax, long at) implements HistoryEntry {}
 
     /**
-     * What a peer of a restored cluster began with.
+     * The initial state of a peer of a restored cluster.
      *
      * @param revision the oldest revision that the peer has
      * @param keys all keys at that revision
@@ -57,13 +57,13 @@ public sealed interface HistoryEntry
      * @param detail the parameters needed to reproduce it
      * @param network whether it disturbs the links between peers
      * @param began the start time
-     * @param ended the end time; equal to began for an instantaneous fault
+     * @param ended the end time, which equals {@code began} for an instantaneous fault.
      */
     record InjectedFault(String kind, String target, String detail, boolean network, long began, long ended)
             implements HistoryEntry {}
 
     /**
-     * All faults have been healed; liveness is measured from this moment.
+     * All faults have been healed. Liveness is measured from this point in time.
      *
      * @param peers names of the peers that should now serve, excluding removed ones
      */
@@ -84,14 +84,14 @@ public sealed interface HistoryEntry
     record PeerStarted(String peer, int start, boolean alone, long at) implements HistoryEntry {}
 
     /**
-     * A peer's status at one moment. A peer is polled again only after it responds, so samples are in order.
+     * A peer's status at one point in time. A peer is polled again only after it responds, so samples are in order.
      *
      * @param peer the peer's name
      * @param start the process's sequence number, from 1. Revision and applied may decrease only between processes,
      *     because entries that were applied but not persisted are reapplied
-     * @param directory the data directory's sequence number, from 1; a peer that loses one forgets its term and vote
+     * @param directory the data directory's sequence number, from 1. A peer that loses one forgets its term and vote.
      * @param leads whether the peer claims to be the term's leader
-     * @param index the peer's commit index; later entries may still be truncated
+     * @param index the peer's commit index. Later entries may still be truncated.
      * @param raftLogBytes the size of the log directory on disk, or -1 if not measured
      * @param at when the response arrived
      */
@@ -113,7 +113,7 @@ public sealed interface HistoryEntry
      *
      * @param peer the peer's name
      * @param revision the last revision that the hash covers
-     * @param compacted the highest compacted revision at the time, or -1 if none; compaction also affects the hash
+     * @param compacted the highest compacted revision at the time, or -1 if none. Compaction also affects the hash.
      */
     record PeerHash(String peer, long revision, long compacted, long hash, long at) implements HistoryEntry {}
 
@@ -121,10 +121,10 @@ public sealed interface HistoryEntry
      * A watch was requested. Its responses follow as {@link WatchReceived} entries with the same stream and watch ID.
      *
      * @param stream identifies the gRPC stream within the run
-     * @param watch the watch ID on the stream; chosen by the client, so that it is known in advance
+     * @param watch the watch ID on the stream, which the client chooses so that it is known in advance
      * @param watcher identifies the watcher, which opens a new stream each time it resumes
      * @param peer the target peer's name
-     * @param request the request as sent; a resuming watcher continues at its start revision
+     * @param request the request as sent. A resuming watcher continues at its start revision.
      */
     record WatchOpened(long stream, long watch, int watcher, String peer, WatchCreateRequest request, long at)
             implements HistoryEntry {}
@@ -138,7 +138,7 @@ public sealed interface HistoryEntry
     record WatchReceived(long stream, WatchResponse response, long at) implements HistoryEntry {}
 
     /**
-     * A watch stream ended; no responses follow. If the history lacks this entry for a stream, its client waited to the
+     * A watch stream ended. No responses follow. If the history lacks this entry for a stream, its client waited to the
      * end, so the stream must have delivered everything up to the run's last revision.
      *
      * @param stream as in {@link WatchOpened}

@@ -32,12 +32,15 @@ final class HistoryJson {
                 .collect(Collectors.toMap(HistoryJson::name, Function.identity()));
     }
 
-    /** The records that a value of this type can be. */
+    /** Returns the record classes that a value of this type can have. */
     static Stream<Class<?>> kinds(Class<?> type) {
         return type.isSealed() ? Stream.of(type.getPermittedSubclasses()).flatMap(HistoryJson::kinds) : Stream.of(type);
     }
 
-    /** Kept history files call a {@link HistoryEntry.WatchReceived} by its former name. */
+    /**
+     * Returns the name of a record class in JSON. Saved history files use the former name of
+     * {@link HistoryEntry.WatchReceived}.
+     */
     private static String name(Class<?> kind) {
         return kind == HistoryEntry.WatchReceived.class ? "WatchTold" : kind.getSimpleName();
     }

@@ -5,11 +5,15 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Writes entries to a file, one JSON line each. Thread-safe; lines are never interleaved. */
+/** Writes entries to a file, one JSON line each. Thread-safe. Lines are never interleaved. */
 public final class HistoryWriter implements AutoCloseable {
     private final BufferedWriter lines;
 
-    /** @throws IOException if the file cannot be created; one that exists is replaced */
+    /**
+     * Creates the file, replacing any existing file.
+     *
+     * @throws IOException if the file cannot be created
+     */
     public HistoryWriter(Path file) throws IOException {
         lines = Files.newBufferedWriter(file);
     }

@@ -7,8 +7,8 @@ import com.google.protobuf.Message;
  *
  * @param id unique within the run
  * @param client the issuing client, which runs one operation at a time
- * @param connection identifies one client's connection to one peer process within the run; serializable reads are
- *     monotonic only within a connection
+ * @param connection identifies one client's connection to one peer process within the run. Serializable reads are
+ *     monotonic only within a connection.
  * @param peer the target peer's name
  * @param request the etcd request, as sent
  * @param called the time just before it was sent

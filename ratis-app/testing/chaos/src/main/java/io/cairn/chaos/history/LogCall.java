@@ -4,11 +4,15 @@ import io.cairn.client.CairnException.Applied;
 import java.util.List;
 
 /**
- * A call of the Java client, with its retries, that concerns a log. The state machine keeps a journal of its commands
- * and timers, so a command counts as an append to that log, and a query as asking for its end.
+ * A call of the Java client that concerns a log, including its retries. The state machine keeps a journal of its
+ * commands and timers. A command therefore counts as an append to the journal, and a query counts as a request for the
+ * journal's next position.
  */
 public sealed interface LogCall extends HistoryEntry {
-    /** Begins the keys that these calls write: locks, which have leases, and the keys that go with guarded appends. */
+    /**
+     * The prefix of the keys that these calls write. These are the locks, which have leases, and the keys that
+     * accompany guarded appends.
+     */
     String KEYS = "logs/";
 
     String log();
@@ -18,9 +22,11 @@ public sealed interface LogCall extends HistoryEntry {
     long returned();
 
     /**
-     * @param records no other call has one of them
+     * An append or a command.
+     *
+     * @param records the records, which no other call uses
      * @param expected the position that was required, or 0
-     * @param calledMillis the correct time of the call, since the epoch
+     * @param calledMillis the correct wall-clock time of the call, in milliseconds since the epoch
      */
     record Append(
             String log,
@@ -40,11 +46,14 @@ public sealed interface LogCall extends HistoryEntry {
         /** How the records were sent. */
         public enum Way {
             SINGLE,
-            /** Without waiting for the previous one, so that the client batches them. */
+            /** Sent without waiting for the previous append, so that the client batches them. */
             QUEUED,
             BATCH,
             AT_POSITION,
-            /** Under a lock's guard, with a key that is named as the record and holds the lock's key. */
+            /**
+             * Sent under a lock's guard, together with a put. The put's key equals the record, and its value is the
+             * lock's key.
+             */
             GUARDED,
             COMMAND,
             /** A command without a session or retries, sent on one connection before the previous one has returned. */
@@ -53,7 +62,7 @@ public sealed interface LogCall extends HistoryEntry {
             BAD_COMMAND
         }
 
-        /** The same call, had its client learned nothing. */
+        /** Returns a copy of this call with an unknown outcome. */
         public Append inDoubt() {
             Ending unknown = new Ending(Applied.UNKNOWN, 0, "");
             return new Append(log, client, way, records, expected, unknown, calledMillis, called, returned);
@@ -61,18 +70,20 @@ public sealed interface LogCall extends HistoryEntry {
     }
 
     /**
-     * What the client of an append learned.
+     * The outcome of an append, as its client saw it.
      *
-     * @param position the position of the first record; after WRONG_POSITION, the log's next position; else 0
-     * @param error the kind of error, a colon and its message; empty if there was none, or only a guard that did not hold
+     * @param position the position of the first record, the log's next position after WRONG_POSITION, and 0 otherwise
+     * @param error the kind of error, a colon and its message. It is empty if the append succeeded or only its guard
+     *     failed.
      */
     record Ending(Applied applied, long position, String error) {}
 
     /**
-     * A trim or a new retention.
+     * A trim or a change of retention.
      *
-     * @param before 0 for a retention
-     * @param retained the number of records that the log keeps, the same in all calls for one log; 0 for a trim
+     * @param before the position before which records are trimmed, or 0 for a change of retention
+     * @param retained the number of records that the log keeps, or 0 for a trim. It is the same in all calls for one
+     *     log.
      */
     record Trim(String log, long before, long retained, Applied applied, long called, long returned)
             implements LogCall {}
@@ -80,17 +91,17 @@ public sealed interface LogCall extends HistoryEntry {
     /**
      * The response to a linearizable request for a log's positions.
      *
-     * @param first 0 for a query of the state machine
+     * @param first the log's first position, or 0 for a query of the state machine
      */
     record Extent(String log, String peer, long first, long next, long called, long returned) implements LogCall {}
 
     /**
-     * Records that a reader got in a row.
+     * Consecutive records that a reader received.
      *
-     * @param from the position that was due
-     * @param firstLeft what a TRIMMED error named, after the records; else 0
-     * @param error any other error that ended the reader; else empty
-     * @param called for a follower, when it was opened
+     * @param from the position at which the first record was expected
+     * @param firstLeft the first remaining position if a TRIMMED error followed the records, and 0 otherwise
+     * @param error any other error that terminated the reader, or empty
+     * @param called the time of the call, which for a subscriber is when it was opened
      */
     record Read(
             String log,
@@ -107,20 +118,23 @@ public sealed interface LogCall extends HistoryEntry {
             records = List.copyOf(records);
         }
 
-        /** All but a follower are linearizable, and read to the end. */
+        /**
+         * The kind of reader. All kinds except {@link #FOLLOWER}, a subscriber, are linearizable and read to the end of
+         * the log.
+         */
         public enum Reader {
             FOLLOWER,
             TO_END,
-            /** The whole log, after all writers have stopped and all timers were due. */
+            /** Reads the whole log, after all writers have stopped and all timers have become due. */
             FINAL
         }
 
-        /** The position after the records. */
+        /** Returns the position after the records. */
         public long next() {
             return from + records.size();
         }
     }
 
-    /** A record as a reader got it. */
+    /** A record as a reader received it. */
     record Stored(long position, long timeMillis, String value) {}
 }

@@ -16,7 +16,9 @@ import io.cairn.api.etcd.WatchRequest;
 import java.util.Collections;
 import java.util.List;
 
-/** What a hostile client does. The amounts exceed the budgets of a peer in these runs, which has 256 MiB of heap. */
+/**
+ * The attacks of a hostile client. Their volumes exceed the budgets of a peer in these runs, which has 256 MiB of heap.
+ */
 public enum Attack {
     HUGE_LISTS {
         @Override
@@ -78,10 +80,10 @@ public enum Attack {
     private static final long NO_LEASE = Long.MAX_VALUE;
     private static final long FUTURE = Long.MAX_VALUE;
 
-    /** Returns once the attack is under way. */
+    /** Starts the attack, and returns once it is under way. */
     abstract void begin(Attacker attacker);
 
-    /** Goes through the log, but the put is in a branch that is never taken. */
+    /** Returns a txn that goes through the Raft log, but whose put is in a branch that is never taken. */
     private static TxnRequest unusedPut(int bytes) {
         return TxnRequest.newBuilder()
                 .addCompare(Compare.newBuilder()
@@ -95,7 +97,7 @@ public enum Attack {
                 .build();
     }
 
-    /** Every peer applies it, and none can hold its result. */
+    /** Returns a txn that every peer applies, and whose result is too large for any peer's memory. */
     private static TxnRequest writeThatReadsGigabytes() {
         RequestOp list = RequestOp.newBuilder()
                 .setRequestRange(LargeKeys.first(LargeKeys.COUNT))

@@ -20,9 +20,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
-/** A hostile client of one peer. One thread controls it; closing it ends all of its calls and connections. */
+/** A hostile client of one peer. One thread controls it. Closing it terminates all of its calls and connections. */
 public final class Attacker implements AutoCloseable {
-    /** Before a call is repeated. Without it, refusals would use up the CPU that the harness shares with the peers. */
+    /**
+     * Delays each repetition of a call. Without the delay, rejected calls would use up the CPU that the harness shares
+     * with the peers.
+     */
     private static final Executor AFTER_PAUSE =
             CompletableFuture.delayedExecutor(200, TimeUnit.MILLISECONDS, Runnable::run);
 
@@ -44,7 +47,7 @@ public final class Attacker implements AutoCloseable {
         this.idle = new IdleConnections(victim);
     }
 
-    /** Returns once the attack is under way. */
+    /** Starts the attack, and returns once it is under way. */
     public void begin(Attack attack) {
         Await.until("the hostile client is connected", CONNECT_TIMEOUT, client::connected);
         attack.begin(this);
@@ -95,7 +98,7 @@ public final class Attacker implements AutoCloseable {
         return call;
     }
 
-    /** What has become of its calls and connections so far, in one line. */
+    /** Returns a one-line summary of the outcomes of its calls and connections so far. */
     public String summary() {
         return "calls ended " + new TreeMap<>(outcomes) + ", " + idle.opened() + " idle connections opened";
     }
@@ -103,7 +106,7 @@ public final class Attacker implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        // Only this releases the responses that they have not read.
+        // Only cancelling the calls releases the responses that they have not read.
         stalled.forEach(call -> call.cancel("the attack is over", null));
         client.close();
         idle.close();

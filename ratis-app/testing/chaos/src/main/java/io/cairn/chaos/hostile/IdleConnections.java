@@ -15,12 +15,15 @@ import java.util.List;
 final class IdleConnections implements AutoCloseable {
     private static final int CONNECT_MILLIS = 1_000;
 
-    /** A peer that accepts connections slowly gets fewer. */
+    /** The time limit for opening connections. Fewer are opened if the peer accepts them slowly. */
     private static final Duration OPEN_TIMEOUT = Duration.ofSeconds(4);
 
     private static final String POST = "POST /v3/kv/put HTTP/1.1\r\nHost: localhost\r\n";
 
-    /** Nothing, HTTP/2 without its settings, unfinished headers, and an unfinished body. */
+    /**
+     * The data that connections send: nothing, an HTTP/2 preface without settings, unfinished headers, or an unfinished
+     * body.
+     */
     private static final List<String> BEGINNINGS = List.of(
             "",
             "PRI * HTTP/2.0\r\n\r\nSM\r\n\r\n",
@@ -35,7 +38,7 @@ final class IdleConnections implements AutoCloseable {
         this.address = address;
     }
 
-    /** Opens up to this many to each port. */
+    /** Opens up to this many connections to each port. */
     void open(int count) {
         long deadline = System.nanoTime() + OPEN_TIMEOUT.toNanos();
         for (int i = 0; i < count && System.nanoTime() - deadline < 0; i++) {
@@ -54,7 +57,7 @@ final class IdleConnections implements AutoCloseable {
             connection.configureBlocking(false);
             connection.write(ByteBuffer.wrap(beginning.getBytes(StandardCharsets.US_ASCII)));
         } catch (IOException refused) {
-            // The peer may defend itself.
+            // The peer is allowed to reject connections to protect itself.
         }
     }
 

@@ -9,7 +9,7 @@ import java.time.Duration;
 
 /** The data that hostile clients read. It is written before a run's history begins, under a prefix that no other client reads. */
 public final class LargeKeys {
-    /** In MiB, too. An eighth of the heap of a peer in these runs. */
+    /** The number of keys, which is also their total size in MiB. This is an eighth of a peer's heap in these runs. */
     static final int COUNT = 32;
 
     /** Zeros, which take no space on the small disks of other faults. */
@@ -32,7 +32,7 @@ public final class LargeKeys {
         return RangeRequest.newBuilder().setKey(key(0)).setRangeEnd(key(count)).build();
     }
 
-    /** A key that never exists. */
+    /** Returns a key that never exists. */
     static ByteString missing() {
         return key(COUNT);
     }

@@ -21,7 +21,7 @@ public final class QuietClient implements AutoCloseable {
     private int rounds;
     private long longestNanos;
 
-    /** Connects at once, so before the attack. */
+    /** Connects immediately, so that the connection exists before the attack begins. */
     public QuietClient(PeerUnderTest peer) {
         this.peer = peer;
         this.connection = peer.connect();
@@ -62,7 +62,7 @@ public final class QuietClient implements AutoCloseable {
         }
     }
 
-    /** How it has fared so far, in one line. */
+    /** Returns a one-line summary of the requests so far. */
     public String summary() {
         return rounds + " writes and reads, the slowest pair in "
                 + Duration.ofNanos(longestNanos).toMillis() + " ms";

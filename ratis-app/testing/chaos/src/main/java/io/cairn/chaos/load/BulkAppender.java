@@ -12,8 +12,9 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Appends incompressible records in bulk to a log with a retention, so that faults meet the record files too. Such records would bloat the
- * history, so each begins with the seed of its contents, and is checked when it is read back.
+ * Appends incompressible records in bulk to a log with retention, so that faults also affect record files. These
+ * records would bloat the history, so they are not recorded. Instead, each record begins with the seed of its contents
+ * and is verified when it is read back.
  */
 final class BulkAppender implements Actor {
     private static final Duration PACE = Duration.ofMillis(700);
@@ -48,7 +49,7 @@ final class BulkAppender implements Actor {
                     .toList());
             log.read(Start.OLDEST).limit(RECORDS_PER_APPEND).forEach(this::check);
         } catch (CairnException expectedDuringFaults) {
-            // The other clients of logs judge availability.
+            // The other log clients check availability.
         }
         return PACE;
     }

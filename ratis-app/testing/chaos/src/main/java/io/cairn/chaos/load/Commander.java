@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 
-/** Submits the commands of {@link JournalMachine} in turn. */
+/** Submits the commands of {@link JournalMachine} round-robin. */
 final class Commander implements Actor {
     private static final Duration PACE = Duration.ofMillis(40);
     private static final List<String> VERBS = List.of(
@@ -20,10 +20,10 @@ final class Commander implements Actor {
             JournalMachine.CANCEL,
             JournalMachine.FAIL);
 
-    /** With so few, a timer is often moved or cancelled while it is pending. */
+    /** With so few timers, a timer is often rescheduled or cancelled while it is pending. */
     private static final int TIMERS = 4;
 
-    /** Long enough that most faults find timers pending. The end of a run waits for the last. */
+    /** Long enough that most faults find timers pending. The end of a run waits for the last timer. */
     private static final int DELAY_MILLIS_MAX = 400;
 
     private final LogCaller caller;
@@ -44,7 +44,7 @@ final class Commander implements Actor {
         return PACE;
     }
 
-    /** A verb ignores the arguments that it does not need. */
+    /** Submits a command and waits for its outcome. Each verb ignores the arguments that it does not need. */
     Ending submit(String verb, String timer, long delayMillis) {
         String command = String.join(" ", journal, verb, caller.unique(), timer, Long.toString(delayMillis));
         boolean bad = verb.equals(JournalMachine.REJECT) || verb.equals(JournalMachine.FAIL);

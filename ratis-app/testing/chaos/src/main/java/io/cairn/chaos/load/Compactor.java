@@ -52,7 +52,10 @@ final class Compactor implements Actor {
         return PACE;
     }
 
-    /** Half the time, picks the revision of a deletion: a watch that starts there must still receive it. */
+    /**
+     * Returns the revision to compact at. Half of the time this is the revision of a deletion, because a watch that
+     * starts there must still receive the deletion.
+     */
     private long target() {
         long seen = watchedRevision.getAsLong();
         long deletion = recorder.deletion();

@@ -4,7 +4,7 @@ import io.cairn.chaos.history.LogCall.Read.Reader;
 import io.cairn.chaos.load.Workload.Actor;
 import java.time.Duration;
 
-/** Asks one peer for the end of the state machine's journal, in each linearizable way in turn. */
+/** Requests the end of the state machine's journal from one peer, cycling through the linearizable ways to do so. */
 final class EndReader implements Actor {
     private static final Duration PACE = Duration.ofMillis(120);
     private static final int WAYS = 3;

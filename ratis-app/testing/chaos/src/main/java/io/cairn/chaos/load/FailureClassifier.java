@@ -30,7 +30,7 @@ final class FailureClassifier {
         return new Completion.Unknown(status.getCode().name(), text);
     }
 
-    /** Whether the connection attempt failed. */
+    /** Returns whether the request was never sent because the connection attempt failed. */
     private static boolean neverSent(Status status) {
         for (Throwable cause = status.getCause(); cause != null; cause = cause.getCause()) {
             if (cause instanceof ConnectException) {

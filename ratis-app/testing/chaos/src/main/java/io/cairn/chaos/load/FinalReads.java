@@ -40,7 +40,7 @@ public final class FinalReads {
         return left.filter(List::isEmpty).isPresent();
     }
 
-    /** The IDs of all leases; absent if the request fails. */
+    /** Returns the IDs of all leases, or empty if the request fails. */
     public Optional<List<Long>> leases(PeerUnderTest peer) {
         try {
             return Optional.of(
@@ -85,7 +85,7 @@ public final class FinalReads {
                         .build());
     }
 
-    /** Deletes all keys through the peer; returns whether that was acknowledged. */
+    /** Deletes all keys through the peer. Returns whether that was acknowledged. */
     boolean deleteAll(PeerUnderTest peer) {
         return call(
                 peer,
@@ -95,7 +95,7 @@ public final class FinalReads {
                         .build());
     }
 
-    /** Whether the peer acknowledged a write. */
+    /** Returns whether the peer acknowledged a write. */
     public boolean put(PeerUnderTest peer) {
         written++;
         return call(
@@ -106,7 +106,7 @@ public final class FinalReads {
                         .build());
     }
 
-    /** Whether the peer served a linearizable read of everything. */
+    /** Returns whether the peer served a linearizable read of everything. */
     public boolean readAll(PeerUnderTest peer) {
         return call(
                 peer,

@@ -16,7 +16,7 @@ final class GrantedLeases {
         granted.remove(id);
     }
 
-    /** A random lease, or 0 (no lease, in a put) if there is none. */
+    /** Returns a random lease, or 0 if there is none. In a put, 0 means no lease. */
     long any(Random random) {
         Object[] now = granted.toArray();
         return now.length == 0 ? 0 : (Long) now[random.nextInt(now.length)];

@@ -16,13 +16,13 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Takes a lock, and appends under its guard together with a key. It never asks whether it still holds the lock, and also
- * writes while it releases the lock and after the next holder has it.
+ * Acquires a lock, and appends a record together with a key under the lock's guard. It never checks whether it still
+ * holds the lock. It also writes while it releases the lock, and after the next holder has acquired it.
  */
 final class GuardedAppender implements Actor {
     private static final Duration PACE = Duration.ofMillis(100);
 
-    /** Shorter than most faults, so that they cost it the lock. */
+    /** Shorter than most faults, so that the lock expires during a fault. */
     private static final Duration TTL = Duration.ofSeconds(1);
 
     private static final int TURNS_PER_LOCK = 4;
@@ -62,7 +62,10 @@ final class GuardedAppender implements Actor {
         turn = 1;
     }
 
-    /** Null if the cluster is unavailable, or a lock that could not be released has yet to expire. */
+    /**
+     * Returns the acquired lock. Returns null if the cluster is unavailable, or if a lock that could not be released
+     * has not expired yet.
+     */
     private @Nullable HeldLock acquire() {
         try {
             return Locks.of(caller.client())

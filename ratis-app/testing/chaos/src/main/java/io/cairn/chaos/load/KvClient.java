@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Reads and writes, one request after the other, at a steady pace. It stays with one peer, or moves among all. */
+/** Sends reads and writes sequentially at a steady rate. It is either pinned to one peer or moves among all peers. */
 final class KvClient implements Actor {
     private static final Duration PACE = Duration.ofMillis(10);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
@@ -31,7 +31,7 @@ final class KvClient implements Actor {
     /**
      * Which peer a client uses and what it sends.
      *
-     * @param home the index of the peer it is pinned to, from 0; -1 to move between peers
+     * @param home the index of the peer it is pinned to, from 0, or -1 to move between peers
      * @param reader whether it is read-only
      */
     record Kind(int home, boolean reader) {}

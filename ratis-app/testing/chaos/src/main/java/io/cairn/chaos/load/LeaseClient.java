@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.function.Supplier;
 
-/** Grants leases for other clients to attach keys to; renews some, revokes some, and abandons the rest. */
+/** Grants leases for other clients to attach keys to. It renews some, revokes some, and abandons the rest. */
 final class LeaseClient implements Actor {
     private static final Duration PACE = Duration.ofMillis(100);
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
@@ -76,7 +76,7 @@ final class LeaseClient implements Actor {
         }
     }
 
-    /** An abandoned lease expires, after which puts that use it are rejected. */
+    /** Revokes or abandons a lease. An abandoned lease expires, after which puts that use it are rejected. */
     private void release(long id, boolean revoke) {
         granted.remove(id);
         if (revoke) {

@@ -14,7 +14,7 @@ import java.util.function.Supplier;
  * response of a new process.
  */
 final class LocalReader implements Actor {
-    /** Slow, because only the first response matters; more reads would just inflate the measured throughput. */
+    /** Slow, because only the first response matters. More reads would just inflate the measured throughput. */
     private static final Duration PACE = Duration.ofMillis(500);
 
     private static final Duration AFTER_FAILURE = Duration.ofMillis(25);
@@ -28,7 +28,10 @@ final class LocalReader implements Actor {
     private final Recorder recorder;
     private final RecordingClient caller;
 
-    /** @param home the index of the peer it is pinned to, from 0; wraps to the first peer until another one joins */
+    /**
+     * @param home the index of the peer it is pinned to, from 0. An index beyond the last peer wraps around until
+     *     another peer joins.
+     */
     LocalReader(
             int client,
             int home,

@@ -11,13 +11,13 @@ import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 
-/** Appends to one log, in each way in turn. */
+/** Appends to one log, cycling through the different ways to append. */
 final class LogAppender implements Actor {
     private static final Duration PACE = Duration.ofMillis(60);
     private static final List<Way> WAYS = List.of(Way.SINGLE, Way.QUEUED, Way.BATCH, Way.AT_POSITION);
     private static final int RECORDS_MAX = 8;
 
-    /** Makes an append large enough for a blob file, so that faults meet those files too. */
+    /** Makes an append large enough for a blob file, so that faults also affect those files. */
     private static final String PADDING = ".".repeat(1024);
 
     private final LogCaller caller;
@@ -45,8 +45,8 @@ final class LogAppender implements Actor {
                         .join();
             }
             case AT_POSITION -> {
-                // Wrong unless the log is empty; the error names a position that is right unless another writer is
-                // faster.
+                // Position 1 is wrong unless the log is empty. The error reports the next position, which is right
+                // unless another writer appends first.
                 long next = at(log, 1).position();
                 if (next > 0) {
                     at(log, next);

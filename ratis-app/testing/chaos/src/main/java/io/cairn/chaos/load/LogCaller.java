@@ -29,10 +29,10 @@ import org.jspecify.annotations.Nullable;
 
 /** A Java client that records its calls. Unlike {@link RecordingClient}, it retries and fails over. Not thread-safe. */
 final class LogCaller implements AutoCloseable {
-    /** As a home: the client uses all peers. */
+    /** The value of {@code home} for a client that uses all peers. */
     static final int ANYWHERE = -1;
 
-    /** Short enough that a write which hangs at one peer is sent to another while most faults last. */
+    /** Short enough that a write that hangs on one peer is retried on another peer before most faults end. */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterUnderTest cluster;
@@ -50,7 +50,7 @@ final class LogCaller implements AutoCloseable {
         this.number = (int) recorder.nextId();
     }
 
-    /** A new client whenever its peers have changed. */
+    /** Returns the client, which is replaced whenever its peers have changed. */
     CairnClient client() {
         List<PeerUnderTest> all = cluster.peers();
         List<PeerUnderTest> now = home == ANYWHERE ? all : List.of(all.get(home % all.size()));
@@ -66,15 +66,15 @@ final class LogCaller implements AutoCloseable {
         return home == ANYWHERE ? Workload.ANY_PEER : peers.get(0).name();
     }
 
-    /** A word that is used only once in a run. */
+    /** Returns a word that is unique within the run. */
     String unique() {
         return number + "-" + recorder.nextId();
     }
 
     /**
-     * Records an append, and completes once that is done.
+     * Sends and records an append. The returned future completes once the append is recorded.
      *
-     * @param send gives the first record's position, or 0 if a guard did not hold
+     * @param send sends the append, and returns the first record's position, or 0 if a guard failed
      */
     CompletableFuture<Ending> append(
             String log, Way way, List<String> records, long expected, Supplier<CompletableFuture<Long>> send) {
@@ -121,7 +121,7 @@ final class LogCaller implements AutoCloseable {
         recorder.record(new Trim(log, before, retained, applied, called, System.nanoTime()));
     }
 
-    /** Empty if the call failed. */
+    /** Requests and records the log's first and next positions. Returns empty if the call failed. */
     Optional<Extent> info(String log) {
         long called = System.nanoTime();
         try {
@@ -132,7 +132,7 @@ final class LogCaller implements AutoCloseable {
         }
     }
 
-    /** Asks the state machine for the end of its journal. Empty if the call failed. */
+    /** Queries the state machine for the end of its journal. Returns empty if the call failed. */
     Optional<Extent> query(String journal) {
         long called = System.nanoTime();
         try {
@@ -149,7 +149,7 @@ final class LogCaller implements AutoCloseable {
         return extent;
     }
 
-    /** Reads to the end. */
+    /** Reads the log from the given position to its end. */
     Read read(String log, Reader reader, long from) {
         return read(
                 log,

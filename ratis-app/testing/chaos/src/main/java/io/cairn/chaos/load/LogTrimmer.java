@@ -5,11 +5,13 @@ import io.cairn.chaos.load.Workload.Actor;
 import java.time.Duration;
 import java.util.Random;
 
-/** Gives a log a retention, trims it further, and tries to read what it has trimmed. */
+/** Sets a retention on a log, trims the log further, and tries to read the trimmed records. */
 final class LogTrimmer implements Actor {
     private static final Duration PACE = Duration.ofMillis(400);
 
-    /** About as many as are appended between two trims, so that both the retention and the trims have an effect. */
+    /**
+     * About as many records as are appended between two trims, so that both the retention and the trims have an effect.
+     */
     private static final int RETAINED = 20;
 
     private final LogCaller caller;

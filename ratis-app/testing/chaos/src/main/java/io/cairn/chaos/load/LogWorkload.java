@@ -20,14 +20,20 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** The clients of three logs: one that is kept, one that is trimmed, and the journal of the state machine. The first and the last share a prefix, which two consumers copy through one cursor. A fourth log gets bulk appends. */
+/**
+ * The clients of four logs. One log keeps all records, one is trimmed, one is the journal of the state machine, and one
+ * receives bulk appends. The first log and the journal share a prefix, which two consumers copy through one cursor.
+ */
 public final class LogWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    /** Allows for an election and a stalled machine; the timers are due within a second. */
+    /** Allows for an election and a stalled machine. The timers are due within a second. */
     private static final Duration TIMERS_TIMEOUT = Duration.ofSeconds(30);
 
-    /** After the entry that schedules it, so that the leader has to write another for it. */
+    /**
+     * Makes the last timer due after the entry that schedules it, so that the leader has to write another entry to fire
+     * it.
+     */
     private static final long LAST_TIMER_MILLIS = 50;
 
     private final ClusterUnderTest cluster;
@@ -43,8 +49,8 @@ public final class LogWorkload {
     private final List<RecordedSubscriber> followers = new ArrayList<>();
 
     /**
-     * @param cluster its peers run {@link JournalMachine}
-     * @param seed also names the logs, so it must differ between the runs on one cluster
+     * @param cluster a cluster whose peers run {@link JournalMachine}
+     * @param seed the random seed. It is also part of the log names, so it must differ between the runs on one cluster.
      */
     public LogWorkload(ClusterUnderTest cluster, long seed, Recorder recorder) {
         this.cluster = cluster;
@@ -58,7 +64,7 @@ public final class LogWorkload {
         this.journal = prefix + "journal";
     }
 
-    /** Call once, before the workload starts. */
+    /** Adds the log clients to the workload. Call it once, before the workload starts. */
     public void addTo(Workload workload) {
         List<Actor> actors = new ArrayList<>(List.of(
                 new LogAppender(anywhere(), kept, numbers()),
@@ -93,9 +99,9 @@ public final class LogWorkload {
     }
 
     /**
-     * Returns once every kind of call has worked since that time.
+     * Waits until every kind of call has succeeded since the given time.
      *
-     * @throws Await.Overdue naming those that have not
+     * @throws Await.Overdue on timeout, with a message that lists the kinds that are missing
      */
     public void awaitProgress(long since) {
         Await.until(
@@ -104,9 +110,10 @@ public final class LogWorkload {
                 () -> LogProgress.missing(recorder.history(), since).isEmpty());
     }
 
-    /** Lets the last timers fire, and reads everything from every peer. Call when nothing else is written any more.
+    /**
+     * Waits for the last timers to fire, and reads the logs from every peer. Call it after all writers have stopped.
      *
-     * @return what is wrong with the prefix and its cursor, a line each
+     * @return the violations that concern the prefix and its cursor, one line each
      */
     public List<String> finish() {
         awaitTimers();
@@ -128,7 +135,7 @@ public final class LogWorkload {
         }
     }
 
-    /** Empty while the cursor is behind, or if a call fails. */
+    /** Returns the violations that concern the prefix. Returns empty while the cursor is behind, or if a call fails. */
     private Optional<List<String>> checkPrefix(CairnClient client) {
         try {
             List<LogRecord> all = client.logs(prefix).read(Start.OLDEST).toList();
@@ -147,7 +154,10 @@ public final class LogWorkload {
         }
     }
 
-    /** On a timeout it returns, and the checks name the timers that did not fire. */
+    /**
+     * Waits for the pending timers to fire. If they do not fire in time, it returns normally, and the checks report
+     * them.
+     */
     private void awaitTimers() {
         LogCaller caller = anywhere();
         try (Commander last = new Commander(caller, journal, numbers())) {
@@ -166,7 +176,7 @@ public final class LogWorkload {
         }
     }
 
-    /** Returns the log's next position. */
+    /** Reads the whole log, and returns its next position. */
     private static long readAll(LogCaller caller, String log) {
         AtomicLong next = new AtomicLong();
         Await.until("all of " + log + " is read", TIMEOUT, () -> {
@@ -181,7 +191,7 @@ public final class LogWorkload {
 
     private void awaitFollowers(String log, long next) {
         Await.until(
-                "every follower of " + log + " has reached position " + next,
+                "every subscriber of " + log + " has reached position " + next,
                 TIMEOUT,
                 () -> followers.stream().allMatch(follower -> !follower.log().equals(log) || follower.next() >= next));
     }

@@ -22,9 +22,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Sends series of commands to one peer without waiting for their results, so that the peer has several batches in flight
- * if its leader is far away. They must be applied in the order in which they were sent. They have no session, which would
- * hide a batch that is applied twice.
+ * Sends series of commands to one peer without waiting for their results, so that the peer has several batches in
+ * flight if its leader is far away. The commands must be applied in the order in which they were sent. They have no
+ * session, because a session would hide a batch that is applied twice.
  */
 final class Pipeliner implements Actor {
     /** At most a round trip between distant peers. */
@@ -33,10 +33,10 @@ final class Pipeliner implements Actor {
     /** A series spans many such round trips. */
     private static final int SERIES = 100;
 
-    /** Between series, so that a peer that is down is not asked in a busy loop. */
+    /** The pause between series, which avoids a busy loop while the peer is down. */
     private static final Duration REST = Duration.ofMillis(200);
 
-    /** Outlasts an election, so that the commands which a new leader got again are acknowledged. */
+    /** Longer than an election, so that the commands that are resent to a new leader are acknowledged. */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final ClusterUnderTest cluster;
@@ -61,7 +61,10 @@ final class Pipeliner implements Actor {
         return REST;
     }
 
-    /** A series is a client of its own and ends with its connection, because no order holds across connections. */
+    /**
+     * Sends one series. Each series counts as a separate client and ends with its connection, because order is not
+     * guaranteed across connections.
+     */
     private void sendSeries(PeerClient peer) {
         int series = (int) recorder.nextId();
         List<CompletableFuture<Ending>> sent = new ArrayList<>(List.of(submit(peer, series)));
@@ -78,7 +81,7 @@ final class Pipeliner implements Actor {
         return result.isDone() && result.join().applied() != Applied.YES;
     }
 
-    /** Completes once the command is recorded. */
+    /** Sends a command. The returned future completes once the command is recorded. */
     private CompletableFuture<Ending> submit(PeerClient peer, int series) {
         String command = String.join(" ", journal, JournalMachine.STEP, series + "-" + recorder.nextId());
         long calledMillis = System.currentTimeMillis();

@@ -15,8 +15,8 @@ import java.util.Random;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Copies the places of a prefix's records to another log, through a named cursor. Several of these take the cursor from
- * each other, and the copy must still have each record once.
+ * Copies the sequence number, log name and position of each record under a prefix to another log, using a named cursor.
+ * Several consumers take the cursor from each other, and the copy must still contain each record exactly once.
  */
 final class PrefixConsumer implements Actor {
     static final String CURSOR = "copier";
@@ -24,7 +24,9 @@ final class PrefixConsumer implements Actor {
     private static final Duration PACE = Duration.ofMillis(200);
     private static final int RECORDS_MAX = 100;
 
-    /** One turn in this many takes the cursor back, after a failure or from the other consumer. */
+    /**
+     * After a failure, or after losing the cursor to the other consumer, one iteration in this many acquires it again.
+     */
     private static final int ACQUIRE_ONE_IN = 4;
 
     private final LogCaller caller;

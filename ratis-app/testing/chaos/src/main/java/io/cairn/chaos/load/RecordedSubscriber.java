@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Follows a log, and skips what was trimmed. After a restore it starts over: the log has lost its last records, and
- * their positions are used again.
+ * Subscribes to a log, and skips trimmed records. After a restore it starts over, because the log has lost its last
+ * records and their positions are reused.
  */
 final class RecordedSubscriber implements Actor {
     private static final Duration PACE = Duration.ofMillis(150);
@@ -40,7 +40,7 @@ final class RecordedSubscriber implements Actor {
         return log;
     }
 
-    /** Every earlier record has arrived or was trimmed. Thread-safe. */
+    /** Returns the next position. Every earlier record has arrived or was trimmed. Thread-safe. */
     long next() {
         return next;
     }
@@ -84,7 +84,7 @@ final class RecordedSubscriber implements Actor {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (CairnException e) {
-            // Only a follower that no peer has accepted yet may give up during an outage.
+            // Only a subscriber that no peer has accepted yet may fail during an outage.
             if (accepted || !e.isTransient()) {
                 throw e;
             }

@@ -96,7 +96,7 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
         return ended;
     }
 
-    /** Every wanted event before this revision has arrived. */
+    /** Returns the next revision. Every matching event before that revision has arrived. */
     synchronized long next() {
         return next;
     }
@@ -113,7 +113,7 @@ final class RecordedWatch implements StreamObserver<WatchResponse> {
         }
     }
 
-    /** Closes the stream from the client side; responses still in flight are not recorded. */
+    /** Closes the stream from the client side. Responses still in flight are not recorded. */
     synchronized void close() {
         if (!ended) {
             end("left", false);

@@ -11,8 +11,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Records one run's history. Keeps them in memory, because formatting them would take CPU from the peers; a run of a few
- * seconds has tens of thousands. Thread-safe.
+ * Records one run's history. It keeps the entries in memory, because formatting them would take CPU from the peers. A
+ * run of a few seconds has tens of thousands. Thread-safe.
  */
 public final class Recorder {
     /** The revision of a store that was never written to. */
@@ -27,7 +27,7 @@ public final class Recorder {
     private final AtomicLong deletion = new AtomicLong();
     private final AtomicLong compacted = new AtomicLong();
 
-    /** A recorder for a cluster's first run. */
+    /** Creates a recorder for a cluster's first run. */
     public Recorder() {
         this(NEW);
     }
@@ -39,7 +39,7 @@ public final class Recorder {
         entries.add(new Began(began, System.nanoTime()));
     }
 
-    /** The first revision that this run can make. */
+    /** Returns the first revision that this run can create. */
     long first() {
         return began + 1;
     }
@@ -54,17 +54,17 @@ public final class Recorder {
         entries.add(entry);
     }
 
-    /** How often the cluster has been restored. */
+    /** Returns how many times the cluster has been restored. */
     int restores() {
         return restores.get();
     }
 
-    /** A unique ID for an operation, connection or stream. */
+    /** Returns a unique ID for an operation, connection or stream. */
     long nextId() {
         return ids.incrementAndGet();
     }
 
-    /** The number of operations acknowledged so far. */
+    /** Returns the number of operations acknowledged so far. */
     public long acknowledged() {
         return acknowledged.get();
     }
@@ -74,17 +74,17 @@ public final class Recorder {
         revision.accumulateAndGet(received, Math::max);
     }
 
-    /** The latest revision that any client has seen. */
+    /** Returns the latest revision that any client has seen. */
     public long revision() {
         return revision.get();
     }
 
-    /** Something was deleted at this revision. */
+    /** Records that a watch received a deletion at this revision. */
     void sawDeletion(long received) {
         deletion.accumulateAndGet(received, Math::max);
     }
 
-    /** The revision of the latest deletion that a watch received, or 0 if none. */
+    /** Returns the revision of the latest deletion that a watch received, or 0 if none. */
     long deletion() {
         return deletion.get();
     }
@@ -94,7 +94,7 @@ public final class Recorder {
         compacted.accumulateAndGet(requested, Math::max);
     }
 
-    /** The highest compaction revision requested, or 0 if none. */
+    /** Returns the highest compaction revision requested, or 0 if none. */
     long compacted() {
         return compacted.get();
     }

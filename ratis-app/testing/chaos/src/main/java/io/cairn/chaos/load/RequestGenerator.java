@@ -29,7 +29,7 @@ final class RequestGenerator {
 
     private static final int REGISTER_PERCENT = 12;
 
-    /** The percentage of reads; must match the thresholds below. */
+    /** The percentage of reads, which must match the thresholds below. */
     private static final int READS = 40;
 
     private final Random random;
@@ -44,8 +44,8 @@ final class RequestGenerator {
 
     /**
      * @param name the prefix of all values it writes
-     * @param registers whether it also uses register keys; only a few clients may
-     * @param reader whether it is read-only; a client blocked on a write would miss what reads return meanwhile
+     * @param registers whether it also uses register keys, which only a few clients may do
+     * @param reader whether it is read-only. A client blocked on a write would miss what reads return meanwhile.
      */
     RequestGenerator(
             Random random, String name, SharedKeys keys, GrantedLeases leases, boolean registers, boolean reader) {
@@ -122,7 +122,7 @@ final class RequestGenerator {
         return PutRequest.newBuilder().setKey(key).setValue(ByteString.copyFromUtf8(name + "-" + ++written));
     }
 
-    /** A compare-and-swap against the state that this client last read. */
+    /** Returns a compare-and-swap against the state that this client last read. */
     private TxnRequest swap(ByteString key) {
         KeyValue known = remembered.getOrDefault(key, KeyValue.getDefaultInstance());
         Compare.Builder compare = Compare.newBuilder().setKey(key).setResult(Compare.CompareResult.EQUAL);
@@ -139,7 +139,7 @@ final class RequestGenerator {
                 .build();
     }
 
-    /** Reads, writes and deletes several keys at once. */
+    /** Returns a txn that reads, writes and deletes several keys. */
     private TxnRequest several() {
         Set<ByteString> chosen = new TreeSet<>(ByteString.unsignedLexicographicalComparator());
         int count = 2 + random.nextInt(KEYS_IN_TXN_MAX - 1);

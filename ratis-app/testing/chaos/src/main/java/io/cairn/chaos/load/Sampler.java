@@ -18,7 +18,7 @@ final class Sampler implements Actor {
     private final Set<PeerUnderTest> requested;
     private final Recorder recorder;
 
-    /** @param requested the peers being polled by any sampler; as membership changes, two may pick the same peer */
+    /** @param requested the peers being polled by any sampler. As membership changes, two may pick the same peer. */
     Sampler(int home, Supplier<List<PeerUnderTest>> peers, Set<PeerUnderTest> requested, Recorder recorder) {
         this.home = home;
         this.peers = peers;

@@ -13,12 +13,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 
-/** Checks what the consumers of a prefix got and copied, across all restores of a run. Thread-safe. */
+/** Checks the records that the consumers of a prefix received and copied, across all restores of a run. Thread-safe. */
 final class SequenceLedger {
     /** A few examples of each kind are enough. */
     private static final int VIOLATIONS_MAX = 10;
 
-    /** Nothing under the prefix is removed, and a consumer stops at its first failure. */
+    /**
+     * The errors that a consumer must never get, because nothing under the prefix is removed and a consumer stops at
+     * its first failure.
+     */
     private static final Set<Kind> IMPOSSIBLE =
             EnumSet.of(Kind.TRIMMED, Kind.DELETED, Kind.REJECTED, Kind.INVALID_REQUEST);
 
@@ -39,9 +42,11 @@ final class SequenceLedger {
     }
 
     /**
-     * @param all the records of the prefix at the end of the run
-     * @param copies what the consumers have made of them
-     * @param appends the calls that appended to the prefix, each record once
+     * Checks the order and the copies of the records, and returns all violations.
+     *
+     * @param all the records under the prefix at the end of the run
+     * @param copies the copies that the consumers have written
+     * @param appends the calls that appended to the prefix, in which each record occurs once
      */
     synchronized List<String> check(List<LogRecord> all, List<String> copies, List<LogCall.Append> appends) {
         all.forEach(this::saw);

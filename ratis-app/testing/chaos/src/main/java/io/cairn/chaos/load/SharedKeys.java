@@ -6,8 +6,8 @@ import java.util.Random;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The keys that clients contend on: a few at a time, rotated regularly because a key's history must stay short enough
- * to search. Thread-safe.
+ * The keys that clients contend on. Only a few are in use at a time, and they are rotated regularly because a key's
+ * history must stay short enough to search. Thread-safe.
  */
 final class SharedKeys {
     private static final int AT_A_TIME = 10;
@@ -21,7 +21,7 @@ final class SharedKeys {
     private final AtomicLong registerUses = new AtomicLong();
     private final AtomicLong uses = new AtomicLong();
 
-    /** The prefix of register keys. */
+    /** Returns the prefix of register keys. */
     static ByteString registers() {
         return ByteString.copyFromUtf8(REGISTERS);
     }
@@ -30,34 +30,34 @@ final class SharedKeys {
         return key(generation(random), random.nextInt(AT_A_TIME));
     }
 
-    /** The first of a few adjacent keys. */
+    /** Returns the first of a few adjacent keys. */
     ByteString first(Random random) {
         return key(generation(random), random.nextInt(AT_A_TIME / 2));
     }
 
-    /** The end of a range of up to {@code count} keys that starts at {@code first}. */
+    /** Returns the end of a range of up to {@code count} keys that starts at {@code first}. */
     ByteString end(ByteString first, int count) {
         byte[] end = first.toByteArray();
         end[end.length - 1] = (byte) Math.min('9' + 1, end[end.length - 1] + count);
         return ByteString.copyFrom(end);
     }
 
-    /** The first key of a generation. */
+    /** Returns the first key of a generation. */
     ByteString generationBegin(Random random) {
         return key(generation(random), 0);
     }
 
-    /** The current register: a short-lived key that only a few clients use. */
+    /** Returns the current register, which is a short-lived key that only a few clients use. */
     ByteString register() {
         return ByteString.copyFromUtf8(REGISTERS + registerUses.incrementAndGet() / REGISTER_USES);
     }
 
-    /** The start of the range of all workload keys except registers. */
+    /** Returns the start of the range of all workload keys except registers. */
     static ByteString all() {
         return ByteString.copyFromUtf8(PREFIX);
     }
 
-    /** The end of the range that starts at {@link #all}. */
+    /** Returns the end of the range that starts at {@link #all}. */
     static ByteString afterAll() {
         byte[] end = PREFIX.getBytes(StandardCharsets.UTF_8);
         end[end.length - 1]++;

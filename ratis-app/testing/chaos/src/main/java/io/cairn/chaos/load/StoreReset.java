@@ -19,7 +19,8 @@ public final class StoreReset {
      * Resets the store and returns the recorder for the next run.
      *
      * @param peers healthy peers that no client is still writing to
-     * @param fill writes keys through the given peer that the run neither changes nor reads in recorded requests
+     * @param fill writes extra keys through the given peer. The run must neither change them nor read them in recorded
+     *     requests.
      * @throws Await.Overdue if a peer does not complete a step in time
      */
     public static Recorder wipe(List<PeerUnderTest> peers, Consumer<PeerUnderTest> fill) {
@@ -27,7 +28,8 @@ public final class StoreReset {
         FinalReads last = new FinalReads(between);
         PeerUnderTest any = peers.get(0);
         Await.until("every lease of the last run has ended", TIMEOUT, () -> last.revokeLeases(any));
-        // Delete through every peer: peers preserve order, so any request abandoned there is applied first.
+        // Delete through every peer. Peers preserve order, so a request that a client abandoned on a peer is applied
+        // before the deletion.
         for (PeerUnderTest peer : peers) {
             Await.until(peer.name() + " has deleted the last run", TIMEOUT, () -> last.deleteAll(peer));
         }

@@ -13,9 +13,11 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches the keys and resumes whenever its stream ends: where it left off, or at the compaction that overtook it. A
- * restarting watcher also closes streams at random and restarts at another revision with other options; after losing a
- * stream, it watches from the current revision.
+ * Watches the keys, and resumes whenever its stream closes. It resumes where it left off, or at the compacted revision
+ * if a compaction has overtaken it.
+ *
+ * <p>A restarting watcher also closes its streams at random, and restarts at another revision with other options. After
+ * losing a stream, it watches from the current revision.
  */
 final class Watcher implements Actor {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
@@ -25,7 +27,7 @@ final class Watcher implements Actor {
     /** A partitioned peer reports no error, so most watchers abandon a stream that has been silent this long. */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
-    /** As both ends of a range it stands for all keys. */
+    /** Selects all keys when it is used as both ends of a range. */
     static final ByteString EVERYTHING = ByteString.copyFrom(new byte[1]);
 
     /** The start revision that requests only events after the watch is created. */
@@ -39,7 +41,7 @@ final class Watcher implements Actor {
     /**
      * A watcher's behaviour.
      *
-     * @param home the index of the peer it is pinned to, from 0; -1 to move between peers
+     * @param home the index of the peer it is pinned to, from 0, or -1 to move between peers
      * @param requiresLeader whether its streams end when their peer has no leader
      */
     record Kind(int home, boolean restarting, boolean requiresLeader) {
@@ -48,8 +50,8 @@ final class Watcher implements Actor {
         }
 
         /**
-         * Whether the watcher keeps waiting while its stream is open. Resuming elsewhere would hide that a peer has
-         * dropped the watch. Occasional requests on the stream still detect a dead connection.
+         * Returns whether the watcher keeps waiting while its stream is open. Resuming elsewhere would hide that a peer
+         * has dropped the watch. Occasional requests on the stream still detect a dead connection.
          */
         boolean patient() {
             return (home >= 0 || requiresLeader) && !restarting;
@@ -80,7 +82,7 @@ final class Watcher implements Actor {
         return !kind.restarting();
     }
 
-    /** Every event before this revision has arrived. Thread-safe. */
+    /** Returns the next revision. Every event before that revision has arrived. Thread-safe. */
     long next() {
         return next;
     }
@@ -133,7 +135,7 @@ final class Watcher implements Actor {
                         .build());
     }
 
-    /** A revision near the latest one, or the oldest one retained. */
+    /** Returns a revision near the latest one, or the oldest one retained. */
     private long somewhere() {
         long compacted = recorder.compacted();
         return compacted > 0 && random.nextInt(BEGINS_AT_COMPACTED_ONE_IN) == 0
@@ -155,7 +157,7 @@ final class Watcher implements Actor {
         return request.build();
     }
 
-    /** A patient watcher must have received every event by the end of the run. */
+    /** Closes the watcher. A patient watcher must have received every event by the end of the run. */
     @Override
     public void close() {
         end(kind.patient() ? RecordedWatch::closeAtEndOfRun : RecordedWatch::close);

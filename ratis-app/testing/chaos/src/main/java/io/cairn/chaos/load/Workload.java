@@ -66,9 +66,9 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * A workload of all request types, at the rate that the cluster can serve.
+     * Creates a workload of all request types, at the rate that the cluster can serve.
      *
-     * @param peers supplies the current peers; the initial count determines how many get dedicated clients
+     * @param peers supplies the current peers, whose initial number determines how many get dedicated clients
      * @param seed the seed from which each client's random generator is derived
      */
     public static Workload everything(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
@@ -80,7 +80,10 @@ public final class Workload implements AutoCloseable {
         return workload;
     }
 
-    /** A light, steady workload for measuring downtime: a {@link Prober} plus the clients that must never fail. */
+    /**
+     * Creates a light, steady workload for measuring downtime. It consists of a {@link Prober} and the clients that
+     * must never fail.
+     */
     public static Workload probes(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
         Workload workload = new Workload(peers, seed, recorder);
         workload.addLocalReaders(new SharedKeys());
@@ -108,7 +111,7 @@ public final class Workload implements AutoCloseable {
         addLocalReaders(keys);
     }
 
-    /** One for each peer, and one for a peer that joins. */
+    /** Adds a local reader for each peer, and one for a peer that joins later. */
     private void addLocalReaders(SharedKeys keys) {
         for (int home = 0; home <= size; home++) {
             writing.add(new LocalReader(FIRST_LOCAL_READER + home, home, peers, numbers(), keys, recorder));
@@ -116,8 +119,8 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * The first watcher moves between peers and sees every event. Each peer also gets a steady and a restarting watcher,
-     * and one more restarting watcher covers a joining peer.
+     * Adds the watchers. The first watcher moves between peers and sees every event. Each peer also gets a steady and a
+     * restarting watcher, and one more restarting watcher covers a joining peer.
      */
     private void addWatchers() {
         addWatcher(new Watcher.Kind(-1, false));
@@ -181,7 +184,7 @@ public final class Workload implements AutoCloseable {
         return recorder;
     }
 
-    /** The revision up to which the first watcher has seen every event. */
+    /** Returns the revision up to which the first watcher has seen every event. */
     private long watchedRevision() {
         return watching.get(0).next() - 1;
     }
@@ -191,12 +194,14 @@ public final class Workload implements AutoCloseable {
         return compacting ? watchedRevision : 0;
     }
 
-    /** While compaction is not allowed, no revision that is made from now on is compacted. */
+    /**
+     * Allows or suspends compaction. While it is suspended, no revision that is created after this call is compacted.
+     */
     public void allowCompaction(boolean allowed) {
         compacting = allowed;
     }
 
-    /** Waits until clients have made some revisions after this one, and the history has all their events. */
+    /** Waits until clients have created some revisions after this one, and the history has all their events. */
     public void awaitWritesAfter(long revision) {
         Await.until(
                 "a watcher sees writes after revision " + revision,
@@ -211,7 +216,7 @@ public final class Workload implements AutoCloseable {
         return recorder.acknowledged() - before;
     }
 
-    /** The prefix of the keys that only a few clients use, for checks that depend on that. */
+    /** Returns the prefix of the keys that only a few clients use, for checks that depend on that. */
     public static ByteString registers() {
         return SharedKeys.registers();
     }
@@ -222,12 +227,12 @@ public final class Workload implements AutoCloseable {
         Await.until("every client has its last response", STOP_TIMEOUT, () -> writers.get() == 0);
     }
 
-    /** The longest time that a lease lives without being renewed. */
+    /** Returns the longest time that a lease lives without being renewed. */
     public static Duration leaseTtlMax() {
         return LeaseClient.TTL_MAX;
     }
 
-    /** Whether every steady watcher has received all events up to this revision. */
+    /** Returns whether every steady watcher has received all events up to this revision. */
     public boolean watchedUpTo(long revision) {
         return watching.stream().filter(Watcher::wantsAll).allMatch(watcher -> watcher.next() > revision);
     }

@@ -16,7 +16,7 @@ public final class Agent {
     private Agent() {}
 
     /**
-     * Called by the JVM before the peer's main method; an exception here terminates the process.
+     * Called by the JVM before the peer's main method. An exception here terminates the process.
      *
      * @param names comma-separated mutant names
      * @throws IllegalArgumentException if a name is unknown
@@ -43,7 +43,7 @@ public final class Agent {
         mutants.forEach(mutant -> System.err.println("cairn: running with a deliberate bug: " + mutant.description()));
     }
 
-    /** The JVM flag that loads this code's own jar as the agent, with these comma-separated mutants. */
+    /** Returns the JVM flag that loads this code's own jar as the agent, with these comma-separated mutants. */
     public static String flag(String names) {
         try {
             Path jar = Path.of(Agent.class

@@ -6,8 +6,8 @@ import net.bytebuddy.asm.Advice;
 
 /**
  * Makes the persisted applied position lag. The deduplication table lags with it, or nothing would be applied twice.
- * The revision does not, because rows of future revisions are harmless. Public because the instrumented code calls it.
- * Used by the peer's apply thread.
+ * The revision does not, because rows of future revisions are harmless. The class is public because the instrumented
+ * code calls it. It is used by the peer's apply thread.
  */
 public final class AppliedIndexApart {
     /** The position is written once per this many entries. */

@@ -44,7 +44,7 @@ final class LogMutants {
 
         @Advice.OnMethodEnter
         static void enter(@Advice.Argument(value = 1, readOnly = false) Operation.Txn txn) {
-            // Now and then the guard works, or the run would end for lack of a fenced append.
+            // The guard must work occasionally, or the run would time out waiting for a fenced append.
             if (!txn.compares().isEmpty()
                     && txn.compares().get(0).number() % 2 == 0
                     && !txn.success().isEmpty()
@@ -54,7 +54,7 @@ final class LogMutants {
         }
     }
 
-    /** The same entries on every peer, so the peers agree and the log has no gap. */
+    /** Drops the same appends on every peer, so the peers agree and the log has no gap. */
     static final class ChunkLost {
         static final Mutant MUTANT = new Mutant(
                 "chunk-lost",
@@ -70,7 +70,7 @@ final class LogMutants {
         }
     }
 
-    /** A consumer whose cursor another has taken can still commit. */
+    /** A consumer can still commit after another consumer has acquired its cursor. */
     static final class CursorNotFenced {
         static final Mutant MUTANT = new Mutant(
                 "cursor-not-fenced",
@@ -96,7 +96,7 @@ final class LogMutants {
         private QueryServedLocally() {}
     }
 
-    /** The leader does not ask the other peers for the time. */
+    /** The leader does not query the other peers for the time. */
     static final class LeadersOwnClock {
         static final Mutant MUTANT = new Mutant(
                 "leaders-own-clock",

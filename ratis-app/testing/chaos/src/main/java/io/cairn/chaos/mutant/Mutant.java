@@ -13,7 +13,7 @@ import net.bytebuddy.pool.TypePool;
  *
  * @param name its command-line name
  * @param description a description of the mutated peer's behaviour
- * @param violatesGuarantee whether it violates a guarantee; otherwise it is stress that peers must tolerate
+ * @param violatesGuarantee whether it violates a guarantee. Otherwise it is stress that peers must tolerate.
  * @param changes the code changes that implement it
  */
 public record Mutant(String name, String description, boolean violatesGuarantee, List<MethodChange> changes) {

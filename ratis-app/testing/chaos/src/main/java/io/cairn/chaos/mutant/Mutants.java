@@ -9,9 +9,9 @@ import io.cairn.chaos.mutant.WriteMutants.ReplyBeforeCommit;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Every mutant there is. */
+/** The list of all mutants. */
 public final class Mutants {
-    /** A system property: the end of the key of the row that the mutant "dropped-write" leaves out. */
+    /** The system property that holds the key suffix of the row that the mutant "dropped-write" omits. */
     public static final String DROPPED_KEY = "cairn.mutant.droppedKey";
 
     private static final List<Mutant> ALL = List.of(

@@ -18,7 +18,7 @@ public final class Rewriting {
     private final ClassFileLocator files;
     private final TypePool types;
 
-    /** @param peer finds the class files of a peer */
+    /** @param peer the class loader that finds the class files of a peer */
     public Rewriting(ClassLoader peer) {
         files = ClassFileLocator.ForClassLoader.of(peer);
         types = TypePool.Default.of(files);
@@ -27,8 +27,8 @@ public final class Rewriting {
     /**
      * Returns the changed class files by binary name.
      *
-     * @throws IllegalStateException if a target method is missing or overloaded; a mutant with no effect would be
-     *     mistaken for one that the checks miss
+     * @throws IllegalStateException if a target method is missing or overloaded. A mutant with no effect would be
+     *     mistaken for one that the checks miss.
      */
     public Map<String, byte[]> of(List<Mutant> mutants) {
         Map<String, List<MethodChange>> byType = new LinkedHashMap<>();

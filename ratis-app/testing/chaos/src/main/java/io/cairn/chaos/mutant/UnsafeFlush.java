@@ -6,8 +6,8 @@ import net.bytebuddy.asm.Advice;
 
 /**
  * Enables Ratis's unsafe flush, which the settings never do. A fast disk has so little unsynced data at a power cut
- * that few runs would lose a write, so this also makes background fsyncs rare. Public because the instrumented code
- * calls it. Used by a single log thread.
+ * that few runs would lose a write, so this also makes background fsyncs rare. The class is public because the
+ * instrumented code calls it. It is used by a single log thread.
  */
 public final class UnsafeFlush {
     private static final long EVERY_NANOS = 500_000_000;
@@ -36,7 +36,7 @@ public final class UnsafeFlush {
         enabled = true;
     }
 
-    /** Whether to skip this fsync because the last one was recent. */
+    /** Returns whether to skip this fsync because the last one was recent. */
     public static boolean leavesOut() {
         long now = System.nanoTime();
         if (now - synced < EVERY_NANOS) {
@@ -46,7 +46,7 @@ public final class UnsafeFlush {
         return false;
     }
 
-    /** Skips most fsyncs; the next real one covers their data. */
+    /** Skips most fsyncs. The next real one covers their data. */
     static final class Seldom {
         private Seldom() {}
 

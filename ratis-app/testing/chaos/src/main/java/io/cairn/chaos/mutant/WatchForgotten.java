@@ -10,8 +10,8 @@ import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.bytecode.assign.Assigner.Typing;
 
 /**
- * Watches go silent rather than receive wrong events: their streams stay open, and new watches work. Public because the
- * instrumented code calls it. Thread-safe.
+ * Makes the watches that are open during a snapshot install go silent. Their streams stay open, they receive no wrong
+ * events, and new watches work. The class is public because the instrumented code calls it. Thread-safe.
  */
 public final class WatchForgotten {
     static final Mutant MUTANT = new Mutant(
@@ -37,7 +37,7 @@ public final class WatchForgotten {
         installed();
     }
 
-    /** The state is about to be replaced. */
+    /** Records that a snapshot install is about to replace the state. */
     public static void installed() {
         INSTALLS.incrementAndGet();
     }
@@ -50,7 +50,7 @@ public final class WatchForgotten {
         WATCHES.put(watch, INSTALLS.get());
     }
 
-    /** Whether the watch was open during an install. */
+    /** Returns whether the watch was open during an install. */
     public static boolean forgot(Object watch) {
         return WATCHES.getOrDefault(watch, INSTALLS.get()) < INSTALLS.get();
     }

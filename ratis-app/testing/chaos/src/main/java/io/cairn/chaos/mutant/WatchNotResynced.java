@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import net.bytebuddy.asm.Advice;
 
-/** Public because the instrumented code calls it. Thread-safe. */
+/**
+ * Makes watches skip the events that an installed snapshot covers. The class is public because the instrumented code
+ * calls it. Thread-safe.
+ */
 public final class WatchNotResynced {
     static final Mutant MUTANT = new Mutant(
             "watch-not-resynced",
@@ -24,12 +27,12 @@ public final class WatchNotResynced {
         installed();
     }
 
-    /** The state is about to be replaced. */
+    /** Records that a snapshot install is about to replace the state. */
     public static void installed() {
         INSTALLED.set(true);
     }
 
-    /** Whether the state was replaced since the last call. */
+    /** Returns whether the state was replaced since the last call. */
     public static boolean skips() {
         return INSTALLED.getAndSet(false);
     }

@@ -58,7 +58,11 @@ final class WriteMutants {
         }
     }
 
-    /** Harmless, because the peer is outvoted and repaired. Acts once, and only where {@link Mutants#DROPPED_KEY} is set. */
+    /**
+     * Makes a peer omit one row. This violates no guarantee, because the cluster detects that the peer has diverged
+     * from the majority and repairs it. The mutant acts once, and only on a peer that has {@link Mutants#DROPPED_KEY}
+     * set.
+     */
     static final class DroppedWrite {
         static final Mutant MUTANT = new Mutant(
                 "dropped-write",
@@ -77,7 +81,10 @@ final class WriteMutants {
         }
     }
 
-    /** Linearizable, because the commands of a batch are concurrent. */
+    /**
+     * Applies the commands of a batch in reverse order. The result is still linearizable, because the commands of a
+     * batch are concurrent.
+     */
     static final class BatchReversed {
         static final Mutant MUTANT = new Mutant(
                 "batch-reversed",
@@ -95,7 +102,10 @@ final class WriteMutants {
         }
     }
 
-    /** Wasteful but legal: a batch must never be applied twice, however often it is resent. */
+    /**
+     * Resends batches needlessly. This is wasteful but legal, because a batch must never be applied twice, however
+     * often it is resent.
+     */
     static final class ImpatientProposers {
         static final Mutant MUTANT = new Mutant(
                 "impatient-proposers",
@@ -106,7 +116,10 @@ final class WriteMutants {
 
         private ImpatientProposers() {}
 
-        /** Resends so often that any log position a state may start from is likely to fall between two copies. */
+        /**
+         * Resends so often that any Raft log index from which a state may start is likely to lie between two copies of
+         * a batch.
+         */
         @Advice.OnMethodExit
         static void exit(@Advice.Return(readOnly = false) boolean needed) {
             needed = needed || ThreadLocalRandom.current().nextInt(4) > 0;

@@ -85,7 +85,10 @@ final class Campaign {
 
     /** The totals of the runs on unmutated peers. */
     static final class Totals {
-        /** Occasional inconclusive runs caused by the machine are tolerated; above this share, the results mean nothing. */
+        /**
+         * Occasional inconclusive runs that the machine causes are tolerated. Above this percentage, the results are
+         * meaningless.
+         */
         private static final int INCONCLUSIVE_PERCENT_MAX = 75;
 
         private final Map<String, Integer> injected = new TreeMap<>();
@@ -98,7 +101,7 @@ final class Campaign {
         private long operations;
         private long entries;
 
-        /** A summary of one or two lines. */
+        /** Returns a summary of one or two lines. */
         List<String> summary() {
             List<String> lines = new ArrayList<>();
             lines.add(String.format(
@@ -111,7 +114,10 @@ final class Campaign {
             return lines;
         }
 
-        /** Omits an unfinished run's faults and operations: it is unclear what was injected, and little was checked. */
+        /**
+         * Adds a run to the totals. The faults and operations of an unfinished run are omitted, because it is unclear
+         * what was injected and little was checked.
+         */
         void count(Verdict verdict) {
             runs++;
             if (verdict.finished()) {
@@ -134,7 +140,7 @@ final class Campaign {
             return failures > 0;
         }
 
-        /** Whether enough runs were conclusive. */
+        /** Returns whether enough runs were conclusive. */
         boolean isConclusive() {
             return inconclusiveRuns * 100 <= runs * INCONCLUSIVE_PERCENT_MAX;
         }

@@ -3,7 +3,7 @@ package io.cairn.chaos.run;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** The process behind {@code scripts/dev/chaos.sh}. */
+/** The main class of {@code scripts/dev/chaos.sh}. */
 public final class ChaosMain {
     private static final int EXIT_FAILED = 1;
     private static final int EXIT_USAGE = 2;

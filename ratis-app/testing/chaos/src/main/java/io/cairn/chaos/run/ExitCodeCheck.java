@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.IntPredicate;
 
-/** Checks exit codes: a peer must not exit on its own unless its files were damaged. */
+/** Checks exit codes. A peer must not exit on its own unless a fault has affected its files or its disk. */
 final class ExitCodeCheck {
     /** A clean stop, 128 + SIGKILL, 128 + SIGTERM, and the code reserved for crash points. */
     private static final Set<Integer> EXPECTED = Set.of(0, 137, 143, CrashPoint.EXIT);
@@ -19,7 +19,7 @@ final class ExitCodeCheck {
     private final ClusterUnderTest cluster;
     private final Set<PeerUnderTest> mayExit;
 
-    /** @param mayExit peers whose files or disks were damaged */
+    /** @param mayExit the peers whose files or disks a fault has affected */
     ExitCodeCheck(ClusterUnderTest cluster, Set<PeerUnderTest> mayExit) {
         this.cluster = cluster;
         this.mayExit = mayExit;
@@ -37,7 +37,7 @@ final class ExitCodeCheck {
             peer.exits().stream()
                     .filter(code -> !expected.test(code))
                     .forEach(code -> found.add(
-                            "fail-stop: " + peer.name() + " stopped by itself with exit " + code + ", see its log"));
+                            "fail-stop: " + peer.name() + " exited unexpectedly with code " + code + ", see its log"));
         }
     }
 }

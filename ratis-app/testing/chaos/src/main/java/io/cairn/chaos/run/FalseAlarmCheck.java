@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * No peer may raise the CORRUPT alarm, and none may repair itself unless a fault has damaged it.
+ * Checks that no peer raises the CORRUPT alarm, and that no peer repairs itself unless a fault has corrupted its data.
  *
- * @param damaged the peers whose files or disks a fault has touched
+ * @param damaged the peers whose files or disks a fault has affected
  */
 record FalseAlarmCheck(ClusterUnderTest cluster, Set<PeerUnderTest> damaged) {
     List<String> violations() {
@@ -21,7 +21,7 @@ record FalseAlarmCheck(ClusterUnderTest cluster, Set<PeerUnderTest> damaged) {
                 found.add("integrity: " + peer.name() + " raised the CORRUPT alarm, see its log");
             }
             if (!damaged.contains(peer) && peer.hasLogged(DataChecks.REPAIR)) {
-                found.add("integrity: " + peer.name() + " repaired itself although no fault damaged it, see its log");
+                found.add("integrity: " + peer.name() + " repaired itself although no fault corrupted it, see its log");
             }
         });
         return found;

@@ -14,7 +14,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The final phase of a run: every peer accepts a write, serves a full read, and reports its history's hash. */
+/**
+ * The final phase of a run, in which every peer accepts a write, serves a full read, and reports the hash of its
+ * history.
+ */
 final class FinalPhase {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(12);
     private static final Duration CAUGHT_UP_TIMEOUT = Duration.ofSeconds(120);
@@ -30,7 +33,7 @@ final class FinalPhase {
         this.recorder = recorder;
     }
 
-    /** The timeouts that did not block the remaining steps, one line each; empty if there were none. */
+    /** Returns the timeouts that did not block the remaining steps, one line each, or empty if there were none. */
     List<String> late() {
         return List.copyOf(late);
     }
@@ -43,7 +46,8 @@ final class FinalPhase {
             Await.until(peer.name() + " accepts a write", CAUGHT_UP_TIMEOUT, () -> finalReads.put(peer));
         }
         Await.until("every lease has ended", CAUGHT_UP_TIMEOUT, () -> finalReads.revokeLeases(peers.get(0)));
-        // This response is sure to carry the last revision; the one from a lease's end may have been lost.
+        // The response to this write certainly carries the last revision. The response to a lease revocation may have
+        // been lost.
         Await.until(
                 peers.get(0).name() + " accepts the last write", CAUGHT_UP_TIMEOUT, () -> finalReads.put(peers.get(0)));
         awaitWatchers(recorder.revision(), finalReads);
@@ -62,8 +66,8 @@ final class FinalPhase {
     }
 
     /**
-     * If open watches time out while new ones receive every event, slowness is not the cause, so the run continues and
-     * lets the checks see it.
+     * Waits until the watchers have reached the revision. If the open watches time out while new watches receive every
+     * event, slowness is not the cause. The run then continues, so that the checks can report the missing events.
      */
     private void awaitWatchers(long revision, FinalReads finalReads) {
         if (!late.isEmpty()) {

@@ -24,7 +24,7 @@ final class Guarantees {
     /**
      * Returns the violations, a few lines each.
      *
-     * @param finished whether the run completed; most guarantees can be checked only on a complete history
+     * @param finished whether the run completed. Most guarantees can be checked only on a complete history.
      */
     static List<String> broken(History history, boolean finished) {
         Bounds bounds = new Bounds(LOG_BYTES, RECOVERY, LEASE_GRACE, Workload.registers());

@@ -10,7 +10,7 @@ import java.util.List;
 
 /** Checks that unrenewed leases expire. This takes a full TTL, so only some runs do it. */
 final class LeaseExpiryCheck {
-    /** Must not divide the number of faults, so that every fault gets its turn. */
+    /** Must not be a divisor of the number of faults, so that the check is eventually combined with every fault. */
     static final int ONE_RUN_IN = 7;
 
     /** A new leader resets every lease to its full TTL. */
@@ -23,7 +23,10 @@ final class LeaseExpiryCheck {
         return Math.floorMod(seed, ONE_RUN_IN) == 0;
     }
 
-    /** Call after all faults are healed and clients have stopped granting and renewing leases. */
+    /**
+     * Waits for all leases to expire, and returns a violation if they do not. Call it after all faults are healed and
+     * clients have stopped granting and renewing leases.
+     */
     static List<String> violations(PeerUnderTest peer, Recorder recorder) {
         FinalReads finalReads = new FinalReads(recorder);
         try {

@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Runs on peers with an injected bug, which the checks must detect. Not thread-safe. */
+/** A series of runs on peers with an injected bug, which the checks must detect. Not thread-safe. */
 final class MutantCampaign {
     private static final int VIOLATIONS_PRINTED = 3;
 
@@ -97,7 +97,7 @@ final class MutantCampaign {
             }
         }
 
-        /** Whether the bug was detected or, for a harmless mutant, nothing was reported. */
+        /** Returns whether the bug was detected or, for a harmless mutant, nothing was reported. */
         boolean asExpected() {
             return scenario.mutant().violatesGuarantee()
                     ? !seeds.isEmpty()

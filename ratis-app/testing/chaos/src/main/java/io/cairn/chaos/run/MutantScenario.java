@@ -41,7 +41,7 @@ record MutantScenario(Mutant mutant, List<Mutant> stressors, List<String> faults
         return new MutantScenario(Mutants.named(mutant), List.of(), List.of(faults));
     }
 
-    /** A trial with proposers that resend many batches. */
+    /** Creates a scenario with proposers that resend many batches. */
     private static MutantScenario stressed(String mutant, String... faults) {
         return new MutantScenario(
                 Mutants.named(mutant), List.of(Mutants.named("impatient-proposers")), List.of(faults));
@@ -59,7 +59,7 @@ record MutantScenario(Mutant mutant, List<Mutant> stressors, List<String> faults
         return ALL.stream().filter(scenario -> scenario.mutant().equals(wanted)).toList();
     }
 
-    /** The mutant names, formatted as the agent's argument. */
+    /** Returns the mutant names, formatted as the agent's argument. */
     String names() {
         return Stream.concat(Stream.of(mutant), stressors.stream())
                 .map(Mutant::name)

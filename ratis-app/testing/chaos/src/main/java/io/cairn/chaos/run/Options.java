@@ -18,12 +18,12 @@ import java.util.Random;
  * @param seed the first run's seed, incremented for each later run
  * @param faults names of the faults to choose from
  * @param rate operations per second below which a run is inconclusive
- * @param peers the minimum cluster size; 0 lets the seed decide
+ * @param peers the minimum cluster size, or 0 to let the seed decide
  * @param secure whether all clusters use TLS and authentication
  * @param keysOnly whether to leave out logs and the state machine, for builds that have neither
  * @param system the system under test
- * @param restarts rounds of restart measurements to do instead of runs; 0 for none
- * @param mutant the mutant to apply; empty for none, "all" for each in turn
+ * @param restarts rounds of restart measurements to do instead of runs, or 0 for none
+ * @param mutant the mutant to apply, or empty for none, "all" for each in turn
  */
 record Options(
         Path home,
@@ -126,12 +126,12 @@ record Options(
         }
     }
 
-    /** Whether the faults are the default, full list. */
+    /** Returns whether the faults are the default, full list. */
     boolean allFaults() {
         return faults.equals(system.faults());
     }
 
-    /** The command that reproduces a run, including the earlier runs on the same cluster. */
+    /** Returns the command that reproduces a run, including the earlier runs on the same cluster. */
     String commandToRepeat(long first, long which) {
         String chosen =
                 allFaults() ? "" : " --faults " + (faults.equals(faults(LASTING)) ? LASTING : String.join(",", faults));

@@ -19,22 +19,22 @@ import java.util.Set;
  * @param seed seeds the clients and the choices that faults make when injected
  */
 record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flags, int peers, boolean secure) {
-    /** More would be too much for the two cores that these runs are made for. */
+    /** The largest cluster size. More peers would overload the two cores that these runs are designed for. */
     static final int PEERS_MAX = 5;
 
-    /** The share of runs that use a large cluster although their faults do not need one. */
+    /** The percentage of runs that use a large cluster although their faults do not need one. */
     private static final int LARGE_PERCENT = 5;
 
     private static final int SECOND_FAULT_PERCENT = 30;
 
-    /** The share of clusters that are secure although they need not be. */
+    /** The percentage of clusters that are secure although they need not be. */
     private static final int SECURE_PERCENT = 30;
 
     private static final List<String> SNAPSHOT_ENTRIES = List.of("100", "300", "1000");
 
     /**
-     * Thresholds that fit the smallest disk in a run. The log limit is the lowest that a peer accepts, so that the log
-     * is purged as often as possible.
+     * Thresholds that fit the smallest disk in a run. The Raft log limit is the lowest that a peer accepts, so that the
+     * Raft log is purged as often as possible.
      */
     static final List<String> SMALL_DISK = List.of(
             "--raft-log-max-bytes=64MiB",
@@ -45,16 +45,17 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
 
     private static final String SNAPSHOT_RAFT_LOG_BYTES = "1MiB";
 
-    /** One run in this many has a lasting fault, unless all or none of the faults to choose from last. */
+    /** One run in this many has a lasting fault, unless all or none of the faults to choose from are lasting faults. */
     private static final int LASTING_ONE_IN = 3;
 
     /**
-     * Consecutive seeds cycle through the lasting faults and through the others. A fault that this machine does not support is replaced by the next
-     * supported one, so that a seed gives the same plan on all machines that support its faults.
+     * Creates the plan for a seed. Consecutive seeds cycle through the lasting faults and through the others. A fault
+     * that this machine does not support is replaced by the next supported one, so that a seed gives the same plan on
+     * all machines that support its faults.
      *
      * @param names the faults to choose from
      * @param capabilities the network's capabilities
-     * @param peers the minimum cluster size; 0 for three, or occasionally more
+     * @param peers the minimum cluster size, or 0 for three, or occasionally more
      * @param secure whether TLS and authentication are always on, rather than at random
      * @throws IllegalArgumentException if none of the faults is supported
      */
@@ -110,7 +111,7 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
         throw new IllegalArgumentException("none of " + names + " is supported on this machine");
     }
 
-    /** The faults that this machine does not support; others run in their place. */
+    /** Returns the faults that this machine does not support. Others run in their place. */
     static List<String> unsupported(List<String> names, Set<Network.Capability> capabilities) {
         return names.stream().filter(name -> !possible(name, capabilities)).toList();
     }

@@ -76,7 +76,7 @@ final class RestartCampaign {
         return lines;
     }
 
-    /** The median, and the longest if there is more than one. */
+    /** Returns a table cell with the median pause, followed by the longest pause if there are several. */
     private static String cell(List<LongestPause> pauses, Function<LongestPause, Duration> of) {
         List<Duration> sorted = pauses.stream().map(of).sorted().toList();
         String median = LongestPause.seconds(sorted.get(sorted.size() / 2));

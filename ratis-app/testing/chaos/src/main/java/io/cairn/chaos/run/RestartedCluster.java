@@ -77,7 +77,10 @@ final class RestartedCluster implements AutoCloseable {
         return pause;
     }
 
-    /** Ignores a joining learner: it rejects watches, as in etcd, but other peers' clients are never sent there. */
+    /**
+     * Returns a violation for each watch that was closed permanently. It ignores a joining learner, which rejects
+     * watches as in etcd, because the clients of other peers are never sent there.
+     */
     private static List<String> endedWatches(History history, Set<String> endpoints) {
         Set<Long> streams = history.all(WatchOpened.class).stream()
                 .filter(opened -> endpoints.contains(opened.peer()))
@@ -95,7 +98,7 @@ final class RestartedCluster implements AutoCloseable {
         return cluster.peers().stream().allMatch(PeerUnderTest::ready);
     }
 
-    /** May be called from any thread. */
+    /** Kills the peers when the harness is terminated. It may be called from any thread. */
     void abandon() {
         cluster.close();
     }

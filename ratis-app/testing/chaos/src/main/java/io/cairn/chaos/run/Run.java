@@ -31,7 +31,10 @@ import org.jspecify.annotations.Nullable;
 final class Run {
     private static final Duration TRAFFIC_AFTER = Duration.ofSeconds(2);
 
-    /** Maximum one-second throughput samples; early ones may see cold JVMs. One good sample ends the warm-up. */
+    /**
+     * The maximum number of one-second throughput samples in the warm-up. Early samples may see cold JVMs, and one good
+     * sample ends the warm-up.
+     */
     private static final int WARM_POLLS_MAX = 20;
 
     private static final int BETWEEN_FAULTS_MILLIS_MAX = 1_500;
@@ -48,7 +51,7 @@ final class Run {
     private @Nullable Workload clients;
     private String inconclusive = "";
 
-    /** Only a run that got to its end has the evidence that all checks need. */
+    /** Whether the run reached its end. Only then does the history contain the evidence that all checks need. */
     private boolean finished;
 
     /**
@@ -89,7 +92,7 @@ final class Run {
         return new Verdict(plan, finished, operations, entries, violations, inconclusive, reached, took);
     }
 
-    /** Whether files or a disk were damaged; latent damage may stop a peer long after this run. */
+    /** Returns whether a fault has affected files or a disk. Latent corruption may stop a peer long after this run. */
     boolean damaged() {
         return !mayExit.isEmpty();
     }
@@ -156,7 +159,7 @@ final class Run {
         }
     }
 
-    /** Returns false if the run cannot go on. */
+    /** Injects the faults of the plan. Returns false if the run cannot continue. */
     private boolean injectAll(FaultContext context) {
         boolean costly = false;
         for (Fault fault : plan.faults()) {
@@ -169,8 +172,8 @@ final class Run {
             }
             inject(fault, context);
             if ((fault.isDisaster() || fault.isLasting()) && !violations.isEmpty()) {
-                // The final steps would only time out, waiting for revisions or members that this cluster does not
-                // have.
+                // The remaining steps would only time out while waiting for revisions or members that this cluster does
+                // not have.
                 return false;
             }
         }

@@ -51,7 +51,7 @@ final class RunDirectory {
         return made;
     }
 
-    /** One line, with the time of day, as in the peers' logs. */
+    /** Appends one line to the run's log, with the time of day as in the peers' logs. */
     void log(String line) {
         try {
             Files.writeString(

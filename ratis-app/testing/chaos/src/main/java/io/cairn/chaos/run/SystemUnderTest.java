@@ -8,8 +8,8 @@ import java.util.List;
 enum SystemUnderTest {
     CAIRN,
     /**
-     * The control for the harness and checks: an etcd version known to violate its guarantees occasionally. A violation
-     * found there is a result, not a failed run.
+     * The control for the harness and the checks, which is an etcd version known to violate its guarantees
+     * occasionally. A violation found there is a result, not a failed run.
      */
     ETCD;
 
@@ -45,7 +45,7 @@ enum SystemUnderTest {
         return this == CAIRN ? Faults.names() : OF_ANY_SYSTEM;
     }
 
-    /** The base directory of the scripts that start this system's processes. */
+    /** Returns the base directory of the scripts that start this system's processes. */
     Path home(Path checkout) {
         return this == CAIRN ? checkout : checkout.resolve("scripts/dev/control");
     }

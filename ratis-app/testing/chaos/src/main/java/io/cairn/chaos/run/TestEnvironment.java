@@ -19,9 +19,10 @@ import java.util.stream.Stream;
 /** This machine's capabilities and the one cluster currently running on it. Not thread-safe. */
 final class TestEnvironment {
     /**
-     * A small heap, so that three peers fit alongside the clients. Early, C1-only compilation, which more than doubles
-     * the throughput of peers that live for twenty seconds. Huge pages, because faulting in many small ones is slow on
-     * some VMs. Everything else is unchanged, so that the prebuilt class archive stays valid.
+     * The JVM flags of the peers. The heap is small, so that three peers fit alongside the clients. Early compilation
+     * with C1 only more than doubles the throughput of peers that live for twenty seconds. Huge pages help because
+     * faulting in many small pages is slow on some VMs. Everything else is unchanged, so that the prebuilt class
+     * archive stays valid.
      */
     private static final List<String> JVM_FLAGS = List.of(
             "-Xms48m",
@@ -55,7 +56,7 @@ final class TestEnvironment {
         return namespaces ? new NetworkNamespaces(peers) : new Loopback(peers);
     }
 
-    /** Whether one of these faults is possible on this machine. */
+    /** Returns whether one of these faults is possible on this machine. */
     boolean allows(List<String> faults) {
         return faults.stream().anyMatch(fault -> Plan.possible(fault, capabilities));
     }

@@ -6,7 +6,7 @@ import java.nio.file.Path;
 
 /**
  * A cluster reused across runs, which avoids waiting for cold JVMs each time and exposes peers to a series of faults.
- * The first plan determines the peers' flags. One thread controls it; any thread may abandon it.
+ * The first plan determines the peers' flags. One thread controls it, and any thread may abandon it.
  */
 final class Testbed implements AutoCloseable {
     /** After this many runs, a new cluster with different flags takes over. */
@@ -37,7 +37,7 @@ final class Testbed implements AutoCloseable {
         files.log("flags " + first.flags() + (first.secure() ? ", with TLS and users" : ""));
     }
 
-    /** The first run's seed. */
+    /** Returns the first run's seed. */
     long seed() {
         return first.seed();
     }
@@ -46,7 +46,7 @@ final class Testbed implements AutoCloseable {
         return directory;
     }
 
-    /** Whether the cluster is healthy and suitable for the plan. */
+    /** Returns whether the cluster is healthy and suitable for the plan. */
     boolean canRun(Plan plan) {
         return !over
                 && !damaged

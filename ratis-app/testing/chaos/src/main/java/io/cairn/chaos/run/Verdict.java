@@ -13,8 +13,8 @@ import java.util.stream.Collectors;
  * @param finished whether the run completed, with its faults injected and everything checked
  * @param operations the number of acknowledged operations
  * @param entries the number of history entries
- * @param violations descriptions, each prefixed with the guarantee's name and a colon; empty if there were none
- * @param inconclusive why the run is inconclusive; empty if it is conclusive
+ * @param violations descriptions, each prefixed with the guarantee's name and a colon, or empty if there were none
+ * @param inconclusive why the run is inconclusive, or empty if it is conclusive
  * @param reached the crash points at which peers exited
  */
 record Verdict(
@@ -37,7 +37,7 @@ record Verdict(
         reached = List.copyOf(reached);
     }
 
-    /** The violated guarantees, excluding those that a slow machine alone could break. */
+    /** Returns the violated guarantees, excluding those that a slow machine alone could break. */
     Set<String> broken() {
         return violations.stream()
                 .filter(violation -> !violation.startsWith(LATE) && !violation.startsWith(HARNESS))

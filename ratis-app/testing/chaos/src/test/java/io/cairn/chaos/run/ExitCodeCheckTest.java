@@ -54,7 +54,7 @@ class ExitCodeCheckTest {
         PeerUnderTest damaged = ends(2, 3);
         ends(3, 137);
         assertEquals(
-                List.of("fail-stop: n1 stopped by itself with exit 1, see its log"),
+                List.of("fail-stop: n1 exited unexpectedly with code 1, see its log"),
                 new ExitCodeCheck(cluster, Set.of(damaged)).violations());
     }
 
@@ -63,7 +63,7 @@ class ExitCodeCheckTest {
         ends(1, 4);
         cluster.retire(ends(3, 4));
         assertEquals(
-                List.of("fail-stop: n1 stopped by itself with exit 4, see its log"),
+                List.of("fail-stop: n1 exited unexpectedly with code 4, see its log"),
                 new ExitCodeCheck(cluster, Set.of()).violations());
     }
 
@@ -71,7 +71,7 @@ class ExitCodeCheckTest {
     void shouldReportARemovedPeerWithAnotherExitCode() {
         cluster.retire(ends(3, 1));
         assertEquals(
-                List.of("fail-stop: n3 stopped by itself with exit 1, see its log"),
+                List.of("fail-stop: n3 exited unexpectedly with code 1, see its log"),
                 new ExitCodeCheck(cluster, Set.of()).violations());
     }
 }
