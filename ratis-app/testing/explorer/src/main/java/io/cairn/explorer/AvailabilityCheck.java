@@ -2,7 +2,7 @@ package io.cairn.explorer;
 
 import io.cairn.consensus.FollowerStatus;
 import io.cairn.consensus.raft.ReplicationState;
-import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.explorer.ExploredPeer.DiskState;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -56,7 +56,7 @@ record AvailabilityCheck(
             if (System.nanoTime() - deadline > 0) {
                 throw monitor.violated("no diagnosis after " + limit.toSeconds() + " s: " + missing.get());
             }
-            monitor.letPass(ROUND);
+            monitor.waitFor(ROUND);
         }
     }
 
@@ -90,7 +90,7 @@ record AvailabilityCheck(
     private boolean mustServe(ExploredPeer peer) {
         return cluster.isHealthy(peer)
                 && peer.serves()
-                && peer.harm() == Harm.NONE
+                && peer.diskState() == DiskState.INTACT
                 && cluster.member(peer).isPresent();
     }
 

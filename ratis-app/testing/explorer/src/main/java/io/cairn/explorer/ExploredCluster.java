@@ -2,7 +2,7 @@ package io.cairn.explorer;
 
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.Replica;
-import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.explorer.ExploredPeer.DiskState;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;
@@ -66,7 +66,7 @@ final class ExploredCluster implements AutoCloseable {
         return directory.resolve("machine.jar");
     }
 
-    void found(int voters) throws IOException {
+    void bootstrap(int voters) throws IOException {
         writeCode("first");
         for (int i = 1; i <= voters; i++) {
             initialMembers.add(create("n" + i));
@@ -86,14 +86,14 @@ final class ExploredCluster implements AutoCloseable {
 
     /** Starts a peer. Initial members keep their original flags, unless those flags name a peer that is gone. */
     void start(ExploredPeer peer) throws IOException {
-        boolean founds =
+        boolean bootstraps =
                 initialMembers.contains(peer) && initialMembers.stream().noneMatch(leaving::contains);
-        String members = (founds ? initialMembers : peers())
+        String members = (bootstraps ? initialMembers : peers())
                 .stream().map(other -> other.name() + "=" + url(other.name())).collect(Collectors.joining(","));
         peer.start(List.of(
                 "--state-machine=" + codeFile(),
                 "--initial-cluster=" + members,
-                "--initial-cluster-state=" + (founds ? "new" : "existing")));
+                "--initial-cluster-state=" + (bootstraps ? "new" : "existing")));
     }
 
     String url(String name) {
@@ -182,7 +182,7 @@ final class ExploredCluster implements AutoCloseable {
      */
     boolean isMajority(Collection<Long> voters, Predicate<ExploredPeer> condition) {
         long live = peers().stream()
-                .filter(peer -> condition.test(peer) && peer.harm() != Harm.SET_BACK)
+                .filter(peer -> condition.test(peer) && peer.diskState() != DiskState.ROLLED_BACK)
                 .filter(peer -> voters.contains(peer.id()))
                 .count();
         return 2 * live > voters.size();

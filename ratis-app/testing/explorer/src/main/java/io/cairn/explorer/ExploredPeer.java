@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
  * thread.
  */
 final class ExploredPeer {
-    /** The fault that the scenario has injected into the peer's disk. It applies until the peer has recovered. */
-    enum Harm {
-        NONE,
+    /** The state of the peer's disk. It returns to {@link #INTACT} once the peer has recovered from a fault. */
+    enum DiskState {
+        INTACT,
         EMPTY,
-        DAMAGED,
-        SET_BACK
+        CORRUPT,
+        ROLLED_BACK
     }
 
     /** The reason why a peer stopped itself or failed to start. */
@@ -45,7 +45,7 @@ final class ExploredPeer {
     private CompletableFuture<Stop> stop = new CompletableFuture<>();
     private @Nullable Peer peer;
     private InjectedFaults injected;
-    private Harm harm = Harm.EMPTY;
+    private DiskState diskState = DiskState.EMPTY;
     private long id;
     private long appliedAtStop;
 
@@ -93,13 +93,13 @@ final class ExploredPeer {
         injected.begin(fault, Objects.requireNonNull(peer, name + " is down").faults());
     }
 
-    Harm harm() {
-        return harm;
+    DiskState diskState() {
+        return diskState;
     }
 
-    void harm(Harm done) {
-        harm = done;
-        if (done != Harm.NONE) {
+    void diskState(DiskState state) {
+        diskState = state;
+        if (state != DiskState.INTACT) {
             appliedAtStop = 0;
         }
     }
@@ -142,7 +142,7 @@ final class ExploredPeer {
         stop = stopOfRun;
         PeerConfig config = config(clusterFlags);
         injected = new InjectedFaults(name, disk, network.narrowLinks(), electionTimeout);
-        ScenarioLog.speakAs(name);
+        ScenarioLog.logAs(name);
         try {
             peer = Peer.start(
                     config,
@@ -156,7 +156,7 @@ final class ExploredPeer {
         } catch (StartRefusedException refused) {
             stopOfRun.complete(new Stop(String.valueOf(refused.getMessage()), refused));
         } finally {
-            ScenarioLog.speakAs(ScenarioLog.EXPLORER);
+            ScenarioLog.logAs(ScenarioLog.EXPLORER);
         }
     }
 

@@ -1,6 +1,6 @@
 package io.cairn.explorer;
 
-import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.explorer.ExploredPeer.DiskState;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -15,7 +15,11 @@ record FaultSteps(ExploredCluster cluster, PeerMonitor monitor, ClientRequests c
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(3);
 
     void begin(GrayFailure fault, ExploredPeer peer) throws IOException {
-        Refused.unless(peer.serves() && peer.harm() == Harm.NONE && peer.fault().isEmpty(), "it has not recovered");
+        Refused.unless(
+                peer.serves()
+                        && peer.diskState() == DiskState.INTACT
+                        && peer.fault().isEmpty(),
+                "it has not recovered");
         Refused.unless(fault != GrayFailure.ENDLESS_TRANSFER || needsSnapshot(peer), "it needs no snapshot");
         peer.impair(fault);
     }

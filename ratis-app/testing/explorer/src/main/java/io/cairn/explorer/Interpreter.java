@@ -2,7 +2,7 @@ package io.cairn.explorer;
 
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.raft.Pipelining;
-import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.explorer.ExploredPeer.DiskState;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;
 import java.io.IOException;
@@ -57,7 +57,7 @@ final class Interpreter {
     }
 
     void begin(int voters) throws IOException {
-        cluster.found(voters);
+        cluster.bootstrap(voters);
         monitor.await(
                 "the cluster is bootstrapped", () -> cluster.peers().stream().allMatch(members::hasJoined));
         monitor.await(
@@ -65,7 +65,7 @@ final class Interpreter {
                 () -> cluster.peers().stream()
                         .allMatch(peer ->
                                 peer.replicated().store().status().machine().active() != null));
-        cluster.peers().forEach(peer -> peer.harm(Harm.NONE));
+        cluster.peers().forEach(peer -> peer.diskState(DiskState.INTACT));
     }
 
     /**
@@ -116,9 +116,9 @@ final class Interpreter {
             case START -> start(peer(step, 0));
             case SERVE -> serve(up(step));
             case WIPE -> wipe(peer(step, 0));
-            case DAMAGE -> damage(up(step));
+            case DAMAGE -> corruptTables(up(step));
             case SAVE_DISK -> saveDisk(up(step));
-            case OLD_DISK -> setBack(peer(step, 0));
+            case OLD_DISK -> rollBack(peer(step, 0));
             case CUT -> links.cut(peer(step, 0).name());
             case ISOLATE -> isolate(up(step));
             case DELAY -> links.delay(peer(step, 0).name());
@@ -154,7 +154,7 @@ final class Interpreter {
             case INTERRUPT_FINAL -> links.interrupt(false, up(step).name());
             case SPLIT_WHEN_ELECTED ->
                 links.splitWhenElected(up(step).name(), peer(step, 1).name());
-            case WAIT -> monitor.letPass(WAIT);
+            case WAIT -> monitor.waitFor(WAIT);
             case SETTLE -> settle();
         }
     }
@@ -241,12 +241,13 @@ final class Interpreter {
      * and after its old id has left.
      */
     private boolean hasCaughtUp(ExploredPeer peer) {
-        return members.hasJoined(peer) && (peer.harm() == Harm.NONE || peer.harm() == Harm.DAMAGED);
+        return members.hasJoined(peer)
+                && (peer.diskState() == DiskState.INTACT || peer.diskState() == DiskState.CORRUPT);
     }
 
     private void start(ExploredPeer peer) throws IOException {
         Refused.unless(!peer.isUp(), "it is up");
-        if (peer.harm() == Harm.EMPTY) {
+        if (peer.diskState() == DiskState.EMPTY) {
             Refused.unless(!cluster.isLeaving(peer), "it has no data, and may be no member");
             Refused.unless(cluster.hasLiveMajority(), "it has no data, and no majority to join");
         }
@@ -254,7 +255,7 @@ final class Interpreter {
     }
 
     private void serve(ExploredPeer peer) {
-        Refused.unless(peer.harm() == Harm.NONE, "it has to catch up first");
+        Refused.unless(peer.diskState() == DiskState.INTACT, "it has to catch up first");
         // A peer that reaches a majority waits to catch up, which it may never do if that majority includes an
         // unhealthy peer.
         BooleanSupplier mustServe = () -> peer.isUp() && (cluster.hasLiveMajority() || !cluster.hasLastingFault());
@@ -266,41 +267,41 @@ final class Interpreter {
      * Crashes a peer that is about to lose its disk. Raft tolerates that loss only if a majority without the peer has
      * every entry that the peer acknowledged.
      */
-    private void crashForGood(ExploredPeer peer) {
+    private void crashBeforeDiskLoss(ExploredPeer peer) {
         Refused.unless(cluster.isStable() && cluster.hasLiveMajorityWithout(peer.id()), "no majority without it");
         peer.crash();
         Refused.unless(commit(), "no majority without it");
     }
 
     private void wipe(ExploredPeer peer) {
-        crashForGood(peer);
+        crashBeforeDiskLoss(peer);
         peer.disk().wipe();
-        peer.harm(Harm.EMPTY);
+        peer.diskState(DiskState.EMPTY);
     }
 
     private void saveDisk(ExploredPeer peer) throws IOException {
-        Refused.unless(peer.harm() == Harm.NONE, "it has not recovered");
+        Refused.unless(peer.diskState() == DiskState.INTACT, "it has not recovered");
         peer.crash();
         peer.disk().save();
         cluster.start(peer);
         monitor.await(peer.name() + " catches up", () -> peer.serves() || !cluster.hasLiveMajority());
     }
 
-    private void setBack(ExploredPeer peer) throws IOException {
+    private void rollBack(ExploredPeer peer) throws IOException {
         Refused.unless(peer.disk().isSaved(), "no disk was saved");
-        crashForGood(peer);
-        peer.disk().setBack();
-        peer.harm(Harm.SET_BACK);
+        crashBeforeDiskLoss(peer);
+        peer.disk().rollBack();
+        peer.diskState(DiskState.ROLLED_BACK);
     }
 
-    private void damage(ExploredPeer peer) throws IOException {
-        Refused.unless(peer.harm() == Harm.NONE, "it has not recovered");
+    private void corruptTables(ExploredPeer peer) throws IOException {
+        Refused.unless(peer.diskState() == DiskState.INTACT, "it has not recovered");
         // Another peer must keep a good copy of the entries that this peer purges.
         Refused.unless(cluster.hasLiveMajorityWithout(peer.id()), "no majority without it");
         snapshot(peer);
         peer.stop();
-        Refused.unless(peer.disk().damage(), "no shared table");
-        peer.harm(Harm.DAMAGED);
+        Refused.unless(peer.disk().corruptTables(), "no shared table");
+        peer.diskState(DiskState.CORRUPT);
     }
 
     private void snapshot(ExploredPeer peer) {
@@ -321,7 +322,7 @@ final class Interpreter {
     }
 
     private void isolate(ExploredPeer peer) {
-        cluster.links().holdEntries(peer.name());
+        cluster.links().withholdEntries(peer.name());
         for (int i = 0; i < Pipelining.DEPTH_MAX; i++) {
             write(peer);
             // Writes that arrive together share an entry.
@@ -342,7 +343,7 @@ final class Interpreter {
         cluster.links().cancelInterruption();
         cluster.peers().forEach(peer -> cluster.links().heal(peer.name(), true));
         for (ExploredPeer peer : cluster.peers()) {
-            if (!peer.isUp() && peer.harm() != Harm.EMPTY && !monitor.hasStoppedAsRemoved(peer)) {
+            if (!peer.isUp() && peer.diskState() != DiskState.EMPTY && !monitor.hasStoppedAsRemoved(peer)) {
                 cluster.start(peer);
             }
         }

@@ -76,7 +76,7 @@ final class Links {
     }
 
     /** Withholds this leader's entries. Its heartbeats are delivered, so that it remains the leader. */
-    synchronized void holdEntries(String leader) {
+    synchronized void withholdEntries(String leader) {
         withoutEntries.add(leader);
     }
 
@@ -139,7 +139,7 @@ final class Links {
             String from, String to, List<ObservedRaftLog.Sent> entries, ScheduledExecutorService timer) {
         Interruption planned = interruption;
         if (planned != null && !isCut(from) && hasConfiguration(entries, planned.joint())) {
-            holdEntries(from);
+            withholdEntries(from);
             if (to.equals(planned.receiver())) {
                 interruption = null;
                 cut(from);

@@ -107,7 +107,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
 
     /** Waits for the takeover. It is required only while the spare is healthy and no lasting fault prevents it. */
     private void awaitTakeover(ExploredPeer voter, ExploredPeer spare, BooleanSupplier interrupted) {
-        long giveUp = System.nanoTime() + TAKEOVER_WAIT.toNanos();
+        long deadline = System.nanoTime() + TAKEOVER_WAIT.toNanos();
         boolean isVoter = cluster.members().stream().anyMatch(member -> member.voter() && isAt(member, voter));
         BooleanSupplier done = () -> cluster.isStable()
                 && cluster.member(spare).filter(Participant::voter).isPresent();
@@ -117,7 +117,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
                 spare.name() + " takes over from " + voter.name(),
                 () -> done.getAsBoolean()
                         || interrupted.getAsBoolean()
-                        || (!owed.getAsBoolean() && System.nanoTime() - giveUp > 0));
+                        || (!owed.getAsBoolean() && System.nanoTime() - deadline > 0));
         observations.count(
                 done.getAsBoolean()
                         ? "takeovers"

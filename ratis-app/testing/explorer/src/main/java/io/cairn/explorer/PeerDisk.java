@@ -45,17 +45,17 @@ record PeerDisk(Path directory) {
      * Corrupts the tables that the store shares with snapshots, so that the peer cannot recover from its snapshots.
      * Returns whether there are any such tables.
      */
-    boolean damage() throws IOException {
-        boolean damaged = false;
+    boolean corruptTables() throws IOException {
+        boolean corrupted = false;
         for (Path file : Directories.files(directory.resolve("store"))) {
             if (file.toString().endsWith(".sst") && (int) Files.getAttribute(file, "unix:nlink") > 1) {
                 try (FileChannel table = FileChannel.open(file, StandardOpenOption.WRITE)) {
                     table.write(ByteBuffer.wrap(GARBAGE), table.size() - GARBAGE.length);
                 }
-                damaged = true;
+                corrupted = true;
             }
         }
-        return damaged;
+        return corrupted;
     }
 
     /**
@@ -137,7 +137,7 @@ record PeerDisk(Path directory) {
         return Files.exists(copy());
     }
 
-    void setBack() throws IOException {
+    void rollBack() throws IOException {
         wipe();
         Files.move(copy(), directory);
     }

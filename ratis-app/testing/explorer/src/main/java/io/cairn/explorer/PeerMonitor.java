@@ -2,7 +2,7 @@ package io.cairn.explorer;
 
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.FailStop.RepairableException;
-import io.cairn.explorer.ExploredPeer.Harm;
+import io.cairn.explorer.ExploredPeer.DiskState;
 import io.cairn.explorer.ExploredPeer.Stop;
 import io.cairn.testkit.Await;
 import java.io.IOException;
@@ -80,7 +80,7 @@ final class PeerMonitor {
         return new Violated();
     }
 
-    void letPass(Duration time) {
+    void waitFor(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         await("time passes", () -> System.nanoTime() - end > 0);
     }
@@ -132,8 +132,11 @@ final class PeerMonitor {
         if (last != null && sameRun && !last.response().isDone()) {
             return;
         }
-        if (last != null && sameRun && ClientRequests.succeeded(last.response()) && peer.harm() != Harm.DAMAGED) {
-            peer.harm(Harm.NONE);
+        if (last != null
+                && sameRun
+                && ClientRequests.succeeded(last.response())
+                && peer.diskState() != DiskState.CORRUPT) {
+            peer.diskState(DiskState.INTACT);
         }
         reads.put(peer, new Read(peer.consensus(), now, clients.read(peer.name(), peer.replicated())));
     }
@@ -142,11 +145,11 @@ final class PeerMonitor {
         if (!peer.disk().takeRepairEvidence()) {
             return;
         }
-        if (peer.harm() != Harm.DAMAGED) {
+        if (peer.diskState() != DiskState.CORRUPT) {
             observations.violation("needless repair: " + peer.name() + " had no corruption");
         }
         observations.count("repairs");
-        peer.harm(Harm.NONE);
+        peer.diskState(DiskState.INTACT);
     }
 
     void checkState(ExploredPeer peer) {
@@ -169,14 +172,14 @@ final class PeerMonitor {
         } else if (cluster.isRemoved(peer)) {
             observations.count("removed peers that stopped without reporting their removal");
             stoppedAsRemoved.add(peer);
-        } else if (peer.harm() == Harm.DAMAGED && stop.cause() instanceof RepairableException) {
+        } else if (peer.diskState() == DiskState.CORRUPT && stop.cause() instanceof RepairableException) {
             cluster.start(peer);
-        } else if (peer.harm() == Harm.DAMAGED && stop.message().contains("Start any other peers")) {
+        } else if (peer.diskState() == DiskState.CORRUPT && stop.message().contains("Start any other peers")) {
             observations.count("repairs that found no source yet");
-        } else if (peer.harm() == Harm.SET_BACK && stop.message().contains("cairn member reset")) {
+        } else if (peer.diskState() == DiskState.ROLLED_BACK && stop.message().contains("cairn member reset")) {
             observations.count("old disks that were reset");
             peer.disk().wipe();
-            peer.harm(Harm.EMPTY);
+            peer.diskState(DiskState.EMPTY);
         } else {
             observations.violation("needless stop: " + peer.name() + ": " + stop.message());
         }

@@ -31,7 +31,7 @@ final class ProxyNetwork implements AutoCloseable {
      * The sender name for the few calls by which a peer with a new data directory finds its id. These calls are blocked
      * only if the receiver is cut off.
      */
-    private static final String STRANGER = "stranger";
+    private static final String UNKNOWN_SENDER = "stranger";
 
     private final PortBlock ports;
     private final Links links;
@@ -92,7 +92,7 @@ final class ProxyNetwork implements AutoCloseable {
                 return new CompletableFuture<byte[]>().completeOnTimeout(request, 1, TimeUnit.MINUTES);
             }
             long sender = PeerMessages.sender(method, request);
-            String from = names.getOrDefault(sender, STRANGER);
+            String from = names.getOrDefault(sender, UNKNOWN_SENDER);
             established |= !links.separates(from, to);
             return established
                     ? forward(sender, from, to, method, request)

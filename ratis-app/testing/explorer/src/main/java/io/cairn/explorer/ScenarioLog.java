@@ -23,9 +23,9 @@ final class ScenarioLog {
      */
     private static final int CHARACTERS_MAX = 4 << 20;
 
-    private record Speaker(ScenarioLog log, String name) {}
+    private record Source(ScenarioLog log, String name) {}
 
-    private static final InheritableThreadLocal<Speaker> SPEAKER = new InheritableThreadLocal<>();
+    private static final InheritableThreadLocal<Source> SOURCE = new InheritableThreadLocal<>();
 
     static {
         LoggerContext context = (LoggerContext) LoggerFactory.getILoggerFactory();
@@ -33,9 +33,9 @@ final class ScenarioLog {
         UnsynchronizedAppenderBase<ILoggingEvent> appender = new UnsynchronizedAppenderBase<>() {
             @Override
             protected void append(ILoggingEvent event) {
-                Speaker speaker = SPEAKER.get();
-                if (speaker != null) {
-                    speaker.log().add(speaker.name(), event);
+                Source source = SOURCE.get();
+                if (source != null) {
+                    source.log().add(source.name(), event);
                 }
             }
         };
@@ -54,21 +54,21 @@ final class ScenarioLog {
     /** Starts collecting the logging output of this thread and of the threads that it creates. */
     static ScenarioLog begin() {
         ScenarioLog log = new ScenarioLog();
-        SPEAKER.set(new Speaker(log, EXPLORER));
+        SOURCE.set(new Source(log, EXPLORER));
         return log;
     }
 
-    static void speakAs(String name) {
-        SPEAKER.set(new Speaker(SPEAKER.get().log(), name));
+    static void logAs(String name) {
+        SOURCE.set(new Source(SOURCE.get().log(), name));
     }
 
-    private synchronized void add(String speaker, ILoggingEvent event) {
+    private synchronized void add(String source, ILoggingEvent event) {
         if (text.length() < CHARACTERS_MAX) {
             String logger = event.getLoggerName();
             text.append(event.getTimeStamp() - beganMillis)
                     .append(' ')
                     .append(String.join(
-                            " ", speaker, event.getLevel().toString(), logger.substring(logger.lastIndexOf('.') + 1)))
+                            " ", source, event.getLevel().toString(), logger.substring(logger.lastIndexOf('.') + 1)))
                     .append(": ")
                     .append(event.getFormattedMessage())
                     .append('\n')

@@ -44,7 +44,7 @@ final class AppendCheck {
         } else if (append.ending().applied() == Applied.NO || append.way() == Way.BAD_COMMAND) {
             findings.add("it must have no effect, but is at position " + position, append);
         } else {
-            place(append, position);
+            checkPosition(append, position);
             order(append, position);
         }
     }
@@ -64,7 +64,7 @@ final class AppendCheck {
         }
     }
 
-    private void place(Append append, long first) {
+    private void checkPosition(Append append, long first) {
         if (append.expected() > 0 && first != append.expected()) {
             findings.add("it is at position " + first + ", not where it was expected", append);
         }

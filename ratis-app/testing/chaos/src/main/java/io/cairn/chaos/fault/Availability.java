@@ -49,8 +49,8 @@ final class Availability implements AutoCloseable {
     }
 
     /** Exempts this peer from the progress check. */
-    void excuse(PeerUnderTest peer) {
-        progress.excuse(peer.name());
+    void exempt(PeerUnderTest peer) {
+        progress.exempt(peer.name());
     }
 
     /** Waits for one more write and read through each peer, and returns false if any has not succeeded in time. */

@@ -93,7 +93,7 @@ sealed interface FileFault extends Fault {
                     Files.delete(file);
                     context.log("lost " + file);
                 } else {
-                    bringBack(context, victim);
+                    restoreOldVersion(context, victim);
                 }
             } catch (IOException e) {
                 throw new UncheckedIOException(e);
@@ -103,7 +103,7 @@ sealed interface FileFault extends Fault {
             CorruptionRecovery.recover(context, victim);
         }
 
-        private void bringBack(FaultContext context, PeerUnderTest victim) throws IOException {
+        private void restoreOldVersion(FaultContext context, PeerUnderTest victim) throws IOException {
             Path old = Files.createTempFile("cairn-chaos", ".old");
             try {
                 // Otherwise the peer might delete the file during the copy.

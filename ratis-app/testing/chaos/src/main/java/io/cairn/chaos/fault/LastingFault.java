@@ -84,7 +84,7 @@ record LastingFault(Impairment impairment, Victim role, List<OperatorStep> chang
         if (held) {
             operator.restoreSize();
         } else {
-            operator.giveUp();
+            operator.allowRemovedPeersToExit();
         }
     }
 
@@ -98,11 +98,11 @@ record LastingFault(Impairment impairment, Victim role, List<OperatorStep> chang
                 context.log("every peer must serve");
             } else if (role == Victim.ALL) {
                 availability.expectStableLeader(victim);
-                availability.excuse(victim);
+                availability.exempt(victim);
                 victim.kill();
                 context.log("killed the leader, " + victim.name());
             } else {
-                availability.excuse(victim);
+                availability.exempt(victim);
                 availability.expectOtherLeader(victim);
                 availability.expectDiagnosis(victim, impairment.findings());
             }
@@ -110,7 +110,7 @@ record LastingFault(Impairment impairment, Victim role, List<OperatorStep> chang
                 if (!availability.awaitProgress()) {
                     break;
                 }
-                change.removed(victim, healthy).ifPresent(availability::excuse);
+                change.removed(victim, healthy).ifPresent(availability::exempt);
                 if (!operator.request(change, victim, healthy)) {
                     break;
                 }

@@ -109,7 +109,7 @@ final class Operator {
     }
 
     /** Allows the removed peers to exit. Call it instead of {@link #restoreSize} if the cluster has failed. */
-    void giveUp() {
+    void allowRemovedPeersToExit() {
         leaving.forEach(context::allowExit);
     }
 

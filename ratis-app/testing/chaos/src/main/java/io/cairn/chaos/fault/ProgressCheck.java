@@ -44,7 +44,7 @@ final class ProgressCheck implements AutoCloseable {
     }
 
     /** Exempts a peer from the check, because it is about to be stopped or removed. */
-    void excuse(String peer) {
+    void exempt(String peer) {
         probes.remove(peer);
     }
 

@@ -46,7 +46,7 @@ public final class LogWorkload {
     private final String journal;
     private final String bulk;
     private final SequenceLedger ledger = new SequenceLedger();
-    private final List<RecordedSubscriber> followers = new ArrayList<>();
+    private final List<RecordedSubscriber> subscribers = new ArrayList<>();
 
     /**
      * @param cluster a cluster whose peers run {@link JournalMachine}
@@ -75,11 +75,11 @@ public final class LogWorkload {
         for (int peer = 0; peer < cluster.peers().size(); peer++) {
             actors.add(new Pipeliner(cluster, peer, journal, recorder));
             actors.add(new EndReader(at(peer), journal));
-            followers.add(new RecordedSubscriber(at(peer), kept, recorder));
+            subscribers.add(new RecordedSubscriber(at(peer), kept, recorder));
         }
-        followers.add(new RecordedSubscriber(anywhere(), trimmed, recorder));
-        followers.add(new RecordedSubscriber(anywhere(), journal, recorder));
-        List<Actor> readers = new ArrayList<>(followers);
+        subscribers.add(new RecordedSubscriber(anywhere(), trimmed, recorder));
+        subscribers.add(new RecordedSubscriber(anywhere(), journal, recorder));
+        List<Actor> readers = new ArrayList<>(subscribers);
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
         actors.add(new BulkAppender(anywhere(), bulk, numbers()));
@@ -123,7 +123,7 @@ public final class LogWorkload {
                         "a final query is served",
                         TIMEOUT,
                         () -> caller.query(journal).isPresent());
-                List.of(kept, trimmed, journal).forEach(log -> awaitFollowers(log, readAll(caller, log)));
+                List.of(kept, trimmed, journal).forEach(log -> awaitSubscribers(log, readAll(caller, log)));
             }
         }
         try (LogCaller caller = anywhere()) {
@@ -189,10 +189,11 @@ public final class LogWorkload {
         return next.get();
     }
 
-    private void awaitFollowers(String log, long next) {
+    private void awaitSubscribers(String log, long next) {
         Await.until(
                 "every subscriber of " + log + " has reached position " + next,
                 TIMEOUT,
-                () -> followers.stream().allMatch(follower -> !follower.log().equals(log) || follower.next() >= next));
+                () -> subscribers.stream()
+                        .allMatch(subscriber -> !subscriber.log().equals(log) || subscriber.next() >= next));
     }
 }

@@ -45,7 +45,7 @@ final class PrefixConsumer implements Actor {
         this.random = random;
     }
 
-    static String place(LogRecord record) {
+    static String location(LogRecord record) {
         return record.sequence() + " " + record.log() + " " + record.position();
     }
 
@@ -85,7 +85,7 @@ final class PrefixConsumer implements Actor {
                     Op.append(
                             copies,
                             records.stream()
-                                    .map(PrefixConsumer::place)
+                                    .map(PrefixConsumer::location)
                                     .map(Bytes::utf8)
                                     .toList()));
         }

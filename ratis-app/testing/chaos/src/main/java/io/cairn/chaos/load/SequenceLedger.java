@@ -51,12 +51,12 @@ final class SequenceLedger {
     synchronized List<String> check(List<LogRecord> all, List<String> copies, List<LogCall.Append> appends) {
         all.forEach(this::saw);
         checkOrder(all, appends);
-        List<String> places = all.stream().map(PrefixConsumer::place).toList();
-        int differs = Arrays.mismatch(places.toArray(), copies.toArray());
+        List<String> locations = all.stream().map(PrefixConsumer::location).toList();
+        int differs = Arrays.mismatch(locations.toArray(), copies.toArray());
         if (differs >= 0) {
-            add("copy " + (differs + 1) + " of " + places.size() + " is "
+            add("copy " + (differs + 1) + " of " + locations.size() + " is "
                     + (differs < copies.size() ? copies.get(differs) : "missing") + " instead of "
-                    + (differs < places.size() ? places.get(differs) : "none"));
+                    + (differs < locations.size() ? locations.get(differs) : "none"));
         }
         return List.copyOf(violations);
     }

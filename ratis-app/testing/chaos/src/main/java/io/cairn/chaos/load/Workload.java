@@ -47,7 +47,7 @@ public final class Workload implements AutoCloseable {
     private final Random random;
     private final List<Actor> writing = new ArrayList<>();
     private final List<Watcher> watching = new ArrayList<>();
-    private final List<Actor> following = new ArrayList<>();
+    private final List<Actor> reading = new ArrayList<>();
     private final ExecutorService threads = Executors.newCachedThreadPool(task -> {
         Thread thread = new Thread(task, "client");
         thread.setDaemon(true);
@@ -144,14 +144,14 @@ public final class Workload implements AutoCloseable {
     }
 
     /** Adds clients that run until {@link #stopWriting}, and others that run until {@link #close}. */
-    void add(List<Actor> clients, List<? extends Actor> followers) {
+    void add(List<Actor> clients, List<? extends Actor> readers) {
         writing.addAll(clients);
-        following.addAll(followers);
+        reading.addAll(readers);
     }
 
     public void start() {
         watching.forEach(watcher -> threads.execute(() -> repeat(watcher, () -> open)));
-        following.forEach(follower -> threads.execute(() -> repeat(follower, () -> open)));
+        reading.forEach(reader -> threads.execute(() -> repeat(reader, () -> open)));
         for (Actor actor : writing) {
             writers.incrementAndGet();
             threads.execute(() -> {
@@ -169,9 +169,9 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    private static void repeat(Actor actor, BooleanSupplier goOn) {
+    private static void repeat(Actor actor, BooleanSupplier keepRunning) {
         try (actor) {
-            while (goOn.getAsBoolean()) {
+            while (keepRunning.getAsBoolean()) {
                 Duration rest = actor.act();
                 if (!rest.isNegative()) {
                     Await.pause(rest);

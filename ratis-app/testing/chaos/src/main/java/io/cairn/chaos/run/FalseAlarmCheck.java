@@ -11,16 +11,16 @@ import java.util.stream.Stream;
 /**
  * Checks that no peer raises the CORRUPT alarm, and that no peer repairs itself unless a fault has corrupted its data.
  *
- * @param damaged the peers whose files or disks a fault has affected
+ * @param corrupted the peers whose files or disks a fault has affected
  */
-record FalseAlarmCheck(ClusterUnderTest cluster, Set<PeerUnderTest> damaged) {
+record FalseAlarmCheck(ClusterUnderTest cluster, Set<PeerUnderTest> corrupted) {
     List<String> violations() {
         List<String> found = new ArrayList<>();
         Stream.concat(cluster.peers().stream(), cluster.retired().stream()).forEach(peer -> {
             if (peer.hasLogged(DataChecks.ALARM)) {
                 found.add("integrity: " + peer.name() + " raised the CORRUPT alarm, see its log");
             }
-            if (!damaged.contains(peer) && peer.hasLogged(DataChecks.REPAIR)) {
+            if (!corrupted.contains(peer) && peer.hasLogged(DataChecks.REPAIR)) {
                 found.add("integrity: " + peer.name() + " repaired itself although no fault corrupted it, see its log");
             }
         });

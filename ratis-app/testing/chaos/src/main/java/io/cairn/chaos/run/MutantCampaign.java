@@ -25,33 +25,33 @@ final class MutantCampaign {
 
     /** Returns true if every bug was detected at least once and no harmless mutant raised an alarm. */
     boolean run() throws IOException {
-        List<Tally> tallies = new ArrayList<>();
+        List<Totals> results = new ArrayList<>();
         for (MutantScenario scenario : MutantScenario.of(options.mutant())) {
             if (environment.allows(faults(scenario))) {
-                tallies.add(run(scenario));
+                results.add(run(scenario));
             } else {
                 out.println(
                         scenario.mutant().name() + ": none of " + faults(scenario) + " is supported on this machine");
             }
         }
-        tallies.forEach(out::println);
-        return !tallies.isEmpty() && tallies.stream().allMatch(Tally::asExpected);
+        results.forEach(out::println);
+        return !results.isEmpty() && results.stream().allMatch(Totals::asExpected);
     }
 
-    private Tally run(MutantScenario scenario) throws IOException {
+    private Totals run(MutantScenario scenario) throws IOException {
         out.println(scenario.mutant().name() + ": " + scenario.mutant().description());
         Path directory =
                 options.directory().resolve("mutant-" + scenario.mutant().name());
-        Tally tally = new Tally(scenario);
+        Totals totals = new Totals(scenario);
         for (int i = 0; i < options.runs(); i++) {
             Plan plan = environment.plan(options.seed() + i, faults(scenario));
             try (Testbed testbed = environment.createTestbed(plan, List.of(Agent.flag(scenario.names())), directory)) {
                 Verdict verdict = testbed.run(plan);
-                tally.count(verdict);
+                totals.count(verdict);
                 report(verdict);
             }
         }
-        return tally;
+        return totals;
     }
 
     private List<String> faults(MutantScenario scenario) {
@@ -77,14 +77,14 @@ final class MutantCampaign {
     }
 
     /** The totals of one mutant's runs. */
-    static final class Tally {
+    static final class Totals {
         private final MutantScenario scenario;
         private final List<Long> seeds = new ArrayList<>();
         private final Map<String, Integer> by = new TreeMap<>();
         private int runs;
         private int inconclusiveRuns;
 
-        Tally(MutantScenario scenario) {
+        Totals(MutantScenario scenario) {
             this.scenario = scenario;
         }
 

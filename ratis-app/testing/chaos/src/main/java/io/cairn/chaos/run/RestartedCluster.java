@@ -61,8 +61,8 @@ final class RestartedCluster implements AutoCloseable {
             Await.until("a probe succeeds", TIMEOUT, () -> recorder.acknowledged() > 0);
             Await.pause(BEFORE);
             long from = System.nanoTime();
-            fault.inject(
-                    new FaultContext(cluster, () -> probes, random, files::log, step -> {}, damaged -> {}, files::log));
+            fault.inject(new FaultContext(
+                    cluster, () -> probes, random, files::log, step -> {}, corrupted -> {}, files::log));
             Await.until("every peer runs and is ready", ClusterUnderTest.READY_TIMEOUT, this::supervise);
             cluster.awaitFaultTolerant();
             Await.pause(AFTER);

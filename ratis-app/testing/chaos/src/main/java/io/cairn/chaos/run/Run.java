@@ -93,7 +93,7 @@ final class Run {
     }
 
     /** Returns whether a fault has affected files or a disk. Latent corruption may stop a peer long after this run. */
-    boolean damaged() {
+    boolean corrupted() {
         return !mayExit.isEmpty();
     }
 

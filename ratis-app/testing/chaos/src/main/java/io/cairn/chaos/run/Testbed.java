@@ -18,7 +18,7 @@ final class Testbed implements AutoCloseable {
     private final Path directory;
     private final RunDirectory files;
     private int runs;
-    private boolean damaged;
+    private boolean corrupted;
     private boolean over;
 
     /**
@@ -49,7 +49,7 @@ final class Testbed implements AutoCloseable {
     /** Returns whether the cluster is healthy and suitable for the plan. */
     boolean canRun(Plan plan) {
         return !over
-                && !damaged
+                && !corrupted
                 && runs < RUNS_MAX
                 && plan.peers() == cluster.peers().size()
                 && plan.faults().stream().allMatch(fault -> fault.canInject(cluster));
@@ -61,7 +61,7 @@ final class Testbed implements AutoCloseable {
         files.log("seed " + plan.seed() + ": " + plan.faults());
         Run run = new Run(plan, rateMin, cluster, files::log);
         Verdict verdict = run.run();
-        damaged = run.damaged();
+        corrupted = run.corrupted();
         if (!verdict.violations().isEmpty()) {
             over = true;
             cluster.close();

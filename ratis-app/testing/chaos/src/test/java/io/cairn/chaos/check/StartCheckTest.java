@@ -237,7 +237,7 @@ class StartCheckTest {
     }
 
     @Test
-    void shouldNotExcuseAPeerWhoseMajorityWasThere() {
+    void shouldNotExemptAPeerWhoseMajorityWasThere() {
         writes(2, LAST);
         restart(true);
         invoke("n2", LOCAL, 28, read(3));
@@ -248,7 +248,7 @@ class StartCheckTest {
     }
 
     @Test
-    void shouldExcuseAPeerThatWasCutOffFromItsMajority() {
+    void shouldExemptAPeerThatWasCutOffFromItsMajority() {
         writes(2, LAST);
         restart(true);
         invoke("n2", LOCAL, 28, read(3));

@@ -48,11 +48,11 @@ class ProgressCheckTest {
     }
 
     @Test
-    void shouldExpectNothingOfAnExcusedPeer() {
+    void shouldExpectNothingOfAnExemptPeer() {
         try (ProgressCheck check = new ProgressCheck(Await.LONG)) {
             check.watch("n1", List.of(request("write", () -> true)));
             check.watch("n2", List.of(request("write", () -> false)));
-            check.excuse("n2");
+            check.exempt("n2");
 
             assertTrue(check.awaitProgress());
         }

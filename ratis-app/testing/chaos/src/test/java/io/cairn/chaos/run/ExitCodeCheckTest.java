@@ -49,13 +49,13 @@ class ExitCodeCheckTest {
     }
 
     @Test
-    void shouldReportTheExitOfAHealthyPeerButNotOfADamagedOne() {
+    void shouldReportTheExitOfAHealthyPeerButNotOfACorruptedOne() {
         ends(1, 1);
-        PeerUnderTest damaged = ends(2, 3);
+        PeerUnderTest corrupted = ends(2, 3);
         ends(3, 137);
         assertEquals(
                 List.of("fail-stop: n1 exited unexpectedly with code 1, see its log"),
-                new ExitCodeCheck(cluster, Set.of(damaged)).violations());
+                new ExitCodeCheck(cluster, Set.of(corrupted)).violations());
     }
 
     @Test

@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.chaos.fault.Faults;
 import io.cairn.chaos.mutant.Mutant;
 import io.cairn.chaos.mutant.Mutants;
-import io.cairn.chaos.run.MutantCampaign.Tally;
+import io.cairn.chaos.run.MutantCampaign.Totals;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
@@ -35,24 +35,24 @@ class MutantScenarioTest {
 
     @Test
     void shouldCountAMutantAsFoundOnlyWhenAGuaranteeWasViolated() {
-        Tally tally = new Tally(MutantScenario.of("reply-before-commit").get(0));
-        tally.count(verdict("liveness: not after 120 s: n1 is ready"));
-        tally.count(verdict("harness: the run itself failed"));
-        assertFalse(tally.asExpected(), tally::toString);
-        assertTrue(tally.toString().contains("found in 0 of 2 runs: SURVIVED"), tally::toString);
-        tally.count(verdict("log: revision 7 is missing"));
-        assertTrue(tally.asExpected(), tally::toString);
-        assertTrue(tally.toString().contains("found in 1 of 3 runs, by {log=1}, seeds [3]"), tally::toString);
+        Totals totals = new Totals(MutantScenario.of("reply-before-commit").get(0));
+        totals.count(verdict("liveness: not after 120 s: n1 is ready"));
+        totals.count(verdict("harness: the run itself failed"));
+        assertFalse(totals.asExpected(), totals::toString);
+        assertTrue(totals.toString().contains("found in 0 of 2 runs: SURVIVED"), totals::toString);
+        totals.count(verdict("log: revision 7 is missing"));
+        assertTrue(totals.asExpected(), totals::toString);
+        assertTrue(totals.toString().contains("found in 1 of 3 runs, by {log=1}, seeds [3]"), totals::toString);
     }
 
     @Test
     void shouldExpectNoViolationFromAHarmlessMutant() {
-        Tally tally = new Tally(MutantScenario.of("impatient-proposers").get(0));
-        assertFalse(tally.asExpected(), "nothing was tried yet");
-        tally.count(verdict());
-        assertTrue(tally.asExpected(), tally::toString);
-        tally.count(verdict("log: revision 7 is missing"));
-        assertFalse(tally.asExpected(), tally::toString);
+        Totals totals = new Totals(MutantScenario.of("impatient-proposers").get(0));
+        assertFalse(totals.asExpected(), "nothing was tried yet");
+        totals.count(verdict());
+        assertTrue(totals.asExpected(), totals::toString);
+        totals.count(verdict("log: revision 7 is missing"));
+        assertFalse(totals.asExpected(), totals::toString);
     }
 
     private static Verdict verdict(String... violations) {
