@@ -48,7 +48,7 @@ import picocli.CommandLine.TypeConversionException;
         versionProvider = Cairn.VersionCommand.class,
         scope = CommandLine.ScopeType.INHERIT)
 public final class Cairn extends CommandGroup implements CliCommand.Root {
-    /** How long DNS results are cached, which is less than a peer takes to restart. */
+    /** How long DNS results are cached. It is shorter than the restart of a peer. */
     private static final String NAME_CACHE_SECONDS = "1";
 
     @Mixin
@@ -75,8 +75,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     /** Runs one command and returns its exit code. */
     static int run(Console console, String... args) {
-        // The JVM replaces argument bytes that it cannot decode with U+FFFD, so a key or record would be stored
-        // wrongly.
+        // The JVM replaces argument bytes that it cannot decode with U+FFFD, which would corrupt a key or record.
         if (Arrays.stream(args).anyMatch(argument -> argument.contains("\uFFFD"))) {
             console.error(
                     "Error: an argument is not valid text in this locale; set LC_ALL=C.UTF-8, or pass binary data on"
@@ -173,7 +172,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     @Command(name = "version", description = "Prints the version")
     static final class VersionCommand implements Runnable, IVersionProvider {
-        /** Version of the etcd API that this command line uses. */
+        /** The version of the etcd API that the command line uses. */
         private static final String API = "3.7";
 
         @ParentCommand
@@ -194,9 +193,9 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     @Command(
             name = "completion",
-            description = {"Prints a shell completion script: source <(cairn completion bash)"})
+            description = {"Generates a shell completion script", "", "Example:", "  source <(cairn completion bash)"})
     static final class Completion implements Runnable {
-        @Parameters(paramLabel = "bash|zsh", description = "the shell; the script works for both")
+        @Parameters(paramLabel = "bash|zsh", description = "shell to generate the script for")
         private Shell shell = Shell.bash;
 
         @Spec

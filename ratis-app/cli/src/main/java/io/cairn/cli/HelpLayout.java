@@ -28,7 +28,7 @@ final class HelpLayout {
                     "Keys",
                     "put greeting hello",
                     List.of("put", "get", "del", "txn", "watch", "lease", "lock", "elect", "compaction")),
-            new Task("Looking back and undoing", "history greeting", List.of("history", "diff", "undo", "revert")),
+            new Task("History and undo", "history greeting", List.of("history", "diff", "undo", "revert")),
             new Task(
                     "Snapshots and members",
                     "snapshot create",

@@ -46,7 +46,10 @@ import java.util.List;
 import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 
-/** The commands of {@code cairn}. Building the model of all of them takes longer than most commands run, so only the one that is needed is built. */
+/**
+ * The top-level commands of {@code cairn}. Building picocli's model of all commands takes longer than most commands
+ * run, so only the model of the invoked command is built.
+ */
 public final class Subcommands {
     /** The classes of all top-level commands. */
     public static final List<Class<?>> ALL = List.of(
@@ -95,12 +98,15 @@ public final class Subcommands {
             Cairn.VersionCommand.class,
             Cairn.Completion.class);
 
-    /** A global option with its value, which can neither be mistaken for a command nor ask for help. */
+    /** Matches a global option with its value. Such an argument is neither a command name nor a request for help. */
     private static final Pattern OPTION_WITH_VALUE = Pattern.compile("--(?!help|version)[a-z-]+=.*");
 
     private Subcommands() {}
 
-    /** Returns the command that the arguments name, or all commands if that is not certain or the command describes the others. */
+    /**
+     * Returns the command that the arguments name. Returns all commands if the name cannot be determined, or if the
+     * command needs the model of the others, as {@code completion} does.
+     */
     static List<Class<?>> neededFor(String... args) {
         String name = Arrays.stream(args)
                 .dropWhile(OPTION_WITH_VALUE.asMatchPredicate())

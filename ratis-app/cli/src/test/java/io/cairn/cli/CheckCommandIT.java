@@ -72,13 +72,13 @@ class CheckCommandIT {
                 20, check(Result.CONFIRMED, Result.CONFIRMED, Result.OUTVOTED).exitCode());
         CommandLineRun disputed = check(Result.DISPUTED, Result.DISPUTED, Result.ABSENT);
         assertEquals(20, disputed.exitCode());
-        assertTrue(disputed.err().contains("start every member"), disputed.err());
+        assertTrue(disputed.err().contains("start all members"), disputed.err());
     }
 
     @Test
     void shouldNotPromiseARepairToTheOnlyMember() {
-        assertTrue(check(Result.DAMAGED).err().contains("restore a backup"));
-        assertTrue(check(Result.DAMAGED, Result.UNCONFIRMED).err().contains("it repairs itself now"));
+        assertTrue(check(Result.DAMAGED).err().contains("Restore a backup"));
+        assertTrue(check(Result.DAMAGED, Result.UNCONFIRMED).err().contains("It repairs itself automatically"));
         cluster.checks = Checks.newBuilder().setDamage("a bad block").build();
         assertTrue(run("doctor")
                 .out()

@@ -99,7 +99,7 @@ class DoctorCommandIT {
         assertThat(doctor("simple")).contains("needs three voters");
 
         cluster.describeThird(Follower.State.STALLED, stalls(0, 1, 0).build());
-        assertThat(doctor("simple")).contains("attend to the members listed below");
+        assertThat(doctor("simple")).contains("fix the members listed below");
     }
 
     @Test

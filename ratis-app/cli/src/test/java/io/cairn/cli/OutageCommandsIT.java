@@ -51,7 +51,7 @@ class OutageCommandsIT {
         String doctor = run(cluster.endpoints(), "doctor").out();
         assertPrints("there is no leader, so writes fail; 1 of 3 members respond", doctor);
         assertPrints("n3 does not respond", doctor);
-        assertPrints("an empty one cannot join without a majority", doctor);
+        assertPrints("a peer with an empty directory cannot join without a quorum", doctor);
         assertPrints("there is no leader", run(cluster.endpoints(), "status").err());
         assertPrints(
                 ", f1, ", run(cluster.endpoints(), "endpoint status --cluster").out());

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "backup",
-        description = "Manages backups in a directory or an S3-compatible store",
+        description = "Manages backups in a directory or in S3-compatible storage",
         subcommands = {
             BackupCommand.Save.class,
             BackupListCommand.class,
@@ -38,28 +38,35 @@ import picocli.CommandLine.Parameters;
         })
 public final class BackupCommand extends CommandGroup {
     static final String TARGET = "directory of backups, or s3://BUCKET/PREFIX";
-    static final String SOURCE = "s3://BUCKET/PREFIX or a directory of backups (selects the newest), a single"
-            + " backup, or a file from etcdctl snapshot save";
+    static final String SOURCE =
+            "a directory of backups or s3://BUCKET/PREFIX (selects the newest backup), a single backup,"
+                    + " or a file from 'etcdctl snapshot save'";
 
     @Command(
             name = "save",
             description = {
-                "Saves a verified backup that includes every acknowledged write",
-                "Shares unchanged files with earlier backups in TARGET. Verifies the backup by opening a scratch"
-                        + " copy and comparing its hash with the peer's."
+                "Saves and verifies a backup of the cluster",
+                "",
+                "The backup includes every acknowledged write. It is incremental and shares unchanged files"
+                        + " with earlier backups in TARGET. To verify the backup, the command opens a temporary copy"
+                        + " and compares its hash with the hash that the peer computed.",
+                "",
+                "Examples:",
+                "  cairn backup save /var/backups/cairn",
+                "  cairn backup save s3://backups/prod"
             })
     static final class Save extends ClientCommand {
-        @Parameters(paramLabel = "TARGET", description = TARGET + "; a missing directory is created")
+        @Parameters(paramLabel = "TARGET", description = TARGET + ". The directory is created if it does not exist")
         private String target = "";
 
-        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for the transfer; default: 1h")
+        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for the transfer (default: 1h)")
         private Duration timeout = Duration.ofHours(1);
 
         @Option(
                 names = "--allow-stale",
                 description =
-                        "if no endpoint can confirm that it is up to date, as without a majority, save what the most"
-                                + " advanced one has, and label the backup as stale")
+                        "if no endpoint can confirm that it is up to date, for example after a loss of quorum, back"
+                                + " up the most advanced endpoint and mark the backup as stale")
         private boolean allowsStale;
 
         @Mixin
@@ -84,12 +91,19 @@ public final class BackupCommand extends CommandGroup {
 
     @Command(
             name = "unschedule",
-            description = "Records that backups are no longer scheduled, which stops alerts about their age")
+            description = {
+                "Removes a backup schedule from the cluster's monitoring",
+                "",
+                "Run this command after you have stopped 'cairn backup schedule' permanently. The cluster"
+                        + " then stops reporting that the backups of the schedule are overdue."
+            })
     static final class Unschedule extends ClientCommand {
         @Parameters(
                 arity = "0..1",
                 paramLabel = "NAME",
-                description = "one schedule, as `backup schedules` lists it, or its location; default: all")
+                description =
+                        "name of a schedule, as shown by 'cairn backup schedules', or its backup location (default:"
+                                + " all schedules)")
         private @Nullable String target;
 
         @Override
@@ -110,9 +124,14 @@ public final class BackupCommand extends CommandGroup {
     @Command(
             name = "verify",
             description = {
-                "Verifies a backup",
-                "Reads all files, opens a scratch copy and compares its hash with that of the source peer.",
-                "Also replays the archive up to the next backup, and fails if it cannot."
+                "Verifies the integrity of a backup",
+                "",
+                "Reads all files of the backup, opens a temporary copy, and compares its hash with the hash"
+                        + " that the source peer computed. Also replays the archive up to the next backup, and fails if"
+                        + " the replay fails.",
+                "",
+                "Example:",
+                "  cairn backup verify s3://backups/prod"
             })
     static final class Verify extends CliCommand {
         @Parameters(paramLabel = "BACKUP", description = SOURCE)
@@ -124,7 +143,7 @@ public final class BackupCommand extends CommandGroup {
         @Mixin
         private final ReplayOptions replay = new ReplayOptions();
 
-        @Option(names = "--skip-archive", description = "verify only the backup, and not the archive after it")
+        @Option(names = "--skip-archive", description = "verify only the backup, without replaying the archive")
         private boolean skipsArchive;
 
         @Override

@@ -14,20 +14,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "delete", description = "Deletes backups by name or cluster ID, and files that no other backup needs")
+@Command(
+        name = "delete",
+        description = {
+            "Deletes backups by name or by cluster ID",
+            "",
+            "Also deletes the files that no remaining backup needs."
+        })
 final class BackupDeleteCommand extends CliCommand {
     private static final int HEX = 16;
 
     @Parameters(index = "0", paramLabel = "TARGET", description = BackupCommand.TARGET)
     private String target = "";
 
-    @Parameters(index = "1..*", paramLabel = "NAME", description = "as shown by cairn backup list")
+    @Parameters(
+            index = "1..*",
+            paramLabel = "NAME",
+            description = "names of the backups, as shown by 'cairn backup list'")
     private List<String> names = new ArrayList<>();
 
     @Option(
             names = "--cluster-id",
             paramLabel = "ID",
-            description = "delete the archive and all backups of this cluster, except renamed ones")
+            description = "delete the archive and all backups of this cluster, except for backups that were renamed")
     private @Nullable String cluster;
 
     @Override

@@ -19,7 +19,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "list",
-        description = "Lists the backups in TARGET and the ranges that can be restored, without reading data")
+        description = {
+            "Lists backups and the time ranges that can be restored",
+            "",
+            "This command does not read the data in the backups. To check the data, use 'cairn backup" + " verify'."
+        })
 final class BackupListCommand extends CliCommand {
     @Parameters(paramLabel = "TARGET", description = BackupCommand.TARGET)
     private String target = "";
@@ -41,7 +45,7 @@ final class BackupListCommand extends CliCommand {
     }
 
     private void warnOfDamage(String file) {
-        console().error("warning: " + file + " is damaged, so no range includes it");
+        console().error("warning: " + file + " is corrupt, so no restorable range includes it");
     }
 
     private static Table table(List<StoredBackup> backups) {

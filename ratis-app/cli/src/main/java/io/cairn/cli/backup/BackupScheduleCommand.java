@@ -21,53 +21,59 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "schedule",
         description = {
-            "Saves verified backups periodically and deletes old ones",
-            "Runs until it is stopped, and retries after failures. Deletes a backup only once a newer one exists.",
-            "Every peer reports the age of the last good backup: see cairn doctor and the metric"
-                    + " cairn_backup_age_seconds."
+            "Saves backups periodically and deletes old backups",
+            "",
+            "Runs until it is stopped, and retries after failures. Each backup is verified, and a backup"
+                    + " is deleted only after a newer backup exists.",
+            "",
+            "Every peer reports the age of the last successful backup in 'cairn doctor' and in the metric"
+                    + " cairn_backup_age_seconds.",
+            "",
+            "Example:",
+            "  cairn backup schedule s3://backups/prod --every=6h --continuous"
         })
 final class BackupScheduleCommand extends ClientCommand {
     @Parameters(
             paramLabel = "TARGET",
-            description = BackupCommand.TARGET + "; only backups of this cluster are deleted there")
+            description = BackupCommand.TARGET + ". Backups of other clusters in this location are never deleted")
     private String target = "";
 
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description =
-                    "what doctor and `backup schedules` call this schedule; needed if two machines save to the same"
-                            + " path; default: TARGET")
+            description = "name of this schedule in 'cairn doctor' and 'cairn backup schedules'. Set it if two hosts"
+                    + " save to the same path (default: TARGET)")
     private @Nullable String name;
 
-    @Option(names = "--every", paramLabel = "DURATION", description = "backup interval; default: 6h")
+    @Option(names = "--every", paramLabel = "DURATION", description = "backup interval (default: 6h)")
     private Duration every = Duration.ofHours(6);
 
     @Option(
             names = "--keep-hourly",
             paramLabel = "N",
-            description = "keep the last backup of each of the last N hours that have one; default: 24")
+            description = "number of hourly backups to keep. The last backup of each hour counts, and hours without a"
+                    + " backup are skipped (default: 24)")
     private int hourly = 24;
 
-    @Option(names = "--keep-daily", paramLabel = "N", description = "likewise for days; default: 7")
+    @Option(names = "--keep-daily", paramLabel = "N", description = "number of daily backups to keep (default: 7)")
     private int daily = 7;
 
-    @Option(names = "--keep-weekly", paramLabel = "N", description = "likewise for weeks; default: 4")
+    @Option(names = "--keep-weekly", paramLabel = "N", description = "number of weekly backups to keep (default: 4)")
     private int weekly = 4;
 
     @Option(
             names = "--once",
-            description =
-                    "save a backup if one is due, then exit; for a cron job that runs at least as often as --every")
+            description = "save a backup if one is due, then exit. Use this in a cron job that runs at least as often"
+                    + " as --every")
     private boolean once;
 
     @Option(
             names = "--continuous",
-            description =
-                    "also archive the Raft log every 2s, so that any moment since the oldest backup can be restored")
+            description = "also archive the Raft log every 2s, which enables point-in-time recovery back to the oldest"
+                    + " backup")
     private boolean continuous;
 
-    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for each transfer; default: 1h")
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for each transfer (default: 1h)")
     private Duration timeout = Duration.ofHours(1);
 
     @Mixin
@@ -77,7 +83,7 @@ final class BackupScheduleCommand extends ClientCommand {
     protected void check() {
         schedule();
         if (once && continuous) {
-            throw badArguments("--continuous runs until it is stopped, so it cannot go with --once");
+            throw badArguments("--continuous cannot be combined with --once, because it runs until it is stopped");
         }
     }
 
@@ -96,7 +102,7 @@ final class BackupScheduleCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) throws IOException, InterruptedException {
-        // With JSON, standard output has nothing but the backups that were made.
+        // With JSON output, standard output contains only the saved backups, so messages go to standard error.
         try (ConsoleListener listener =
                 new ConsoleListener(console(), wantsJson() ? console()::error : console()::line)) {
             BackupSaver saver = new BackupSaver(client, timeout, staging.value(), listener);

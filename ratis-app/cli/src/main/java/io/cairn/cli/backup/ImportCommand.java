@@ -21,17 +21,30 @@ import picocli.CommandLine.Parameters;
         description = "Creates a new cluster from the data of another system",
         subcommands = ImportCommand.Etcd.class)
 public final class ImportCommand extends CommandGroup {
-    @Command(name = "etcd", description = "Creates data directories with the keys, leases and users of etcd 3.4 to 3.7")
+    @Command(
+            name = "etcd",
+            description = {
+                "Creates the data directories of a new cluster from etcd's data",
+                "",
+                "Imports the keys, leases and users of etcd 3.4 to 3.7.",
+                "",
+                "Example:",
+                "  cairn import etcd etcd.db --name=n1 --data-dir=data/n1 \\",
+                "    --initial-cluster=n1=http://10.0.0.1:2380"
+            })
     static final class Etcd extends CliCommand {
         @Parameters(
                 paramLabel = "SOURCE",
-                description = "a file from etcdctl snapshot save (plain, zip or gzip), or the data directory of a"
-                        + " stopped member")
+                description =
+                        "a file from 'etcdctl snapshot save' (plain, zip or gzip), or the data directory of a stopped"
+                                + " etcd member")
         private Path source = Path.of("");
 
         @Option(
                 names = "--skip-hash-check",
-                description = "accept a copy of member/snap/db, which has no SHA-256 and may lack the last writes")
+                description =
+                        "accept a copy of member/snap/db, which has no SHA-256 checksum and may be missing the most"
+                                + " recent writes")
         private boolean skipHashCheck;
 
         @Mixin

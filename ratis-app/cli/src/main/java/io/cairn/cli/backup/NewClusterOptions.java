@@ -12,18 +12,22 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Options for creating the data directories of a new cluster, of one member or of all. */
+/** The options for creating the data directories of a new cluster, either for one member or for all members. */
 final class NewClusterOptions {
-    @Option(names = "--all", paramLabel = "DATA-ROOT", description = "create DATA-ROOT/NAME for every member")
+    @Option(
+            names = "--all",
+            paramLabel = "DATA-ROOT",
+            description = "create a data directory DATA-ROOT/NAME for every member")
     private @Nullable Path all;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "an empty or missing directory; may be a mount point")
+            description = "data directory to create for the member --name. It must be empty or not exist, and may be a"
+                    + " mount point")
     private @Nullable Path dataDir;
 
-    @Option(names = "--name", paramLabel = "NAME", description = "name of the member that --data-dir is for")
+    @Option(names = "--name", paramLabel = "NAME", description = "name of the member to create --data-dir for")
     private @Nullable String name;
 
     @Option(
@@ -36,20 +40,20 @@ final class NewClusterOptions {
     @Option(
             names = "--initial-advertise-peer-urls",
             paramLabel = "URL",
-            description = "must match the member's URL in --initial-cluster, which is the default")
+            description = "peer URL of the member, which must match its URL in --initial-cluster (default: that URL)")
     private @Nullable String advertise;
 
     @Option(
             names = "--initial-cluster-token",
             paramLabel = "TOKEN",
-            description = "cluster token; start the peers with the same value; default: cairn")
+            description = "token of the new cluster. Start the peers with the same value (default: cairn)")
     private String token = NewCluster.DEFAULT_TOKEN;
 
     @Option(
             names = "--bump-revision",
             paramLabel = "N",
-            description = "raise the revision by exactly N, which may reuse revisions; default: above every revision of"
-                    + " earlier clusters")
+            description = "increase the revision by exactly N, which may reuse revisions of an earlier cluster"
+                    + " (default: continue above all revisions of earlier clusters)")
     private @Nullable Long bump;
 
     @Option(
@@ -57,7 +61,7 @@ final class NewClusterOptions {
             negatable = true,
             defaultValue = "true",
             fallbackValue = "true",
-            description = "mark earlier revisions as compacted, so that watchers resynchronize; default: true")
+            description = "mark earlier revisions as compacted, so that watchers resynchronize (default: true)")
     private boolean compact;
 
     NewCluster value() {

@@ -11,12 +11,16 @@ import picocli.CommandLine.Option;
 @Command(
         name = "overdue",
         description = {
-            "Shows the records and timers that a restored cluster holds back",
-            "Their time passed while no cluster ran. Until you release them, no record expires by age, or no timer"
-                    + " fires."
+            "Shows or resumes retention and timers paused by a restore",
+            "",
+            "If records reached their maximum age or timers became due while no cluster was running, the"
+                    + " restored cluster pauses retention by age or timers, respectively. They stay paused until"
+                    + " you run this command with --release."
         })
 final class OverdueCommand extends ClientCommand {
-    @Option(names = "--release", description = "let them expire and fire")
+    @Option(
+            names = "--release",
+            description = "resume retention and timers, so that overdue records are trimmed and overdue timers fire")
     private boolean release;
 
     @Override
@@ -39,8 +43,9 @@ final class OverdueCommand extends ClientCommand {
 
     private String text(Backups.Overdue overdue) {
         if (!overdue.holdsExpiry() && !overdue.holdsTimers()) {
-            return "nothing is held back";
+            return "nothing is paused";
         }
-        return (release ? "released: " : "held back until `cairn backup overdue --release`: ") + overdue.describe();
+        return (release ? "released: " : "paused until you run `cairn backup overdue --release`: ")
+                + overdue.describe();
     }
 }

@@ -25,7 +25,12 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "recover",
-        description = "Rebuilds a cluster from surviving data directories after permanent quorum loss",
+        description = {
+            "Rebuilds a cluster after a permanent loss of quorum",
+            "",
+            "Uses the data directories of the surviving peers. Run 'cairn recover inspect' to compare the"
+                    + " directories, and then 'cairn recover commit' to create the new cluster."
+        },
         subcommands = {RecoverCommand.Inspect.class, RecoverCommand.Commit.class})
 public final class RecoverCommand extends CommandGroup {
     private static final String DIRECTORIES = "data directories of stopped peers of one cluster";
@@ -33,8 +38,13 @@ public final class RecoverCommand extends CommandGroup {
     @Command(
             name = "inspect",
             description = {
-                "Checks the data directories of stopped peers, without changing them",
-                "Reports which is the most advanced, and what a recovery from it would lose."
+                "Compares the data directories of stopped peers",
+                "",
+                "Reports which directory is the most advanced, and which writes a recovery from that"
+                        + " directory would lose. The directories are not modified.",
+                "",
+                "Example:",
+                "  cairn recover inspect data/n2 data/n3"
             })
     static final class Inspect extends CliCommand {
 
@@ -158,9 +168,14 @@ public final class RecoverCommand extends CommandGroup {
     @Command(
             name = "commit",
             description = {
-                "Creates a new cluster from the most advanced surviving directory",
-                "Keeps its entire Raft log. The old directories are not modified, and peers that run on them cannot"
-                        + " join the new cluster."
+                "Creates a new cluster from the most advanced data directory",
+                "",
+                "The new cluster includes all entries in the Raft log of that directory. The old directories"
+                        + " are not modified, and peers that run on them cannot join the new cluster.",
+                "",
+                "Example:",
+                "  cairn recover commit data/n3 --all=recovered \\",
+                "    --initial-cluster=n1=http://10.0.0.1:2380 --plan"
             })
     static final class Commit extends CliCommand {
         @Parameters(arity = "1..*", paramLabel = "DIR", description = DIRECTORIES)
@@ -178,16 +193,18 @@ public final class RecoverCommand extends CommandGroup {
         @Option(
                 names = "--lose-entries",
                 paramLabel = "N",
-                description = "confirm the number of entries that --from discards, as reported without this option")
+                description = "confirm that --from discards N entries. Run the command without this option to see the"
+                        + " number")
         private long loseEntries;
 
-        @Option(names = "--plan", description = "dry run: print what would be done and what would be lost")
+        @Option(names = "--plan", description = "dry run: print the recovery plan and the data that would be lost")
         private boolean plan;
 
         @Option(
                 names = "--state-machine",
                 paramLabel = "FILE",
-                description = "the state machine to replay the Raft log with, if the peers had it embedded")
+                description =
+                        "state machine for replaying the Raft log, if the peers ran it embedded in an application")
         private @Nullable Path stateMachine;
 
         @Override

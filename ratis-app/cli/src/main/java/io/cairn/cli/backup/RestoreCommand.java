@@ -21,9 +21,18 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "restore",
         description = {
-            "Creates the data directories of a new cluster from a backup and the archive",
-            "Restores the latest state in a location, a single backup as it is, or the state at --at. For one member,"
-                    + " use --name and --data-dir; for all members, --all."
+            "Restores a backup into the data directories of a new cluster",
+            "",
+            "If BACKUP is a directory of backups or an S3 location, restores the latest state in it,"
+                    + " including the archive. If BACKUP is a single backup, restores exactly that backup. Use --at"
+                    + " for point-in-time recovery.",
+            "",
+            "Use --name and --data-dir to create the data directory of one member, or --all to create the"
+                    + " data directories of all members.",
+            "",
+            "Example:",
+            "  cairn backup restore s3://backups/prod --at=14:05 --all=data \\",
+            "    --initial-cluster=n1=http://10.0.0.1:2380"
         })
 final class RestoreCommand extends CliCommand {
     @Parameters(paramLabel = "BACKUP", description = BackupCommand.SOURCE)
@@ -31,8 +40,9 @@ final class RestoreCommand extends CliCommand {
 
     @Option(
             names = "--at",
-            paramLabel = "MOMENT",
-            description = "a moment in one of the ranges that backup list prints: " + PointInTime.FORMS_OF_BACKUPS)
+            paramLabel = "POINT",
+            description = "point in time to restore, within a range that 'cairn backup list' shows. Accepts "
+                    + PointInTime.FORMS_OF_BACKUPS)
     private @Nullable PointInTime at;
 
     @Mixin
@@ -46,8 +56,8 @@ final class RestoreCommand extends CliCommand {
 
     @Option(
             names = "--skip-hash-check",
-            description = "accept a file without a trailing SHA-256, such as member/snap/db of a stopped etcd,"
-                    + " or a replay whose result differs from the peer's")
+            description = "accept a file without a trailing SHA-256 checksum, such as member/snap/db of a stopped etcd,"
+                    + " and accept a replay whose result differs from the source peer's")
     private boolean skipHashCheck;
 
     @Override

@@ -6,7 +6,7 @@ import io.cairn.common.ByteSize;
 import io.cairn.tools.backup.BackupSaver;
 import java.util.List;
 
-/** Prints a new backup. */
+/** Formats the result of saving a backup, as text or as JSON. */
 record SavedBackupText(BackupSaver.Result result) {
     List<String> lines() {
         BackupSaved saved = result.saved();

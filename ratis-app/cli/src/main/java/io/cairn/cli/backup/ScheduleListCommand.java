@@ -16,8 +16,9 @@ import picocli.CommandLine.Command;
 @Command(
         name = "schedules",
         description = {
-            "Lists the backup schedules that the cluster expects reports from",
-            "A schedule stays listed after its process has stopped, until `cairn backup unschedule`."
+            "Lists the backup schedules that the cluster monitors",
+            "",
+            "A schedule remains listed after its process has stopped. To remove it, run 'cairn backup" + " unschedule'."
         })
 final class ScheduleListCommand extends ClientCommand {
     private static final long NOT_KNOWN = -1;

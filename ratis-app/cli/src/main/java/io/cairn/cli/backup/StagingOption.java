@@ -5,14 +5,13 @@ import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option of the commands that may read from or write to a bucket. */
+/** The {@code --staging} option of the commands that can read from or write to an S3 bucket. */
 final class StagingOption {
     @Option(
             names = "--staging",
             paramLabel = "DIR",
-            description =
-                    "for s3://: local directory for verifying uploads and for downloads. Keeps the last backup and"
-                            + " needs space for two; default: " + Staging.DEFAULT_DIRECTORY)
+            description = "local directory for downloads from S3 and for verifying uploads. It keeps the last backup"
+                    + " and needs space for two backups (default: " + Staging.DEFAULT_DIRECTORY + ")")
     private @Nullable Path directory;
 
     Staging value() {

@@ -43,7 +43,7 @@ final class Bench {
         this.requests = new BenchRequests(plan);
     }
 
-    /** Runs for the planned time. */
+    /** Runs the workload for the planned duration and returns the measurements. */
     BenchRecorder.Result run() {
         return connected(channels -> {
             BenchWorkload workload = new BenchWorkload(plan, requests, channels);
@@ -140,7 +140,7 @@ final class Bench {
         return result;
     }
 
-    /** @param failure the failure of a future; null if it succeeded */
+    /** Returns the gRPC status for the failure of a future, or {@code OK} if {@code failure} is null. */
     static Status status(@Nullable Throwable failure) {
         if (failure == null) {
             return Status.OK;

@@ -25,7 +25,7 @@ final class BenchClient {
         this.dueNanos = recorder.startNanos() + (intervalNanos == 0 ? 0 : intervalNanos * number / plan.clients());
     }
 
-    /** Completes when the time is up and the last request has completed. */
+    /** Starts the client. The future completes when the run is over and the last request has completed. */
     CompletableFuture<Void> start() {
         next();
         return finished;
@@ -64,7 +64,7 @@ final class BenchClient {
     }
 
     /**
-     * Pauses before the next request. Requests on a broken connection fail at once, which would otherwise cause a busy
+     * Pauses before the next request. Requests on a broken connection fail immediately, which would otherwise cause a busy
      * loop.
      */
     private void afterError() {

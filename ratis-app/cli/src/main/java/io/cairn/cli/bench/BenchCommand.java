@@ -13,50 +13,78 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "bench",
         description = {
-            "Benchmarks Cairn or etcd with closed-loop clients over the etcd API",
-            "mixed is four gets for each put; range reads 1000 keys; list puts a key, then reads all in pages of 500.",
-            "watch counts a put once 100 watchers have received it; renew renews leases; login logs in as --user.",
-            "fill writes every key of --key-space once, up to 128 or 1 MiB in a transaction, and reports the time.",
-            "Writes keys under --key-prefix and leaves them there."
+            "Benchmarks a Cairn or etcd cluster through the etcd API",
+            "",
+            "Each client sends its next request when the previous request has completed. The benchmark"
+                    + " writes keys under --key-prefix and does not delete them.",
+            "",
+            "Workloads:",
+            "  put    puts a random key",
+            "  get    gets a random key",
+            "  txn    runs a transaction with one comparison, one put and one get",
+            "  mixed  sends four gets for each put",
+            "  range  reads a range of 1000 keys",
+            "  list   puts a key, then reads all keys in pages of 500",
+            "  watch  puts a key and waits until 100 watchers have received it",
+            "  renew  renews a lease",
+            "  login  logs in as --user",
+            "  fill   writes every key of --key-space once, in transactions of up to",
+            "         128 keys or 1 MiB, and reports the total time",
+            "",
+            "Example:",
+            "  cairn bench put --clients=64 --duration=30s"
         })
 public final class BenchCommand extends CliCommand {
     @Parameters(
             index = "0",
             paramLabel = "put|get|txn|mixed|range|list|watch|renew|login|fill",
-            description = "the workload")
+            description = "workload to run")
     private BenchPlan.Kind kind = BenchPlan.Kind.put;
 
-    @Option(names = "--clients", paramLabel = "N", description = "requests in flight; default: 1")
+    @Option(
+            names = "--clients",
+            paramLabel = "N",
+            description = "number of concurrent clients, each with one request in flight (default: 1)")
     private int clients = 1;
 
     @Option(
             names = "--conns",
             paramLabel = "N",
-            description = "connections, spread over the endpoints; default: as many as clients, at most 16")
+            description = "number of connections, distributed across the endpoints (default: one per client, at most"
+                    + " 16)")
     private int conns;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "length of the measurement; default: 10s")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "duration of the measurement (default: 10s)")
     private Duration duration = Duration.ofSeconds(10);
 
-    @Option(names = "--warmup", paramLabel = "DURATION", description = "warm-up before the measurement; default: 2s")
+    @Option(
+            names = "--warmup",
+            paramLabel = "DURATION",
+            description = "duration of the warm-up before the measurement (default: 2s)")
     private Duration warmup = Duration.ofSeconds(2);
 
-    @Option(names = "--val-size", paramLabel = "BYTES", description = "size of values; default: 256")
+    @Option(names = "--val-size", paramLabel = "BYTES", description = "size of each value in bytes (default: 256)")
     private int valueSize = 256;
 
-    @Option(names = "--key-space", paramLabel = "N", description = "number of keys, accessed at random; default: 10000")
+    @Option(
+            names = "--key-space",
+            paramLabel = "N",
+            description = "number of keys, accessed at random (default: 10000)")
     private int keySpace = 10000;
 
-    @Option(names = "--key-prefix", paramLabel = "TEXT", description = "prefix of all keys; default: bench/")
+    @Option(names = "--key-prefix", paramLabel = "TEXT", description = "prefix of all keys (default: bench/)")
     private String keyPrefix = "bench/";
 
-    @Option(names = "--rate", paramLabel = "N", description = "total requests per second; 0 for no limit")
+    @Option(
+            names = "--rate",
+            paramLabel = "N",
+            description = "total requests per second across all clients (default: 0, which means no limit)")
     private int rate;
 
     @Option(
             names = "--consistency",
             paramLabel = "l|s",
-            description = "consistency of reads: linearizable or serializable; default: l")
+            description = "read consistency, linearizable (l) or serializable (s) (default: l)")
     private String consistency = "l";
 
     @Override

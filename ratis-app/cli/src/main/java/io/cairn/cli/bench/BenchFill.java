@@ -16,13 +16,13 @@ import java.util.concurrent.atomic.LongAdder;
 
 /** Writes every key of the key space once, in large transactions. Retries transactions that fail. */
 final class BenchFill {
-    /** Puts per transaction, the most that etcd accepts. */
+    /** The maximum number of puts per transaction, which is etcd's default limit. */
     private static final int PUTS_MAX = 128;
 
     /** The bytes of values per transaction. Leaves room for the keys within the default request limit of 1.5 MiB. */
     private static final int VALUE_BYTES_MAX = 1 << 20;
 
-    /** The attempts per transaction, enough to outlast a leader change; only a cluster that is down needs more. */
+    /** The maximum number of attempts per transaction. It is high enough to outlast a leader change. */
     private static final int TRIES_MAX = 60;
 
     private static final long TRY_AGAIN_MILLIS = 500;

@@ -12,7 +12,7 @@ import java.util.concurrent.CompletableFuture;
 
 /** One lease and the stream that renews it, one renewal at a time. After a failure all further renewals fail too. */
 final class BenchLease implements StreamObserver<LeaseKeepAliveResponse> {
-    /** Outlasts an election, and expires soon after the run. */
+    /** The TTL is long enough to survive an election, and short enough for the lease to expire soon after the run. */
     private static final long TTL_SECONDS = 30;
 
     private final LeaseKeepAliveRequest request;
@@ -57,7 +57,7 @@ final class BenchLease implements StreamObserver<LeaseKeepAliveResponse> {
     @Override
     public void onCompleted() {
         onError(Status.UNAVAILABLE
-                .withDescription("the server ended the stream")
+                .withDescription("the server closed the stream")
                 .asException());
     }
 }

@@ -41,7 +41,7 @@ record BenchPlan(
     /** More connections would cost the load generator more than they gain. */
     static final int DEFAULT_CONNS_MAX = 16;
 
-    /** Whether the workload reads keys, which must then exist before the run. */
+    /** Returns whether the workload reads keys, which must then exist before the run. */
     boolean reads() {
         return kind == Kind.get || kind == Kind.mixed || kind == Kind.range || kind == Kind.list;
     }
@@ -52,15 +52,15 @@ record BenchPlan(
         put,
         /** Gets of random keys, all of which exist. */
         get,
-        /** Transactions with one condition, which holds, one put and one get. */
+        /** Transactions with one comparison that always succeeds, one put and one get. */
         txn,
-        /** Gets, and one put in five requests, as Kubernetes does it. */
+        /** Four gets for each put, which resembles the load of Kubernetes. */
         mixed,
         /** Ranges of 1,000 keys. */
         range,
         /** A put, then all keys in pages of 500 at the revision of the first page, as Kubernetes lists them. */
         list,
-        /** Puts that count once 100 watchers have received them. */
+        /** Puts that complete when 100 watchers have received them. */
         watch,
         /** Renewals of one lease for each client. */
         renew,

@@ -40,8 +40,8 @@ final class BenchRecorder {
     }
 
     /**
-     * Records a response, unless it came during the warm-up or after the run. With a fixed rate, the time when the
-     * request was due decides instead; otherwise the slowest requests would be left out.
+     * Records a response, unless it arrived during the warm-up or after the run. With a fixed rate, the time at which
+     * the request was due is used instead, because otherwise the slowest requests would be omitted.
      */
     void record(Status status, long sinceNanos) {
         long now = System.nanoTime();
@@ -58,7 +58,7 @@ final class BenchRecorder {
         }
     }
 
-    /** Describes a failure. Prefers the root cause, which says more about a failed connection than gRPC's message. */
+    /** Describes a failure. Prefers the root cause, which explains a failed connection better than gRPC's message. */
     static String why(Status status) {
         Throwable root = status.getCause();
         while (root != null && root.getCause() != null) {

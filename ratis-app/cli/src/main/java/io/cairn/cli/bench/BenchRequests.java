@@ -48,18 +48,18 @@ final class BenchRequests {
                 .build();
     }
 
-    /** A request for a range of 1,000 keys, or for all keys if there are fewer. */
+    /** Returns a request for a range of 1,000 keys, or for all keys if there are fewer. */
     RangeRequest range(int key) {
         int first = Math.max(0, Math.min(key, plan.keySpace() - RANGE_KEYS));
         return get(first).toBuilder().setRangeEnd(key(first + RANGE_KEYS)).build();
     }
 
-    /** A request for the first page of all keys. The server also has to count all keys after the page. */
+    /** Returns a request for the first page of all keys. The server also has to count all keys after the page. */
     RangeRequest firstPage() {
         return get(0).toBuilder().setRangeEnd(afterKeys()).setLimit(PAGE_KEYS).build();
     }
 
-    /** A request for the page after the given page, at the same revision. */
+    /** Returns a request for the page after the given page, at the same revision. */
     static RangeRequest nextPage(RangeRequest request, RangeResponse page) {
         ByteString last = page.getKvs(page.getKvsCount() - 1).getKey();
         return request.toBuilder()
@@ -102,7 +102,7 @@ final class BenchRequests {
                 .build();
     }
 
-    /** Puts the keys from {@code first} to {@code end}, exclusive, in one transaction. */
+    /** Returns a transaction that puts the keys from {@code first} (inclusive) to {@code end} (exclusive). */
     TxnRequest fill(int first, int end) {
         TxnRequest.Builder fill = TxnRequest.newBuilder();
         for (int key = first; key < end; key++) {
@@ -112,7 +112,7 @@ final class BenchRequests {
         return fill.build();
     }
 
-    /** A different value for each key; otherwise compression would shrink the store. */
+    /** Returns a different value for each key, because compression would shrink a store of equal values. */
     private ByteString valueOf(int key) {
         byte[] bytes = new byte[plan.valueSize()];
         new SplittableRandom(SEED + key).nextBytes(bytes);

@@ -10,9 +10,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Watches of the same keys, each on its own stream. Signals when all have received a revision. Thread-safe. */
+/**
+ * A group of watches on the same keys, each on its own stream. Signals when all of them have received a revision.
+ * Thread-safe.
+ */
 final class BenchWatchers {
-    /** The number of watches, as if every node of a mid-sized cluster followed one configuration. */
+    /** The number of watches. It simulates a mid-sized cluster whose nodes all watch the same configuration. */
     static final int COUNT = 100;
 
     private final Map<Long, Delivery> deliveries = new ConcurrentHashMap<>();
@@ -27,7 +30,10 @@ final class BenchWatchers {
         }
     }
 
-    /** Opens one of the watches, which ends with its channel. Completes when the server has confirmed it. */
+    /**
+     * Opens one watch, which stays open until its channel is closed. The future completes when the server has confirmed
+     * the watch.
+     */
     CompletableFuture<Void> open(Channel channel, WatchRequest request) {
         CompletableFuture<Void> created = new CompletableFuture<>();
         StreamObserver<WatchResponse> responses = new StreamObserver<>() {
@@ -53,8 +59,8 @@ final class BenchWatchers {
     }
 
     /**
-     * Called once by the writer of a revision. Completes when every watch has received it; never if one of them has
-     * ended.
+     * Counts one arrival at a revision. The writer and each watch call this once. The future completes when all of them
+     * have arrived, so it never completes if a watch has been closed.
      */
     CompletableFuture<Void> arrive(long revision) {
         Delivery delivery = deliveries.computeIfAbsent(revision, first -> new Delivery());

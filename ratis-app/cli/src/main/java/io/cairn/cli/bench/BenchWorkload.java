@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** What the clients of a run do, and what must exist before they start. */
+/** Defines the operations of a run's clients, and creates the keys or watches that they need. */
 final class BenchWorkload {
     private static final int READS_PER_WRITE = 4;
 
@@ -42,7 +42,7 @@ final class BenchWorkload {
         }
     }
 
-    /** The operation that one client repeats. Each future completes within a deadline. */
+    /** Returns the operation that one client repeats. Each future completes within a deadline. */
     Supplier<CompletableFuture<?>> operation(int client) {
         Supplier<Channel> channel = channelsOf(client);
         SplittableRandom random = new SplittableRandom(client);

@@ -16,7 +16,10 @@ import picocli.CommandLine.Spec;
 
 /** A command with the global options. Extend {@link ClientCommand} instead if it talks to a cluster. */
 public abstract class CliCommand implements Callable<Integer> {
-    /** Begins the synopsis of a command that counts its own arguments, in order to fail with etcdctl's messages. */
+    /**
+     * The start of a custom synopsis. Commands need one if they check the number of their arguments themselves, which
+     * lets them fail with etcdctl's error messages.
+     */
     public static final String SYNOPSIS = "${COMMAND-FULL-NAME} [OPTIONS] ";
 
     @Spec
@@ -66,7 +69,7 @@ public abstract class CliCommand implements Callable<Integer> {
         console().line(Json.text(json));
     }
 
-    /** Prints a result as JSON if that is wanted, and otherwise as text. */
+    /** Prints a result as JSON if {@code --write-out} requests it, and otherwise as text. */
     protected final void output(Supplier<?> json, Runnable text) {
         if (wantsJson()) {
             print(json.get());

@@ -20,7 +20,7 @@ public abstract class ClientCommand extends CliCommand {
         return globals().connect();
     }
 
-    /** Prints keys and values in the simple format. */
+    /** Returns a printer for keys and values in the simple format. */
     protected final KvText text() {
         return new KvText(console(), globals().hex());
     }

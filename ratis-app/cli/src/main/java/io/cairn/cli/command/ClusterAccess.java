@@ -12,7 +12,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connection settings for a cluster. All commands connect through this; only {@code bench} opens its own channels.
+ * The settings for connecting to a cluster. All commands connect through this class, except for {@code bench}, which
+ * opens its own channels.
  *
  * @param user name or name:password; null for no authentication
  * @param password the password; null to take it from {@code user} or prompt for it
@@ -74,7 +75,7 @@ public record ClusterAccess(
         }
     }
 
-    /** TLS context for channels opened without {@link CairnClient}, which hides its own; null for plaintext. */
+    /** Returns the TLS context for channels that are opened without {@link CairnClient}, or null for plaintext. */
     public @Nullable SslContext tls() {
         if (authorities.isEmpty() && certificate.isEmpty() && !insecureSkipVerify) {
             return null;
@@ -99,8 +100,8 @@ public record ClusterAccess(
     /** Login credentials. */
     public record UserPassword(String user, String password) {
         /**
-         * Follows etcdctl: with a separate password, the user name is not split at a colon. If no password is given,
-         * prompts for one on the terminal.
+         * Parses the credentials as etcdctl does. If the password is given separately, the user name is not split at a
+         * colon. If no password is given, prompts for it on the terminal.
          *
          * @param user name or name:password; null or empty for no authentication
          */

@@ -7,18 +7,20 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options of a read that may be stale. */
+/** The options that select the consistency of a read. */
 public final class Consistency {
     @Option(
             names = "--consistency",
             paramLabel = "l|s",
-            description = "linearizable (l) or serializable (s); default: l")
+            description = "read consistency, linearizable (l) or serializable (s). A serializable read may return stale"
+                    + " data (default: l)")
     private String level = "l";
 
     @Option(
             names = "--max-staleness",
             paramLabel = "DURATION",
-            description = "with --consistency=s: read only from a peer that is at most this stale; default: no bound")
+            description = "maximum staleness of the peer that serves the read. Requires --consistency=s (default: no"
+                    + " limit)")
     private @Nullable Duration maxStaleness;
 
     /** @throws CliException if the options are invalid */

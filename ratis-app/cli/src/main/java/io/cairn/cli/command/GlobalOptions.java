@@ -32,7 +32,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             split = ",",
             paramLabel = "HOST:PORT",
-            description = "client endpoints; default: $CAIRN_ENDPOINTS, otherwise " + DEFAULT_ENDPOINT)
+            description = "comma-separated client endpoints (default: $CAIRN_ENDPOINTS, or " + DEFAULT_ENDPOINT + ")")
     private List<String> endpoints = new ArrayList<>();
 
     @Option(
@@ -40,7 +40,7 @@ public final class GlobalOptions {
             scope = ScopeType.INHERIT,
             defaultValue = "simple",
             paramLabel = "FORMAT",
-            description = "output format: simple, table or json; default: simple")
+            description = "output format: simple, table or json (default: simple)")
     private String writeOut = "simple";
 
     @Option(names = "--hex", scope = ScopeType.INHERIT, description = "print keys and values as hexadecimal")
@@ -50,55 +50,56 @@ public final class GlobalOptions {
             names = "--command-timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "DURATION",
-            description = "timeout of a request; default: 5s (30s when saving backups)")
+            description = "timeout for each request (default: 5s, or 30s when saving backups)")
     private @Nullable Duration commandTimeout;
 
     @Option(
             names = "--dial-timeout",
             scope = ScopeType.INHERIT,
             paramLabel = "DURATION",
-            description = "timeout for connecting to an endpoint; default: 2s (10s when saving backups)")
+            description = "timeout for connecting to an endpoint (default: 2s, or 10s when saving backups)")
     private @Nullable Duration dialTimeout;
 
     @Option(
             names = "--user",
             scope = ScopeType.INHERIT,
             paramLabel = "NAME[:PASSWORD]",
-            description = "user to authenticate as; default: $CAIRN_USER")
+            description = "user to authenticate as (default: $CAIRN_USER)")
     private @Nullable String user;
 
     @Option(
             names = "--password",
             scope = ScopeType.INHERIT,
             paramLabel = "PASSWORD",
-            description = "password for --user, which is then not split at a colon; default: prompt")
+            description = "password for --user. With this option, the user name may contain a colon (default: prompt"
+                    + " for the password)")
     private @Nullable String password;
 
     @Option(
             names = "--cacert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "CA bundle (PEM) for verifying servers; enables TLS; default: $CAIRN_CACERT")
+            description = "verify servers with this CA bundle (PEM), and enable TLS (default: $CAIRN_CACERT)")
     private @Nullable String authorities;
 
     @Option(
             names = "--cert",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "client certificate (PEM); default: $CAIRN_CERT")
+            description = "client certificate (PEM) (default: $CAIRN_CERT)")
     private @Nullable String certificate;
 
     @Option(
             names = "--key",
             scope = ScopeType.INHERIT,
             paramLabel = "FILE",
-            description = "private key (PEM) of --cert; default: $CAIRN_KEY")
+            description = "private key (PEM) of --cert (default: $CAIRN_KEY)")
     private @Nullable String key;
 
     @Option(
             names = "--insecure-skip-tls-verify",
             scope = ScopeType.INHERIT,
-            description = "use TLS without verifying the server; for testing only")
+            description = "use TLS without verifying the server's certificate (for testing only)")
     private boolean insecureSkipVerify;
 
     public List<String> endpoints() {
@@ -121,7 +122,7 @@ public final class GlobalOptions {
         return Objects.requireNonNullElse(commandTimeout, COMMAND_TIMEOUT);
     }
 
-    /** How to reach the cluster of this command. */
+    /** Returns the connection settings from the options and the environment. */
     public ClusterAccess access() {
         return new ClusterAccess(
                 endpoints(),
@@ -138,12 +139,12 @@ public final class GlobalOptions {
         return connect(access());
     }
 
-    /** Connects to any cluster, with the time limits of this command. */
+    /** Connects to the given cluster with the timeouts of this command. */
     public CairnClient connect(ClusterAccess access) {
         return access.connect(commandTimeout(), Objects.requireNonNullElse(dialTimeout, DIAL_TIMEOUT));
     }
 
-    /** Connects for writes that the user could not safely repeat: they are retried in a session. */
+    /** Connects with a client that retries writes in a session, for writes that the user could not safely repeat. */
     public CairnClient connectExactlyOnce() {
         return access().connect(commandTimeout(), Objects.requireNonNullElse(dialTimeout, DIAL_TIMEOUT), true);
     }

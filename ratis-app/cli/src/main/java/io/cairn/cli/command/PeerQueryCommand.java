@@ -14,7 +14,7 @@ import picocli.CommandLine.Option;
 
 /** A command that queries the connected peer, or with {@code --cluster} all members, and lists the responses. */
 public abstract class PeerQueryCommand<T> extends ClientCommand {
-    @Option(names = "--cluster", description = "query every member")
+    @Option(names = "--cluster", description = "query all members instead of only the connected peer")
     private boolean cluster;
 
     private final Table table;

@@ -24,9 +24,9 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
-/** Finds peers and calls them. Reads only their local state, so it works without a majority. */
+/** Discovers the peers of a cluster and queries them. It reads only their local state, so it works without a quorum. */
 public final class Peers {
-    /** What to do about a peer that {@linkplain Peer#lacksClientPort lacks a client port}. */
+    /** The advice for a peer that {@linkplain Peer#lacksClientPort lacks a client port}. */
     public static final String CLIENT_PORT_ADVICE =
             "unless it is still starting, restart it with the setting listen-client-urls";
 
@@ -46,8 +46,8 @@ public final class Peers {
         if (members(client, lists).isEmpty()) {
             throw new CliException("cannot get the member list: " + whyNoMembers(responses));
         }
-        // An endpoint that is cut off does not know of the members that were added since, but the members that it knows
-        // do.
+        // A partitioned endpoint does not know about members that were added after the partition. The other members in
+        // its list may know about them, so query those members too.
         List<String> others = endpoints(members(client, lists)).stream()
                 .filter(endpoint -> !client.endpoints().contains(endpoint))
                 .distinct()
@@ -63,14 +63,15 @@ public final class Peers {
         return members;
     }
 
-    /** The error for a member at whose client URL another member responds. */
+    /** Returns the error message for a member whose client URL is served by a different member. */
     public static String anotherMemberAt(Peer member) {
         return "another member responds at " + member.endpoint()
                 + "; correct --advertise-client-urls, or list every member in --endpoints";
     }
 
     /**
-     * The client URLs of the members, for the commands that follow etcdctl. Reports each member that has started and has no URL.
+     * Returns the client URLs of the members, for the commands that mirror etcdctl. Reports each member that has
+     * started but has no client URL.
      *
      * @param skipped receives a line for each such member
      */
@@ -84,8 +85,9 @@ public final class Peers {
     }
 
     /**
-     * Like {@link #all}, for commands that must work during an outage: without a member list it returns the endpoints, as peers that are not
-     * {@linkplain Peer#isListed listed}. They may be only a part of the cluster.
+     * Returns all members like {@link #all}, for commands that must work during an outage. If no member list is
+     * available, returns the endpoints as peers that are not {@linkplain Peer#isListed listed}. These may be only a
+     * part of the cluster.
      */
     public static List<Peer> allOrEndpoints(CairnClient client) {
         List<Peer> members = located(client, lists(client));
@@ -127,12 +129,15 @@ public final class Peers {
         }
     }
 
-    /** The newest member list that an endpoint has, which may be out of date; empty if none provides one. */
+    /**
+     * Returns the newest member list of any endpoint, which may be out of date. Returns empty if no endpoint provides a
+     * list.
+     */
     public static Optional<MemberList> lastKnownMembers(CairnClient client) {
         return newest(lists(client));
     }
 
-    /** The first endpoint that responds. */
+    /** Returns the peer at the first endpoint that responds. */
     public static Peer connected(CairnClient client) {
         String failures = "";
         for (String endpoint : client.endpoints()) {
@@ -151,7 +156,7 @@ public final class Peers {
         return cluster ? all(client) : List.of(connected(client));
     }
 
-    /** Member id of the leader in the newest term that any peer knows; 0 for none. */
+    /** Returns the member ID of the leader in the newest term that any endpoint knows, or 0 if none knows a leader. */
     public static long leader(CairnClient client, List<String> endpoints) {
         return query(endpoints, client.status().async()::etcd).stream()
                 .flatMap(response -> response.either(Stream::of, error -> Stream.<EtcdStatus>of()))
@@ -161,7 +166,7 @@ public final class Peers {
                 .orElse(0L);
     }
 
-    /** The leader. Fails if none is known or it has no endpoint. */
+    /** Returns the leader. Throws a {@link CliException} if no leader is known or the leader has no client endpoint. */
     public static Peer leading(CairnClient client) {
         List<Peer> peers = allOrEndpoints(client);
         long id = leader(client, client.endpoints());
@@ -175,7 +180,7 @@ public final class Peers {
         return leader;
     }
 
-    /** Calls all endpoints at once. Responses are in the order of the endpoints. */
+    /** Calls all endpoints concurrently, and returns the responses in the order of the endpoints. */
     public static <T> List<Response<T>> query(List<String> endpoints, Function<String, CompletableFuture<T>> call) {
         List<Supplier<Response<T>>> pending =
                 endpoints.stream().map(endpoint -> start(endpoint, call)).toList();
@@ -222,19 +227,22 @@ public final class Peers {
                 .orElse("");
     }
 
-    /** What to call a member in a message; its id if no endpoint knows its name. */
+    /** Returns the name of a member for use in a message, or its ID if no endpoint knows the name. */
     public static String label(CairnClient client, long id) {
         String name = name(members(client, lists(client)), id);
         return name.isEmpty() ? Long.toHexString(id) : name;
     }
 
-    /** The member list of each endpoint that responds. */
+    /** Returns the member list of each endpoint that responds. */
     private static Map<String, MemberList> lists(CairnClient client) {
         return successes(
                 client.endpoints(), query(client.endpoints(), client.members().async()::listAt));
     }
 
-    /** Within the highest term, the list that most members have. */
+    /**
+     * Returns the member list with the highest term. Among lists of that term, prefers the list that the most members
+     * report.
+     */
     private static Optional<MemberList> newest(Map<String, MemberList> lists) {
         return lists.values().stream()
                 .filter(list -> !list.members().isEmpty())
@@ -257,7 +265,10 @@ public final class Peers {
                 .toList();
     }
 
-    /** Prefers a URL with the client's scheme. A client with TLS would take an endpoint without a scheme for one with TLS. */
+    /**
+     * Converts a member to a peer, preferring a client URL with the client's scheme. A client with TLS keeps the {@code
+     * http://} prefix, because it would use TLS for an endpoint without a scheme.
+     */
     private static Peer peer(Member member, boolean tls) {
         String url = member.clientUrls().stream()
                 .min(Comparator.comparing(candidate -> candidate.startsWith("https://") != tls))
@@ -270,14 +281,14 @@ public final class Peers {
     }
 
     /**
-     * The id of a member given by its name or, as in etcdctl, by its hexadecimal id. If a name looks like an id, the
-     * name wins.
+     * Returns the ID of a member that is given by its name or, as in etcdctl, by its hexadecimal ID. If the argument
+     * matches both, the name takes precedence.
      */
     public static long memberId(CairnClient client, String nameOrId) {
         return memberId(client, nameOrId, "");
     }
 
-    /** Like {@link #memberId}, for the commands that etcdctl has too: the error begins with etcdctl's. */
+    /** Resolves a member like {@link #memberId}, but begins the error message with etcdctl's text. */
     public static long etcdctlMemberId(CairnClient client, String nameOrId) {
         return memberId(
                 client,
@@ -331,22 +342,24 @@ public final class Peers {
      * @param started whether its peer is known to have started in this cluster, or was restored from a backup
      */
     public record Peer(String name, long id, String endpoint, boolean started) {
-        /** For a member that is not taken from a member list. */
+        /** Creates a peer that does not come from a member list. */
         public Peer(String name, long id, String endpoint) {
             this(name, id, endpoint, !endpoint.isEmpty());
         }
 
-        /** Whether it is known to be a member, and not merely an endpoint that the user gave. */
+        /** Returns whether the peer is known to be a member, rather than only an endpoint that the user specified. */
         public boolean isListed() {
             return id != 0;
         }
 
-        /** True of an embedded peer without a client port, and of a restored peer until its first start. */
+        /**
+         * Returns true for an embedded peer without a client port, and for a restored peer that has not started yet.
+         */
         public boolean lacksClientPort() {
             return started && endpoint.isEmpty();
         }
 
-        /** The display name; the id if the peer has never started. */
+        /** Returns the name to display. Falls back to the endpoint and then to the ID if the name is unknown. */
         public String label() {
             if (!name.isEmpty()) {
                 return name;
@@ -366,7 +379,7 @@ public final class Peers {
 
         record Failure<T>(String error) implements Response<T> {}
 
-        /** The error message; empty for a success. */
+        /** Returns the error message, or an empty string for a success. */
         String error();
 
         /** Waits for the call, which has its own deadline. */
@@ -381,12 +394,12 @@ public final class Peers {
             }
         }
 
-        /** The error message, followed by what to do if the peer wants a login. */
+        /** Returns the error message, followed by advice if the peer requires a login. */
         default String errorWithAdvice() {
             return error().endsWith("user name is empty") ? error() + "; log in with --user" : error();
         }
 
-        /** Whether the peer was reached and returned the error itself. */
+        /** Returns whether the error came from the peer, rather than from a failure to reach it. */
         default boolean isRejection() {
             return error().startsWith("etcdserver: ") || error().startsWith("cairn: ");
         }

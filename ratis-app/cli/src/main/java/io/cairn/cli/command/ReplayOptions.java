@@ -10,13 +10,14 @@ import picocli.CommandLine.Option;
 public final class ReplayOptions {
     @Option(
             names = "--run-code",
-            description = "run the state machine whose code is in the backup: in the replay, and after a restore")
+            description = "allow the state machine code stored in the backup to run, both while replaying the archive"
+                    + " and after a restore")
     private boolean runsCode;
 
     @Option(
             names = "--state-machine",
             paramLabel = "FILE",
-            description = "your own copy of the state machine, to replay the Raft log with")
+            description = "replay the Raft log with this local copy of the state machine")
     private @Nullable Path stateMachine;
 
     public ReplayMachine value() {

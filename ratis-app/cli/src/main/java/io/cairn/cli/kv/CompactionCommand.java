@@ -12,7 +12,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-@Command(name = "compaction", aliases = "compact", description = "Compacts the event history")
+@Command(name = "compaction", aliases = "compact", description = "Compacts the history of the keys up to a revision")
 public final class CompactionCommand extends ClientCommand {
     @Parameters(
             paramLabel = "REVISION",

@@ -10,7 +10,7 @@ import io.cairn.client.Op;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "del", description = "Removes the specified key or range of keys [key, range_end)")
+@Command(name = "del", description = "Deletes a key or a range of keys")
 public final class DelCommand extends KeyRangeCommand implements TxnCommand.Operation {
     @Option(names = "--prefix", description = "delete keys with this prefix")
     private boolean prefix;

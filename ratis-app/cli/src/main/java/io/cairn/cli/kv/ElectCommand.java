@@ -18,8 +18,14 @@ import picocli.CommandLine.Option;
         name = "elect",
         customSynopsis = SYNOPSIS + "NAME [PROPOSAL]",
         description = {
-            "Observes and participates in leader election",
-            "With a proposal, campaigns and then stays leader until interrupted"
+            "Participates in or observes a leader election",
+            "",
+            "With PROPOSAL, campaigns in the election NAME, and remains the leader until the command is"
+                    + " interrupted. With --listen, prints the current leader and every change.",
+            "",
+            "Examples:",
+            "  cairn elect scheduler host-1",
+            "  cairn elect --listen scheduler"
         })
 public final class ElectCommand extends SessionCommand {
     /** How long a dead leader keeps its leadership, as in etcd's clients. */

@@ -21,18 +21,29 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "get", description = "Gets the key or a range of keys")
+@Command(
+        name = "get",
+        description = {
+            "Gets a key or a range of keys",
+            "",
+            "Examples:",
+            "  cairn get /app/ --prefix --keys-only",
+            "  cairn get /app/config --at=-10m"
+        })
 public final class GetCommand extends KeyRangeCommand implements TxnCommand.Operation {
     @Mixin
     private final Consistency consistency = new Consistency();
 
-    @Option(names = "--order", paramLabel = "ORDER", description = "ASCEND or DESCEND; default: ASCEND")
+    @Option(names = "--order", paramLabel = "ORDER", description = "sort order, ASCEND or DESCEND (default: ASCEND)")
     private String order = "";
 
-    @Option(names = "--sort-by", paramLabel = "TARGET", description = "CREATE, KEY, MODIFY, VALUE or VERSION")
+    @Option(
+            names = "--sort-by",
+            paramLabel = "TARGET",
+            description = "field to sort by: CREATE, KEY, MODIFY, VALUE or VERSION")
     private String sortBy = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "maximum number of keys; 0 for no limit")
+    @Option(names = "--limit", paramLabel = "N", description = "maximum number of keys to return, or 0 for no limit")
     private long limit;
 
     @Option(names = "--prefix", description = "get keys with this prefix")
@@ -41,10 +52,16 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
     @Option(names = "--from-key", description = "get keys greater than or equal to KEY")
     private boolean fromKey;
 
-    @Option(names = "--rev", paramLabel = "REVISION", description = "read at this revision; 0 for the current one")
+    @Option(
+            names = "--rev",
+            paramLabel = "REVISION",
+            description = "read at this revision, or 0 for the current revision")
     private long revision;
 
-    @Option(names = "--at", paramLabel = "MOMENT", description = "read the state at " + PointInTime.FORMS)
+    @Option(
+            names = "--at",
+            paramLabel = "POINT",
+            description = "read at this point in time. Accepts " + PointInTime.FORMS)
     private @Nullable PointInTime at;
 
     @Option(names = "--keys-only", description = "get only the keys")

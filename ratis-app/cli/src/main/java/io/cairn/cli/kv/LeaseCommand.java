@@ -33,7 +33,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "lease",
-        description = "Lease related commands",
+        description = "Manages leases",
         subcommands = {
             LeaseCommand.Grant.class,
             LeaseCommand.Revoke.class,
@@ -81,7 +81,7 @@ public final class LeaseCommand extends CommandGroup {
         return String.format("%016x", id);
     }
 
-    @Command(name = "grant", description = "Creates leases")
+    @Command(name = "grant", description = "Creates a lease")
     static final class Grant extends ClientCommand {
         @Parameters(paramLabel = "TTL", hideParamSyntax = true, arity = "0..*", description = "time to live in seconds")
         private List<String> args = new ArrayList<>();
@@ -121,7 +121,7 @@ public final class LeaseCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "revoke", description = "Revokes leases")
+    @Command(name = "revoke", description = "Revokes a lease and deletes its keys")
     static final class Revoke extends OneLease {
         Revoke() {
             super("lease revoke command needs 1 argument");
@@ -141,9 +141,9 @@ public final class LeaseCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "timetolive", description = "Get lease information")
+    @Command(name = "timetolive", description = "Shows the granted and the remaining TTL of a lease")
     static final class TimeToLive extends OneLease {
-        @Option(names = "--keys", description = "get keys attached to this lease")
+        @Option(names = "--keys", description = "also show the keys that are attached to the lease")
         private boolean keys;
 
         TimeToLive() {
@@ -178,7 +178,7 @@ public final class LeaseCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "List all active leases")
+    @Command(name = "list", description = "Lists all active leases")
     static final class ListLeases extends ClientCommand {
         @Override
         protected int run(CairnClient client) {
@@ -198,7 +198,7 @@ public final class LeaseCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "keep-alive", description = "Keeps leases alive (renew)")
+    @Command(name = "keep-alive", description = "Keeps a lease alive by renewing it periodically")
     static final class KeepAlive extends OneLease {
         /** The number of renewals per TTL, as in etcd's clients, so that two renewals may fail. */
         private static final int RENEWALS = 3;

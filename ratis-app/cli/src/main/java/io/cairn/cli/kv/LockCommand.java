@@ -27,11 +27,16 @@ import picocli.CommandLine.Option;
         name = "lock",
         customSynopsis = SYNOPSIS + "NAME [COMMAND [ARG...]]",
         description = {
-            "Acquires a named lock, and holds it until interrupted",
-            "With a command, runs it while holding the lock and exits with its exit code"
+            "Acquires a named lock",
+            "",
+            "Without COMMAND, holds the lock until interrupted. With COMMAND, runs the command while"
+                    + " holding the lock, then releases the lock and exits with the command's exit code.",
+            "",
+            "Example:",
+            "  cairn lock deploy -- ./deploy.sh --all"
         })
 public final class LockCommand extends SessionCommand {
-    @Option(names = "--ttl", paramLabel = "SECONDS", description = "TTL of the lock's lease; default: 10")
+    @Option(names = "--ttl", paramLabel = "SECONDS", description = "TTL of the lock's lease (default: 10)")
     private long ttl = 10;
 
     private final ChildProcess command = new ChildProcess();
@@ -87,7 +92,7 @@ public final class LockCommand extends SessionCommand {
 
     /** The command that runs while the lock is held. One thread runs it; another may stop it. */
     static final class ChildProcess {
-        /** Time for a command to clean up after SIGTERM. */
+        /** How long a command may take to clean up after SIGTERM. */
         private static final Duration GRACE = Duration.ofSeconds(30);
 
         /** How long to wait after SIGKILL. The wait is limited because unreaped orphans never appear to exit. */

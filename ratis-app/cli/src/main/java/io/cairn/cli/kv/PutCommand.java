@@ -22,8 +22,14 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "put",
         description = {
-            "Puts the given key into the store",
-            "Reads the value from standard input when it is not given. Put -- before a value that begins with '-'."
+            "Sets the value of a key",
+            "",
+            "If VALUE is omitted, the value is read from standard input. If the value begins with '-',"
+                    + " put -- before it.",
+            "",
+            "Examples:",
+            "  cairn put greeting hello",
+            "  cairn put /app/config < config.json"
         })
 public final class PutCommand extends ClientCommand implements TxnCommand.Operation {
     private static final String USE = "put command needs 1 argument and input from stdin or 2 arguments";
@@ -40,7 +46,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
     @Option(
             names = "--lease",
             paramLabel = "LEASE-ID",
-            description = "hexadecimal ID of the lease to attach the key to; default: none")
+            description = "hexadecimal ID of the lease to attach the key to (default: none)")
     private String lease = "0";
 
     @Option(names = "--prev-kv", description = "print the previous key-value pair")

@@ -98,7 +98,7 @@ abstract class SessionCommand extends ClientCommand {
         }
     }
 
-    /** Prints the key that stands for the lock. */
+    /** Prints the key that represents the lock. */
     final void show(CairnClient client, HeldLock lock) {
         show(client.kv().range(KeyRange.key(lock.key()), GetOptions.DEFAULTS));
     }

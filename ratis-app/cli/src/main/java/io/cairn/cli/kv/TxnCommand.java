@@ -25,16 +25,25 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "txn",
         description = {
-            "Runs one transaction, read from standard input",
-            "The input has three sections, each ended by an empty line: conditions, success operations and failure"
-                    + " operations, one per line:",
-            "  mod(\"key\") > \"3\"    (also ver, create, val, lease; =, !=, <)",
-            "  put key value       (also get, del; their flags work)"
+            "Runs a transaction that is read from standard input",
+            "",
+            "The input has three sections: the comparisons, the operations to run if all comparisons"
+                    + " succeed, and the operations to run otherwise. Each section has one item per line and ends"
+                    + " with an empty line.",
+            "",
+            "A comparison tests mod, create, ver, val or lease with =, !=, < or >:",
+            "  mod(\"key\") > \"3\"",
+            "",
+            "An operation is put, get or del, with the flags of that command:",
+            "  put key value",
+            "",
+            "Example:",
+            "  printf 'ver(\"a\") = \"0\"\\n\\nput a 1\\n\\nget a\\n\\n' | cairn txn"
         })
 public final class TxnCommand extends ClientCommand {
     @Option(
             names = {"-i", "--interactive"},
-            description = "prompt for each part")
+            description = "prompt for each section")
     private boolean interactive;
 
     @Parameters(arity = "0..*", hidden = true)
@@ -88,7 +97,7 @@ public final class TxnCommand extends ClientCommand {
 
     /** A command that can also be an operation of a transaction. */
     interface Operation {
-        /** The operation that the arguments describe. */
+        /** Returns the operation that the arguments describe. */
         Op op();
     }
 }

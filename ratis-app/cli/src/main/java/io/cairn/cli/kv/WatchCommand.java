@@ -19,9 +19,11 @@ import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "watch", description = "Watches events stream on keys or prefixes")
+@Command(
+        name = "watch",
+        description = {"Watches a key or a range of keys for changes", "", "Example:", "  cairn watch /app/ --prefix"})
 public final class WatchCommand extends KeyRangeCommand {
-    @Option(names = "--prefix", description = "watch on a prefix")
+    @Option(names = "--prefix", description = "watch keys with this prefix")
     private boolean prefix;
 
     @Option(names = "--prev-kv", description = "print the previous key-value pair of each event")

@@ -20,15 +20,23 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Sends one batch at a time and stops at the first failure, so that the log gets a prefix of the input. */
-@Command(name = "append", description = "Appends records to a log, and prints the position of each")
+@Command(
+        name = "append",
+        description = {
+            "Appends records to a log and prints their positions",
+            "",
+            "Examples:",
+            "  cairn log append orders pizza pasta",
+            "  cairn log append orders < orders.txt"
+        })
 final class AppendCommand extends ClientCommand {
-    @Parameters(index = "0", paramLabel = "NAME", description = "the log")
+    @Parameters(index = "0", paramLabel = "NAME", description = "name of the log")
     private String name = "";
 
     @Parameters(
             index = "1..*",
             paramLabel = "RECORD",
-            description = "appended all or none; default: each line of standard input")
+            description = "records to append atomically (default: one record per line of standard input)")
     private List<String> records = new ArrayList<>();
 
     /**
@@ -38,13 +46,13 @@ final class AppendCommand extends ClientCommand {
     @Option(
             names = "--expect",
             paramLabel = "POSITION",
-            description = "fail unless the first record gets this position and the others follow it")
+            description = "fail unless the records are appended consecutively, starting at this position")
     private @Nullable Long expected;
 
     @Option(
             names = "--idempotency-key",
             paramLabel = "KEY",
-            description = "append these records once, however often this is run within 24 hours")
+            description = "append the records only once, even if the command is repeated with this key within 24 hours")
     private String idempotencyKey = "";
 
     @Option(names = "--raw", description = "append all of standard input as one record")

@@ -16,9 +16,12 @@ import picocli.CommandLine.Parameters;
         description = "Lists, resets and deletes named cursors",
         subcommands = {CursorCommand.ListCursors.class, CursorCommand.Reset.class, CursorCommand.Delete.class})
 final class CursorCommand extends CommandGroup {
-    @Command(name = "list", description = "Shows the cursors and their lag")
+    @Command(name = "list", description = "Lists cursors and their lag")
     static final class ListCursors extends ClientCommand {
-        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "only cursors on logs with this prefix")
+        @Parameters(
+                arity = "0..1",
+                paramLabel = "PREFIX",
+                description = "list only the cursors on logs with this prefix")
         private String prefix = "";
 
         @Override
@@ -29,12 +32,23 @@ final class CursorCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "reset", description = "Creates a cursor or puts it elsewhere, and fences its consumer")
+    @Command(
+            name = "reset",
+            description = {
+                "Moves a cursor, or creates it if it does not exist",
+                "",
+                "The current consumer of the cursor is fenced and can no longer commit. Specify the new"
+                        + " position with --from, --after, --since or --last.",
+                "",
+                "Examples:",
+                "  cairn log cursor reset orders billing --from=0",
+                "  cairn log cursor reset --prefix order/ mailer --since=-1h"
+            })
     static final class Reset extends ClientCommand {
         @Mixin
         private final SourceOptions source = new SourceOptions();
 
-        @Parameters(index = "1", paramLabel = "CURSOR", description = "the cursor's name")
+        @Parameters(index = "1", paramLabel = "CURSOR", description = "name of the cursor")
         private String name = "";
 
         @Mixin
@@ -44,7 +58,9 @@ final class CursorCommand extends CommandGroup {
         protected void check() {
             start.value();
             if (!start.isGiven()) {
-                throw CliException.badArguments("say where: --from=0 is the oldest record, and --last=0 the end");
+                throw CliException.badArguments(
+                        "specify where to move the cursor, for example --from=0 for the oldest record or --last=0 for"
+                                + " the end");
             }
         }
 
@@ -55,12 +71,12 @@ final class CursorCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Deletes a cursor, and fences its consumer")
+    @Command(name = "delete", description = "Deletes a cursor and fences its consumer")
     static final class Delete extends ClientCommand {
         @Mixin
         private final SourceOptions source = new SourceOptions();
 
-        @Parameters(index = "1", paramLabel = "CURSOR", description = "the cursor's name")
+        @Parameters(index = "1", paramLabel = "CURSOR", description = "name of the cursor")
         private String name = "";
 
         @Override

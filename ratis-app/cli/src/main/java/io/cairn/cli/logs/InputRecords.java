@@ -11,7 +11,7 @@ import java.util.List;
 
 /** Reads records from a stream, as bytes of any encoding. Not thread-safe. */
 final class InputRecords {
-    /** No peer can be configured to take a larger request. */
+    /** The largest request size that a peer can be configured to accept. */
     static final int RECORD_BYTES_MAX = 10 << 20;
 
     /**
@@ -29,7 +29,7 @@ final class InputRecords {
         this.in = in;
     }
 
-    /** The rest of the stream. */
+    /** Returns the rest of the stream as one record. */
     Bytes whole() throws IOException {
         for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
             add(0, length);
@@ -37,7 +37,10 @@ final class InputRecords {
         return take();
     }
 
-    /** The lines that have arrived, without their line feeds. Waits for at least one; empty at the end of the stream. */
+    /**
+     * Returns the lines that have arrived, without their line feeds. Waits for at least one line, and returns an empty
+     * list at the end of the stream.
+     */
     List<Bytes> nextLines() throws IOException {
         List<Bytes> lines = new ArrayList<>();
         while (lines.isEmpty() && !ended) {

@@ -17,7 +17,7 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "log",
-        description = "Appends to named logs, and reads, trims, deletes and lists them",
+        description = "Appends to, reads and manages logs",
         subcommands = {
             AppendCommand.class,
             ReadCommand.class,
@@ -37,9 +37,16 @@ public final class LogCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "trim", description = "Removes the records before a position")
+    @Command(
+            name = "trim",
+            description = {
+                "Deletes the records before a position",
+                "",
+                "Example:",
+                "  cairn log trim orders --before=1000"
+            })
     static final class Trim extends Summary {
-        @Parameters(paramLabel = "NAME", description = "the log")
+        @Parameters(paramLabel = "NAME", description = "name of the log")
         private String name = "";
 
         @Option(
@@ -55,23 +62,36 @@ public final class LogCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "retain", description = "Replaces the bounds beyond which a log's oldest records are trimmed")
+    @Command(
+            name = "retain",
+            description = {
+                "Sets the retention limits of a log",
+                "",
+                "The oldest records are trimmed automatically while any limit is exceeded. This command"
+                        + " replaces all previous limits. To keep all records, pass only --records=0.",
+                "",
+                "Example:",
+                "  cairn log retain orders --age=72h --bytes=64MiB"
+            })
     static final class Retain extends Summary {
-        @Parameters(paramLabel = "NAME", description = "the log")
+        @Parameters(paramLabel = "NAME", description = "name of the log")
         private String name = "";
 
-        @Option(names = "--records", paramLabel = "COUNT", description = "keep this many records")
+        @Option(names = "--records", paramLabel = "COUNT", description = "maximum number of records to keep")
         private @Nullable Long records;
 
-        @Option(names = "--bytes", paramLabel = "SIZE", description = "keep this many bytes, such as 64MiB")
+        @Option(
+                names = "--bytes",
+                paramLabel = "SIZE",
+                description = "maximum total size of the records, such as 64MiB")
         private @Nullable String bytes;
 
-        @Option(names = "--age", paramLabel = "DURATION", description = "keep records for this long, such as 72h")
+        @Option(names = "--age", paramLabel = "DURATION", description = "maximum age of a record, such as 72h")
         private @Nullable Duration age;
 
         @Option(
                 names = "--wait-for-cursors",
-                description = "keep records beyond the bounds until all cursors have passed them")
+                description = "keep records that exceed the limits until all cursors have passed them")
         private boolean waitsForCursors;
 
         private Log.Retention retention = Log.Retention.NONE;
@@ -98,12 +118,18 @@ public final class LogCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "delete", description = "Removes a log with its records and its retention, and shows what it had")
+    @Command(
+            name = "delete",
+            description = {
+                "Deletes a log, including its records and retention limits",
+                "",
+                "Prints the state of the log before the deletion."
+            })
     static final class Delete extends Summary {
-        @Parameters(paramLabel = "NAME", description = "the log")
+        @Parameters(paramLabel = "NAME", description = "name of the log")
         private String name = "";
 
-        @Option(names = "--force", description = "even if a cursor has not passed its last record")
+        @Option(names = "--force", description = "delete the log even if a cursor has not passed its last record")
         private boolean force;
 
         @Override
@@ -117,7 +143,7 @@ public final class LogCommand extends CommandGroup {
             name = "info",
             description = "Shows the positions, size and retention of a log, and the lag of its cursors")
     static final class Info extends ClientCommand {
-        @Parameters(paramLabel = "NAME", description = "the log")
+        @Parameters(paramLabel = "NAME", description = "name of the log")
         private String name = "";
 
         @Override
@@ -140,15 +166,18 @@ public final class LogCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "list", description = "Lists the logs that you may read, a page at a time")
+    @Command(name = "list", description = "Lists the logs that you have permission to read")
     static final class ListLogs extends ClientCommand {
-        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "only logs whose names begin with this")
+        @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "list only the logs with this prefix")
         private String prefix = "";
 
-        @Option(names = "--after", paramLabel = "NAME", description = "the last log of the previous page")
+        @Option(
+                names = "--after",
+                paramLabel = "NAME",
+                description = "continue after this log, which is the last log of the previous page")
         private String after = "";
 
-        @Option(names = "--limit", paramLabel = "COUNT", description = "the size of the page; default: 1000")
+        @Option(names = "--limit", paramLabel = "COUNT", description = "maximum number of logs to list (default: 1000)")
         private int limit = 1000;
 
         @Override

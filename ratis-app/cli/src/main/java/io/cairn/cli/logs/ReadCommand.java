@@ -20,7 +20,17 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-@Command(name = "read", description = "Prints the records of a log or a prefix, one on each line")
+@Command(
+        name = "read",
+        description = {
+            "Prints the records of a log, or of all logs with a prefix",
+            "",
+            "Prints one record per line, starting at the oldest record by default.",
+            "",
+            "Examples:",
+            "  cairn log read orders --last=10 --follow",
+            "  cairn log read --prefix order/ --cursor=mailer"
+        })
 final class ReadCommand extends ClientCommand {
     /**
      * How many records are printed between checks for a closed pipe. A check flushes the output, so it is not made after
@@ -37,7 +47,7 @@ final class ReadCommand extends ClientCommand {
     @Option(
             names = "--cursor",
             paramLabel = "NAME",
-            description = "continue where this cursor is, and move it past what is printed")
+            description = "start at this cursor, and advance the cursor past the printed records")
     private @Nullable String cursor;
 
     @Option(names = "--limit", paramLabel = "COUNT", description = "stop after this many records")
@@ -45,18 +55,19 @@ final class ReadCommand extends ClientCommand {
 
     @Option(
             names = {"-f", "--follow"},
-            description = "wait for new records at the end")
+            description = "keep printing new records as they are appended")
     private boolean follow;
 
-    @Option(names = "--sequences", description = "print each record's sequence number and a tab before it")
+    @Option(names = "--sequences", description = "print the sequence number and a tab before each record")
     private boolean sequences;
 
     @Option(
             names = "--positions",
-            description = "print each record's position and a tab before it; with --prefix, its log first")
+            description = "print the position and a tab before each record. With --prefix, also print the name of the"
+                    + " log")
     private boolean positions;
 
-    @Option(names = "--raw", description = "print no line feed after a record")
+    @Option(names = "--raw", description = "do not print a line feed after each record")
     private boolean raw;
 
     private long shown;
@@ -68,7 +79,9 @@ final class ReadCommand extends ClientCommand {
             throw CliException.badArguments("--limit must not be negative");
         }
         if (cursor != null && start.isGiven()) {
-            throw CliException.badArguments("a cursor begins where it is; to move it, use `cairn log cursor reset`");
+            throw CliException.badArguments(
+                    "--cursor cannot be combined with a start position. To move the cursor, use `cairn log cursor"
+                            + " reset`");
         }
         start.value();
     }
@@ -105,8 +118,10 @@ final class ReadCommand extends ClientCommand {
     }
 
     /**
+     * Prints records until {@code --limit} or {@code end} is reached.
+     *
      * @param end the sequence number of the last record to print
-     * @param printed is given the last record each time that the output has been flushed
+     * @param printed receives the last printed record after each flush of the output
      */
     private void follow(Follower follower, long end, Consumer<LogRecord> printed) throws InterruptedException {
         for (long reached = 0; shown < limit && reached < end; ) {

@@ -5,12 +5,14 @@ import io.cairn.client.LogSource;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Selects one log or a prefix. */
+/** The options that select one log, or all logs with a prefix. */
 final class SourceOptions {
-    @Parameters(index = "0", paramLabel = "NAME", description = "the log")
+    @Parameters(index = "0", paramLabel = "NAME", description = "name of the log, or a prefix with --prefix")
     private String name = "";
 
-    @Option(names = "--prefix", description = "all logs whose names begin with NAME, in the order of their commits")
+    @Option(
+            names = "--prefix",
+            description = "select all logs whose names begin with NAME, with their records in commit order")
     private boolean prefix;
 
     boolean isPrefix() {

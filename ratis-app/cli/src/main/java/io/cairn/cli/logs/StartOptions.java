@@ -8,30 +8,34 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** Selects where to begin. */
+/** The options that select the record at which a read or a cursor starts. */
 final class StartOptions {
-    @Option(names = "--from", paramLabel = "POSITION", description = "begin at this position; 0 is the oldest record")
+    @Option(
+            names = "--from",
+            paramLabel = "POSITION",
+            description = "start at this position, or at the oldest record if it is 0")
     private @Nullable Long from;
 
     @Option(
             names = "--after",
             paramLabel = "SEQUENCE",
-            description = "resume after the record with this sequence number; fails if later ones were removed or lost")
+            description = "start after the record with this sequence number. Fails if later records were trimmed,"
+                    + " deleted or lost in a restore")
     private @Nullable Long after;
 
     @Option(
             names = "--skip-removed",
-            description = "with --after or --since: pass over records that were trimmed or deleted")
+            description = "with --after or --since, skip trimmed or deleted records instead of failing")
     private boolean skipsRemoved;
 
     @Option(
             names = "--since",
             paramLabel = "TIME",
-            description =
-                    "begin at this time, such as 14:05, 2026-12-24T14:05Z or -10m; fails if later records were removed")
+            description = "start at this time, such as 14:05, 2026-12-24T14:05Z or -10m. Fails if later records were"
+                    + " trimmed or deleted")
     private @Nullable PointInTime since;
 
-    @Option(names = "--last", paramLabel = "COUNT", description = "begin this many records before the end")
+    @Option(names = "--last", paramLabel = "COUNT", description = "start this many records before the end")
     private @Nullable Long last;
 
     boolean isGiven() {

@@ -20,17 +20,20 @@ import picocli.CommandLine.Option;
 @Command(
         name = "commands",
         description = {
-            "Lists the most recent commands in the Raft log, with their index, time and user",
-            "Includes commands that were rejected or sent twice. Prints no password or hash of one."
+            "Lists the most recent commands in the Raft log",
+            "",
+            "Shows the index, time and user of each command, including commands that were rejected or"
+                    + " sent twice. Passwords and password hashes are never printed."
         })
 public final class CommandsCommand extends CliCommand {
-    @Option(names = "--limit", paramLabel = "N", description = "default: 20")
+    @Option(names = "--limit", paramLabel = "N", description = "maximum number of commands to list (default: 20)")
     private int limit = 20;
 
     @Option(
             names = "--data-dir",
             paramLabel = "DIR",
-            description = "read the directory of a stopped peer, whose last commands may not be committed")
+            description = "read the data directory of a stopped peer instead of querying the cluster. Its last commands"
+                    + " may not be committed")
     private @Nullable Path dataDir;
 
     @Override

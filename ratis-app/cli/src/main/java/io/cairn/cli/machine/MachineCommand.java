@@ -65,8 +65,11 @@ public final class MachineCommand extends CommandGroup {
     @Command(
             name = "reload",
             description = {
-                "Makes the peers read their --state-machine files again, and activates the code",
-                "No peer restarts. Earlier commands keep the code that they ran with."
+                "Deploys new state machine code without a restart",
+                "",
+                "The peers read their --state-machine files again, and the cluster activates the code if all"
+                        + " files are identical. Commands from before the activation are still replayed with the code"
+                        + " that originally ran them."
             })
     static final class Reload extends Deploy {
         @Override
@@ -75,9 +78,17 @@ public final class MachineCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "activate", description = "Activates code that the cluster keeps, for example to go back")
+    @Command(
+            name = "activate",
+            description = {
+                "Activates previously deployed code, for example to roll back",
+                "",
+                "'cairn machine status' lists the code that the cluster has stored."
+            })
     static final class Activate extends Deploy {
-        @Parameters(paramLabel = "CHECKSUM", description = "as machine status prints it, or its beginning")
+        @Parameters(
+                paramLabel = "CHECKSUM",
+                description = "checksum of the code as shown by 'cairn machine status', or a prefix of it")
         private String checksum = "";
 
         @Override
@@ -89,9 +100,11 @@ public final class MachineCommand extends CommandGroup {
     @Command(
             name = "skip",
             description = {
-                "Skips a call that has stalled, although a member is down",
-                "With all members up, they skip it by themselves. If the member that is down has applied the call, the"
-                        + " result that it gave to a client is lost."
+                "Skips a stalled state machine call while a member is down",
+                "",
+                "If all members are running, they skip a stalled call automatically. Use this command only if"
+                        + " you cannot wait for a member that is down. If that member has already applied the call, the"
+                        + " result that it returned to a client is lost."
             })
     static final class Skip extends ClientCommand {
         @Override
@@ -105,15 +118,18 @@ public final class MachineCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "timers", description = "Lists the state machine's timers that are due first")
+    @Command(name = "timers", description = "Lists the state machine's timers, earliest first")
     static final class Timers extends ClientCommand {
-        /** What a peer returns at most. */
+        /** The maximum number of timers that a peer returns. */
         private static final int LIMIT_MAX = 1000;
 
-        @Option(names = "--limit", paramLabel = "N", description = "from 1 to 1000; default: 100")
+        @Option(
+                names = "--limit",
+                paramLabel = "N",
+                description = "maximum number of timers to list, from 1 to 1000 (default: 100)")
         private int limit = 100;
 
-        @Option(names = "--failed", description = "list the timers that have failed and wait for a retry")
+        @Option(names = "--failed", description = "list the failed timers instead of the pending timers")
         private boolean failed;
 
         @Override
@@ -140,7 +156,11 @@ public final class MachineCommand extends CommandGroup {
 
     @Command(
             name = "retry-timers",
-            description = {"Runs the timers that have failed again", "Activating other code does so automatically."})
+            description = {
+                "Retries all failed timers",
+                "",
+                "Failed timers are also retried automatically when different code is activated."
+            })
     static final class RetryTimers extends ClientCommand {
         @Override
         protected int run(CairnClient client) {
@@ -150,7 +170,7 @@ public final class MachineCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "discard-timers", description = "Deletes the timers that have failed, without running them")
+    @Command(name = "discard-timers", description = "Deletes all failed timers without running them")
     static final class DiscardTimers extends ClientCommand {
         @Override
         protected int run(CairnClient client) {

@@ -14,17 +14,25 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "keys",
         description = {
-            "Prints the state machine's own keys and their values",
-            "Each page of about a MiB is read at another moment."
+            "Prints the keys and values of the state machine",
+            "",
+            "The keys are read in pages of about 1 MiB. Each page is read at a different time, so longer"
+                    + " output may not be a consistent snapshot."
         })
 final class MachineKeysCommand extends ClientCommand {
-    @Parameters(paramLabel = "PREFIX", arity = "0..1", description = "default: all keys")
+    @Parameters(
+            paramLabel = "PREFIX",
+            arity = "0..1",
+            description = "print only the keys with this prefix (default: all keys)")
     private String prefix = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "0 for no limit; default: 100")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "maximum number of keys to print, or 0 for no limit (default: 100)")
     private int limit = 100;
 
-    @Option(names = "--keys-only", description = "leave out the values")
+    @Option(names = "--keys-only", description = "print only the keys")
     private boolean keysOnly;
 
     @Override

@@ -21,17 +21,22 @@ import picocli.CommandLine.Command;
 @Command(
         name = "status",
         description = {
-            "Shows the active code, the code that the cluster keeps, and what is wrong",
-            "Exits with 1 unless the state machine runs."
+            "Shows the status of the state machine",
+            "",
+            "Lists the active code, the previously deployed code and any problems. Exits with code 1"
+                    + " unless the state machine is running."
         })
 final class MachineStatusCommand extends ClientCommand {
-    /** As many as the peers' messages have. */
+    /** The length of an abbreviated checksum, which matches the length in the peers' messages. */
     private static final int CHECKSUM_DIGITS = 12;
 
     private static final String UNCONFIRMED =
             "No majority has confirmed that this peer is up to date, so this may be stale; see cairn doctor";
 
-    /** Returns the exit code of a command that has printed the state machine's data, which a peer serves even if it may be stale. */
+    /**
+     * Returns the exit code for a command that has printed the state machine's data. A peer serves that data even
+     * without a quorum, so this method warns and returns an error if the data may be stale.
+     */
     static int confirm(CairnClient client, Console console) {
         if (client.machineAdmin().status().confirmed()) {
             return ExitCode.OK;
@@ -49,8 +54,8 @@ final class MachineStatusCommand extends ClientCommand {
             return "The members are fetching the chosen copy, one at a time.";
         }
         if (!suspension.diverged()) {
-            return "Deploy a fix (cairn machine reload, or activate), or go on with the same code: cairn machine"
-                    + " resume";
+            return "Deploy a fix (cairn machine reload, or activate), or continue with the same code: cairn"
+                    + " machine resume";
         }
         boolean deployed = status.code().stream().anyMatch(code -> code.index() > suspension.index());
         return (deployed ? "" : "Deploy a fix (cairn machine reload, or activate). ")
@@ -154,7 +159,7 @@ final class MachineStatusCommand extends ClientCommand {
                 .collect(Collectors.joining(", "));
         if (!lines.isEmpty() && !down.isEmpty()) {
             lines.add("The members wait for " + down
-                    + ", which may have applied that entry. Start it, or go on without it: cairn machine skip");
+                    + ", which may have applied that entry. Start it, or continue without it: cairn machine skip");
         }
         return lines;
     }

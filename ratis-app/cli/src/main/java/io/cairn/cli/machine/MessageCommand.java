@@ -18,7 +18,7 @@ abstract class MessageCommand extends ClientCommand {
     @Parameters(
             paramLabel = "WORD",
             arity = "0..*",
-            description = "joined by spaces; default: standard input, as it is")
+            description = "text to send. Multiple words are joined with spaces (default: standard input, unchanged)")
     private List<String> words = new ArrayList<>();
 
     abstract Bytes send(Machine machine, Bytes message);

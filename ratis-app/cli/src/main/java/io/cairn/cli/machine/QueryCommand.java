@@ -6,7 +6,16 @@ import io.cairn.common.Bytes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 
-@Command(name = "query", description = "Runs a query of the cluster's state machine and prints its result")
+@Command(
+        name = "query",
+        description = {
+            "Runs a read-only query on the state machine",
+            "",
+            "Prints the result. The state machine defines the format of the query.",
+            "",
+            "Example:",
+            "  cairn query '{\"account\": \"ana\"}'"
+        })
 public final class QueryCommand extends MessageCommand {
     @Mixin
     private final Consistency consistency = new Consistency();

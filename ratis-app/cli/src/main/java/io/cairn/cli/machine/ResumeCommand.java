@@ -15,7 +15,13 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "resume",
-        description = {"Lets a suspended state machine run again", "Fix the code first, or it will be suspended again."
+        description = {
+            "Resumes a suspended state machine",
+            "",
+            "Deploy a fix first. Otherwise, the same bug will suspend the state machine again.",
+            "",
+            "Example:",
+            "  cairn machine resume --from=n1"
         })
 final class ResumeCommand extends ClientCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
@@ -23,15 +29,14 @@ final class ResumeCommand extends ClientCommand {
     @Option(
             names = "--from",
             paramLabel = "MEMBER",
-            description =
-                    "if the members' data differs: the member whose copy counts; the others replace theirs, one at a"
-                            + " time")
+            description = "member whose data to keep if the members have diverged. The other members replace their"
+                    + " copies one at a time")
     private String from = "";
 
     @Option(
             names = "--timeout",
             paramLabel = "DURATION",
-            description = "how long to wait for the members, which go on regardless; default: 10m")
+            description = "how long to wait for the members. They continue after the timeout (default: 10m)")
     private Duration timeout = Duration.ofMinutes(10);
 
     @Override

@@ -6,13 +6,22 @@ import io.cairn.common.Bytes;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "submit", description = "Runs a command of the cluster's state machine and prints its result")
+@Command(
+        name = "submit",
+        description = {
+            "Submits a command to the state machine",
+            "",
+            "Prints the result. The state machine defines the format of the command.",
+            "",
+            "Example:",
+            "  cairn submit '{\"Deposit\": {\"account\": \"ana\", \"amount\": 10}}'"
+        })
 public final class SubmitCommand extends MessageCommand {
     @Option(
             names = "--idempotency-key",
             paramLabel = "KEY",
-            description =
-                    "for 24 hours, the same command with this key returns the first result instead of running again")
+            description = "run the command only once. If it is repeated with this key within 24 hours, print the first"
+                    + " result")
     private String idempotencyKey = "";
 
     @Override

@@ -12,21 +12,23 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "alarm",
-        description = "Alarm related commands",
+        description = "Lists and disarms alarms",
         subcommands = {AlarmCommand.ListAlarms.class, AlarmCommand.Disarm.class})
 public final class AlarmCommand extends CommandGroup {
-    /** What the CORRUPT alarm means, whether the running checksum or a full check raised it. */
+    /** Explains the CORRUPT alarm, which either the running checksum or a full check may have raised. */
     public static final String CORRUPT_PROBLEM =
-            "members had different data and no majority agreed, so writes are refused and nothing was deleted";
+            "the members' data has diverged and no majority agreed on it. Writes are rejected, and no"
+                    + " data was deleted";
 
     /** The advice for the CORRUPT alarm. scripts/dev/test/outage.sh follows these steps. */
     public static final String CORRUPT_ADVICE =
-            "start every member and run `cairn check`: if all agree, the alarm clears. If it confirms a majority with"
-                    + " the right data, `cairn alarm disarm` and another `cairn check` repair the others. Otherwise run"
-                    + " `cairn backup save --endpoints=MEMBER DIR` for the member with the right data, and restore all"
-                    + " members from that";
+            "start all members and run `cairn check`. If all members agree, the alarm clears"
+                    + " automatically. If the check confirms a majority that has the correct data, run `cairn alarm"
+                    + " disarm` and then `cairn check` again to repair the other members. Otherwise, back up the"
+                    + " member that has the correct data with `cairn backup save --endpoints=MEMBER DIR`, and"
+                    + " restore all members from that backup";
 
-    /** Base of both subcommands, which differ only in their request. */
+    /** The base class of both subcommands, which differ only in their request. */
     abstract static class Alarms extends ClientCommand {
         abstract AlarmList request(CairnClient client);
 
@@ -53,7 +55,7 @@ public final class AlarmCommand extends CommandGroup {
         AlarmList request(CairnClient client) {
             AlarmList active = client.maintenance().alarms();
             if (active.alarms().stream().anyMatch(alarm -> alarm.type().equals("CORRUPT"))) {
-                console().error("CORRUPT: `cairn doctor` says what to do");
+                console().error("CORRUPT: run `cairn doctor` for the recovery steps");
             }
             return active;
         }

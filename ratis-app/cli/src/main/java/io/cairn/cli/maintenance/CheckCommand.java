@@ -24,16 +24,26 @@ import picocli.CommandLine.Command;
 @Command(
         name = "check",
         description = {
-            "Has every member read all of its data, and compares their hashes",
-            "Runs at a limited rate while clients write, and goes on if this command is interrupted. A member that is"
-                    + " damaged, or differs from a majority, repairs itself.",
-            "Exits with 0 if all members agree, 20 if one is damaged or differs, and 21 if one did not take part."
+            "Checks the data of all members for corruption",
+            "",
+            "Every member reads and hashes all of its data, and the hashes are compared. The check runs"
+                    + " at a limited rate while clients keep writing, and it continues if you interrupt this"
+                    + " command. A member that is corrupt or has diverged from the majority repairs itself"
+                    + " automatically.",
+            "",
+            "Exit codes:",
+            "   0  all members agree",
+            "  20  a member is corrupt or has diverged",
+            "  21  a member did not take part"
         })
 public final class CheckCommand extends ClientCommand {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(100);
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
-    /** How long to wait without news of the check. Outlasts the repair of a peer, which may be the only endpoint. */
+    /**
+     * How long to wait while no status of the check is available. It is longer than the repair of a peer, because that
+     * peer may be the only endpoint.
+     */
     private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
 
     private final Clock clock = Clock.SYSTEM;
@@ -53,7 +63,7 @@ public final class CheckCommand extends ClientCommand {
     private FullCheck await(CairnClient client, long index) throws InterruptedException {
         long heardAt = clock.nanoTime();
         LogInterval progressInterval = new LogInterval(clock, PROGRESS_INTERVAL, PROGRESS_INTERVAL);
-        String silence = "the peer has not applied the entry that began it";
+        String silence = "the peer has not applied the entry that started the check";
         while (clock.nanoTime() - heardAt < SILENCE_MAX.toNanos()) {
             try {
                 FullCheck check = client.maintenance().describeCheck();
@@ -71,7 +81,7 @@ public final class CheckCommand extends ClientCommand {
             }
             clock.sleep(POLL_INTERVAL);
         }
-        throw new CliException("cannot follow the check, which goes on: " + silence);
+        throw new CliException("cannot get the status of the check, which continues in the background: " + silence);
     }
 
     private static String progress(FullCheck check) {
@@ -90,17 +100,17 @@ public final class CheckCommand extends ClientCommand {
             return ExitCode.OK;
         }
         if (has(check, Result.DISPUTED)) {
-            console().error("Error: " + AlarmCommand.CORRUPT_PROBLEM + "; " + AlarmCommand.CORRUPT_ADVICE);
+            console().error("Error: " + AlarmCommand.CORRUPT_PROBLEM + ". To recover, " + AlarmCommand.CORRUPT_ADVICE);
             return ExitCode.DAMAGE_FOUND;
         }
         if (has(check, Result.DAMAGED) || has(check, Result.OUTVOTED)) {
             console()
                     .error(
                             check.members().size() == 1
-                                    ? "Error: the only member has bad data, and nobody to repair it from; restore a"
-                                            + " backup"
-                                    : "Error: a member has bad data. Unless its note or its log says otherwise, it"
-                                            + " repairs itself now; then check again");
+                                    ? "Error: the only member has corrupt data, and there is no other member to repair it from."
+                                            + " Restore a backup"
+                                    : "Error: a member has corrupt or diverged data. It repairs itself automatically, unless its"
+                                            + " note or its log reports otherwise. Run the check again after the repair");
             return ExitCode.DAMAGE_FOUND;
         }
         console().error("Error: the check is incomplete, because not every member took part");

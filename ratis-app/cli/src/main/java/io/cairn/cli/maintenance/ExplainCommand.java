@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 
-@Command(name = "explain", description = "Explains why the connected peer keeps each part of its Raft log")
+@Command(name = "explain", description = "Explains why a peer has not purged each part of its Raft log")
 final class ExplainCommand extends PeerQueryCommand<RaftLogExplanation> {
     ExplainCommand() {
         super("name", "entries", "size", "held by", "why");
@@ -51,7 +51,7 @@ final class ExplainCommand extends PeerQueryCommand<RaftLogExplanation> {
                 .put("parts", parts);
     }
 
-    /** For example {@code 12-400 (8.4 MB)}; only the size if there are no entries. */
+    /** Formats an extent, for example as {@code 12-400 (8.4 MB)}, or as {@code empty (0 B)} if it has no entries. */
     static String extent(RaftLogExtent extent) {
         String size = ByteSize.format(extent.bytes());
         return extent.lastIndex() < extent.firstIndex() ? "empty (" + size + ")" : entries(extent) + " (" + size + ")";

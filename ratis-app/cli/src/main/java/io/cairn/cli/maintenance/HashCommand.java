@@ -20,9 +20,13 @@ import picocli.CommandLine.Command;
 @Command(
         name = "hash",
         description = {
-            "Compares the keys of all voters by etcd's HashKV, at one revision",
-            "Works without a majority and with etcd, and changes nothing; `cairn check` covers all data.",
-            "Exits with 0 only if every voter responds and all hashes are equal."
+            "Compares the key hashes of all voters",
+            "",
+            "Calls etcd's HashKV on every voter at the same revision. The command changes nothing, works"
+                    + " without a quorum, and also works with etcd. It covers only keys. To check all data, use"
+                    + " 'cairn check'.",
+            "",
+            "Exits with code 0 only if every voter responds and all hashes are equal."
         })
 public final class HashCommand extends ClientCommand {
     @Override
@@ -49,7 +53,7 @@ public final class HashCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /** Leaves out the members that say that they are learners, since those refuse HashKV, as etcd's do. */
+    /** Returns the status of each member, except for learners, which reject HashKV as they do in etcd. */
     private Map<Peer, Response<EtcdStatus>> voterStatuses(CairnClient client) {
         List<Peer> peers = Peers.all(client);
         List<Response<EtcdStatus>> statuses =

@@ -15,12 +15,20 @@ import picocli.CommandLine.Option;
 @Command(
         name = "idempotency-keys",
         description = {
-            "Shows the space that idempotency keys use, and sets how long they are remembered",
-            "A shorter retention also removes the existing keys that are older. A write that is"
-                    + " repeated with such a key is applied again."
+            "Shows or sets the retention of idempotency keys",
+            "",
+            "Also shows how much space the keys use. Shortening the retention also removes the existing"
+                    + " keys that exceed it. If a client repeats a write with a removed key, the write is applied"
+                    + " again.",
+            "",
+            "Example:",
+            "  cairn idempotency-keys --retention=1h"
         })
 public final class IdempotencyKeysCommand extends ClientCommand {
-    @Option(names = "--retention", paramLabel = "DURATION", description = "from 1s to 24h; a new cluster has 24h")
+    @Option(
+            names = "--retention",
+            paramLabel = "DURATION",
+            description = "how long to keep idempotency keys, from 1s to 24h. A new cluster keeps them for 24h")
     private @Nullable Duration retention;
 
     @Override

@@ -36,7 +36,7 @@ import picocli.CommandLine.Unmatched;
 
 @Command(
         name = "snapshot",
-        description = "Takes and lists snapshots, and explains what the Raft logs still hold",
+        description = "Manages snapshots and explains Raft log retention",
         subcommands = {
             SnapshotCommand.Create.class,
             SnapshotCommand.ListSnapshots.class,
@@ -48,15 +48,17 @@ public final class SnapshotCommand extends CommandGroup {
     @Command(
             name = "create",
             description = {
-                "Takes a snapshot and truncates the Raft log, on all members or on those named",
-                "The members take turns, the leader last."
+                "Takes a snapshot and purges the Raft log",
+                "",
+                "The members take their snapshots one at a time, and the leader goes last. A snapshot stays"
+                        + " on its peer. To copy the data out of the cluster, use 'cairn backup save'."
             })
     static final class Create extends ClientCommand {
 
-        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout per peer; default: 60s")
+        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout per peer (default: 60s)")
         private Duration timeout = Duration.ofSeconds(60);
 
-        @Parameters(paramLabel = "MEMBER", description = "name or ID; default: all members")
+        @Parameters(paramLabel = "MEMBER", description = "names or IDs of the members (default: all members)")
         private List<String> names = new ArrayList<>();
 
         private final Table table = new Table(
@@ -92,7 +94,7 @@ public final class SnapshotCommand extends CommandGroup {
             return exitCode;
         }
 
-        /** Leaves out added members whose peers have never started, unless they are named. */
+        /** Returns the named members. If none is named, returns all members whose peers have started at least once. */
         private List<Peer> members(CairnClient client) {
             Set<Long> named =
                     names.stream().map(name -> Peers.memberId(client, name)).collect(Collectors.toSet());
@@ -149,8 +151,8 @@ public final class SnapshotCommand extends CommandGroup {
     @Command(name = "save", hidden = true)
     static final class Save extends Elsewhere {
         Save() {
-            super("a peer keeps its snapshots to itself. To save a copy of the data, run 'cairn backup save DIRECTORY';"
-                    + " 'etcdctl snapshot save FILE' works too");
+            super("snapshots are local to each peer. To save a copy of the data, run 'cairn backup save"
+                    + " DIRECTORY' or 'etcdctl snapshot save FILE'");
         }
     }
 
@@ -162,7 +164,7 @@ public final class SnapshotCommand extends CommandGroup {
         }
     }
 
-    /** A command of etcd's tools that has another name here. */
+    /** A command of etcd's tools that has a different name in Cairn. It fails with a pointer to that name. */
     abstract static class Elsewhere extends CliCommand {
         private final String advice;
 
@@ -233,7 +235,7 @@ public final class SnapshotCommand extends CommandGroup {
         return count + (count == 1 ? " entry (" : " entries (") + ByteSize.format(extent.bytes()) + ")";
     }
 
-    /** The last bucket has no {@code up_to_micros}. */
+    /** Formats one histogram bucket. The last bucket is unbounded and has no {@code up_to_micros}. */
     private static Json json(GapCount gap) {
         long upTo = gap.upTo().map(TimeUnit.MICROSECONDS::convert).orElse(0L);
         return new Json().putUnlessEmpty("up_to_micros", upTo).put("count", gap.count());

@@ -15,11 +15,21 @@ public final class UpgradeCommand extends CommandGroup {
     @Command(
             name = "finalize",
             description = {
-                "Raises the cluster version and the state machine's version to what all members can run",
-                "Older builds and older versions of the state machine cannot come back afterwards."
+                "Finalizes an upgrade, which cannot be undone",
+                "",
+                "Raises the cluster version and the state machine version to the highest versions that all"
+                        + " members support. Afterwards, you can no longer roll back to an older version of Cairn or of"
+                        + " the state machine.",
+                "",
+                "Example:",
+                "  cairn upgrade finalize --plan"
             })
     static final class Finalize extends ClientCommand {
-        @Option(names = "--plan", description = "change nothing; exits with 1 if a member is in the way")
+        @Option(
+                names = "--plan",
+                description =
+                        "dry run: check whether the upgrade can be finalized, and exit with code 1 if a member blocks"
+                                + " it")
         private boolean plan;
 
         @Override

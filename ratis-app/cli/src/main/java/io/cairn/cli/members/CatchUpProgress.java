@@ -39,7 +39,7 @@ final class CatchUpProgress {
     /**
      * Waits until the member has caught up.
      *
-     * @param done whether the member has caught up; checked once a second, and retried after transient failures such as
+     * @param done whether the member has caught up; checked once per second, and retried after transient failures such as
      *     a missing leader
      */
     void await(long id, String name, BooleanSupplier done) {
@@ -100,7 +100,7 @@ final class CatchUpProgress {
         return String.format("%s has %d of %d entries (%.0f %%)%s", name, progress.commit(), commit, share, eta);
     }
 
-    /** Prints changes of state at once, progress from time to time. */
+    /** Prints a line immediately if the state has changed, and otherwise at most once per {@link #PRINT_INTERVAL}. */
     private void print(String state, String line) {
         if (!state.equals(printed) || System.nanoTime() - nextPrint >= 0) {
             console.error(line);

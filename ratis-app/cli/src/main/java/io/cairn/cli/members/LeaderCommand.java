@@ -24,7 +24,11 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "leader",
-        description = "Prints the name of the leader; exits with 1 if there is none",
+        description = {
+            "Prints the name of the leader, or transfers leadership",
+            "",
+            "Exits with code 1 if there is no leader."
+        },
         subcommands = LeaderCommand.Transfer.class)
 public final class LeaderCommand extends ClientCommand {
     @Override
@@ -41,7 +45,15 @@ public final class LeaderCommand extends ClientCommand {
         return ExitCode.OK;
     }
 
-    @Command(name = "transfer", description = "Transfers leadership to a member, or away from one")
+    @Command(
+            name = "transfer",
+            description = {
+                "Transfers leadership to a member, or away from a member",
+                "",
+                "Examples:",
+                "  cairn leader transfer n2",
+                "  cairn leader transfer --away=n1"
+            })
     static final class Transfer extends ClientCommand {
         @Parameters(
                 paramLabel = "MEMBER",
@@ -101,8 +113,8 @@ public final class LeaderCommand extends ClientCommand {
         }
 
         /**
-         * The most up-to-date responsive voter, since it can take over soonest. A voter that is not in sync comes last,
-         * because the leader would refuse it.
+         * Returns the most up-to-date responsive voter, because it can take over soonest. A voter that is not in sync
+         * ranks last, because the leader would reject it.
          */
         private static long successor(CairnClient client, Peer leader) {
             Map<Long, Replication> followers =
@@ -130,7 +142,7 @@ public final class LeaderCommand extends ClientCommand {
                 paramLabel = "MEMBER-ID",
                 hideParamSyntax = true,
                 arity = "0..*",
-                description = "ID of the new leader")
+                description = "hexadecimal ID of the new leader")
         private List<String> args = new ArrayList<>();
 
         @Override

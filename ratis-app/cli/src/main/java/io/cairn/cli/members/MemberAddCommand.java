@@ -25,9 +25,13 @@ import picocli.CommandLine.Option;
 @Command(
         name = "add",
         description = {
-            "Adds a member into the cluster",
-            "Start its peer afterwards. It catches up as a learner and is then promoted automatically, unless"
-                    + " --learner or --spare is given."
+            "Adds a member to the cluster",
+            "",
+            "Start the new member's peer after this command. The member catches up as a learner and is"
+                    + " then promoted to a voter automatically, unless you specify --learner or --spare.",
+            "",
+            "Example:",
+            "  cairn member add n4 --peer-urls=http://10.0.0.4:2380"
         })
 final class MemberAddCommand extends MembershipChange {
     private static final int SPARES_SINCE_VERSION = 7;
@@ -39,19 +43,22 @@ final class MemberAddCommand extends MembershipChange {
             description = "peer URLs of the new member (required)")
     private List<String> peerUrls = new ArrayList<>();
 
-    @Option(names = "--learner", description = "keep it a learner until cairn member promote")
+    @Option(names = "--learner", description = "keep the member a learner until you run 'cairn member promote'")
     private boolean learner;
 
-    @Option(names = "--spare", description = "keep it a learner until it replaces a voter that is down")
+    @Option(
+            names = "--spare",
+            description = "add the member as a spare, which is a learner that automatically replaces a voter that is"
+                    + " down")
     private boolean spare;
 
     @Mixin
     private SpareDelay delay = new SpareDelay();
 
-    @Option(names = "--wait", description = "show progress until it has caught up")
+    @Option(names = "--wait", description = "wait until the member has caught up, and show its progress")
     private boolean wait;
 
-    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for --wait; default: 1h")
+    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for --wait (default: 1h)")
     private Duration timeout = Duration.ofHours(1);
 
     @Override
@@ -94,7 +101,10 @@ final class MemberAddCommand extends MembershipChange {
         }
     }
 
-    /** Checks before the member is added, because a learner that has not started would block the finalization of the upgrade. */
+    /**
+     * Checks that the cluster version supports spares. This must happen before the member is added, because a learner
+     * that has not started would prevent the upgrade from being finalized.
+     */
     private void requireSupport(CairnClient client) {
         if (spare && client.maintenance().planUpgrade().before().cluster() < SPARES_SINCE_VERSION) {
             throw new CliException("nothing was changed: spares need cluster version " + SPARES_SINCE_VERSION

@@ -5,7 +5,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "member",
-        description = "Membership related commands",
+        description = "Manages the members of the cluster",
         subcommands = {
             MemberListCommand.class,
             MemberAddCommand.class,

@@ -53,7 +53,7 @@ final class MemberListCommand extends ClientCommand {
                 member.learner());
     }
 
-    /** The same as etcdctl's for a member without marks. */
+    /** Returns the status column, which matches etcdctl's unless the member is a spare or under maintenance. */
     private static String status(Member member) {
         return (member.name().isEmpty() ? "unstarted" : "started")
                 + (member.spareAfter().isZero() ? "" : " (spare after " + GoDuration.format(member.spareAfter()) + ")")

@@ -12,14 +12,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "maintenance",
         description = {
-            "Marks a member as under maintenance, so that no spare replaces it",
-            "The mark stays until you remove it with --off. A spare that is under maintenance replaces no voter."
+            "Marks a member as under maintenance",
+            "",
+            "No spare replaces a voter that is under maintenance, and a spare that is under maintenance"
+                    + " does not replace any voter. The mark remains until you remove it with --off.",
+            "",
+            "Examples:",
+            "  cairn member maintenance n2",
+            "  cairn member maintenance n2 --off"
         })
 final class MemberMaintenanceCommand extends ClientCommand {
     @Parameters(paramLabel = "MEMBER", description = "member name or ID")
     private String member = "";
 
-    @Option(names = "--off", description = "remove the mark")
+    @Option(names = "--off", description = "remove the maintenance mark")
     private boolean off;
 
     @Override

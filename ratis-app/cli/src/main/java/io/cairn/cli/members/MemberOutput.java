@@ -8,7 +8,7 @@ import io.cairn.client.admin.Members.MemberList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** How the member commands print members, in the formats of etcdctl. */
+/** Formats members as etcdctl does. */
 final class MemberOutput {
     private MemberOutput() {}
 
@@ -37,13 +37,13 @@ final class MemberOutput {
                 .putUnlessEmpty("maintenance", member.maintenance());
     }
 
-    /** Right-aligned in 16 columns, like etcdctl. */
+    /** Returns the hexadecimal ID right-aligned in 16 columns, as etcdctl prints it. */
     static String padded(long id) {
         return String.format("%16s", Long.toHexString(id));
     }
 
     /**
-     * The value of {@code --initial-cluster} for a new peer.
+     * Returns the value of {@code --initial-cluster} for a new peer.
      *
      * @param name the name of the new member, which the list does not have yet
      */

@@ -5,7 +5,7 @@ import io.cairn.client.admin.Members.MemberList;
 import io.cairn.client.admin.PlannedChange;
 import picocli.CommandLine.Command;
 
-@Command(name = "promote", description = "Promotes a non-voting member in the cluster")
+@Command(name = "promote", description = "Promotes a learner to a voter")
 final class MemberPromoteCommand extends MemberChange {
     MemberPromoteCommand() {
         super("promote", "promoted in");

@@ -25,8 +25,15 @@ import picocli.CommandLine.Option;
 @Command(
         name = "replace",
         description = {
-            "Replaces a member, running or not, without tolerating fewer failures meanwhile",
-            "Waits until the new member's peer has started and caught up. Safe to interrupt and rerun."
+            "Replaces a member with a new member",
+            "",
+            "Adds the new member as a learner, waits until you have started its peer and it has caught"
+                    + " up, and then swaps it for the old member. The old member may be running or down. The"
+                    + " cluster's fault tolerance does not decrease during the replacement. You can safely"
+                    + " interrupt this command and run it again.",
+            "",
+            "Example:",
+            "  cairn member replace n2 --with n4=http://10.0.0.4:2380"
         })
 final class MemberReplaceCommand extends MembershipChange {
     private static final String NOT_IN_SYNC =
@@ -38,7 +45,10 @@ final class MemberReplaceCommand extends MembershipChange {
             description = "name and peer URL of the new member (required)")
     private String with = "";
 
-    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for catching up; default: 1h")
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "how long to wait for the new member to catch up (default: 1h)")
     private Duration timeout = Duration.ofHours(1);
 
     @Override
@@ -66,7 +76,7 @@ final class MemberReplaceCommand extends MembershipChange {
                 known(client.members().list())
                         .map(learner -> PlannedChange.replace(leaving, learner.id()))
                         .orElseGet(() -> PlannedChange.addReplacement(newName(), newUrls(), leaving)));
-        // The command waits for the new member to catch up, so that is no reason for it to fail.
+        // The command waits for the new member to catch up, so a member that is not in sync yet is not an error.
         MemberPlan waiting = new MemberPlan(plan.steps(), plan.quorums(), "", "");
         return new PlanOutput(
                 "replace " + Peers.label(client, leaving) + " with " + newName(),
@@ -107,7 +117,7 @@ final class MemberReplaceCommand extends MembershipChange {
                         + padded(now.header().clusterId()));
     }
 
-    /** The new member, if an earlier attempt has added it. */
+    /** Returns the new member if an earlier attempt has already added it. */
     private Optional<Member> known(MemberList list) {
         return list.members().stream()
                 .filter(m -> !Collections.disjoint(m.peerUrls(), newUrls()))

@@ -16,9 +16,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "spare",
         description = {
-            "Makes a learner a spare, which replaces a voter that is down",
-            "The leader removes the voter and promotes the spare, if the spare and a majority of the voters are in"
-                    + " sync."
+            "Makes a learner a spare, which replaces a failed voter",
+            "",
+            "When a voter has been down for the time in --after, the leader removes the voter and"
+                    + " promotes the spare. This requires the spare and a majority of the voters to be in sync.",
+            "",
+            "Example:",
+            "  cairn member spare n4 --after=30m"
         })
 final class MemberSpareCommand extends ClientCommand {
     @Parameters(paramLabel = "MEMBER", description = "name or ID of a learner")
@@ -27,7 +31,7 @@ final class MemberSpareCommand extends ClientCommand {
     @Mixin
     private SpareDelay delay = new SpareDelay();
 
-    @Option(names = "--off", description = "make it an ordinary learner again")
+    @Option(names = "--off", description = "make the spare an ordinary learner again")
     private boolean off;
 
     @Override

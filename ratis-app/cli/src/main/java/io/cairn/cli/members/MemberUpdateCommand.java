@@ -12,7 +12,14 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "update",
-        description = {"Updates a member in the cluster", "Afterwards, start its peer at the new URL"})
+        description = {
+            "Updates the peer URLs of a member",
+            "",
+            "After the update, start the member's peer at the new URL.",
+            "",
+            "Example:",
+            "  cairn member update n2 --peer-urls=http://10.0.0.5:2380"
+        })
 final class MemberUpdateCommand extends MemberChange {
     @Option(names = "--peer-urls", split = ",", paramLabel = "URL", description = "new peer URLs of the member")
     private List<String> peerUrls = new ArrayList<>();

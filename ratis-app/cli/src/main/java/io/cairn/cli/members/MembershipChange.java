@@ -19,16 +19,15 @@ import picocli.CommandLine.Parameters;
 abstract class MembershipChange extends ClientCommand {
     @Option(
             names = "--plan",
-            description =
-                    "dry run: have the leader check the change, and print its steps and quorums; exits with 1 if the"
-                            + " change would be rejected")
+            description = "dry run: validate the change on the leader, and print its steps and quorums. Exits with code"
+                    + " 1 if the change would be rejected")
     private boolean plan;
 
     @Parameters(
             paramLabel = "MEMBER",
             hideParamSyntax = true,
             arity = "0..*",
-            description = "member name or, for an existing member, its ID")
+            description = "name of the member, or the ID of an existing member")
     private List<String> args = new ArrayList<>();
 
     abstract PlanOutput plan(CairnClient client);
@@ -44,7 +43,7 @@ abstract class MembershipChange extends ClientCommand {
         return ExitCode.OK;
     }
 
-    /** Asks the leader what the change would do. */
+    /** Requests the plan for a change from the leader, without making the change. */
     static MemberPlan dryRun(CairnClient client, PlannedChange change) {
         try {
             return client.members().plan(change);

@@ -15,7 +15,7 @@ import java.util.function.ToIntFunction;
  * @param change the change, in words
  */
 record PlanOutput(String change, MemberPlan plan) {
-    /** Why the change would be rejected; empty if it would not. */
+    /** Returns why the change would be rejected, or an empty string if it would be accepted. */
     String refusal() {
         return plan.detail().isEmpty() ? plan.error() : plan.detail();
     }
@@ -67,7 +67,7 @@ record PlanOutput(String change, MemberPlan plan) {
                 .put("tolerated_failures", tolerated(quorums));
     }
 
-    /** The failures that the weakest quorum tolerates. */
+    /** Returns the number of failures that the weakest of the quorums tolerates. */
     private static int tolerated(List<Quorum> quorums) {
         return quorums.stream().mapToInt(Quorum::toleratedFailures).min().orElse(0);
     }

@@ -18,8 +18,13 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "reset",
         description = {
-            "Moves a stopped peer's files aside, so that it resynchronizes at its next start",
-            "Deletes nothing, and fails unless the cluster at --endpoints has a quorum without that peer."
+            "Resets a stopped peer, so that it resynchronizes on startup",
+            "",
+            "Moves the files in the data directory aside without deleting them. The command fails unless"
+                    + " the cluster at --endpoints has a quorum without this peer.",
+            "",
+            "Example:",
+            "  cairn member reset data/n2"
         })
 final class ResetCommand extends ClientCommand {
     @Parameters(paramLabel = "DATA-DIR", description = "data directory of the stopped peer")
@@ -36,7 +41,7 @@ final class ResetCommand extends ClientCommand {
                     .line("moved the files to " + aside
                             + "; start the peer, and delete that directory once it is ready");
             console()
-                    .line("it needs its name and URLs, and the settings of a first start: "
+                    .line("start it with its name, its URLs and these flags for joining the cluster: "
                             + joinFlags(members, reset));
             console()
                     .line("if the peer was removed from the cluster, first run `cairn member add NAME"
@@ -51,8 +56,8 @@ final class ResetCommand extends ClientCommand {
     }
 
     /**
-     * The flags for a first start. Later starts do not need them, so they may have been dropped from the peer's
-     * settings.
+     * Returns the flags that a peer needs to join the cluster. Only the first startup needs them, so the operator may
+     * have removed them from the peer's settings.
      */
     private static String joinFlags(MemberList members, Recovery.Reset reset) {
         String cluster = members.members().stream()

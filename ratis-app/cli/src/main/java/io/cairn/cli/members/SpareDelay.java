@@ -7,9 +7,12 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The option that says when a spare takes over. */
+/** The {@code --after} option, which sets when a spare replaces a voter. */
 final class SpareDelay {
-    /** Longer than a reboot or a rescheduled container takes, because a voter that was replaced has to copy all data again. */
+    /**
+     * The default is longer than a reboot or the rescheduling of a container, because a voter that was replaced has to
+     * copy all data again.
+     */
     private static final Duration DEFAULT = Duration.ofMinutes(10);
 
     /** A restart of a peer takes about this long. */
@@ -18,7 +21,7 @@ final class SpareDelay {
     @Option(
             names = "--after",
             paramLabel = "DURATION",
-            description = "how long a voter must be down before the spare replaces it; default: 10m")
+            description = "how long a voter must be down before the spare replaces it (default: 10m)")
     private @Nullable Duration after;
 
     /** Returns what is wrong with the option, if anything. */

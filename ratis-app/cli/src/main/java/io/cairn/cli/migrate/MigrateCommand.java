@@ -23,12 +23,19 @@ import picocli.CommandLine.Option;
 @Command(
         name = "migrate",
         description = {
-            "Replicates changes from an etcd or Cairn cluster to this one until cutover",
-            "This cluster must have been restored from a snapshot of the old one with --bump-revision=0"
-                    + " --no-mark-compacted. Once writes to the old cluster have stopped and both hold the same data, it"
-                    + " tells you to switch the clients, renews their leases for --hold-leases, and exits.",
-            "Copies keys and leases, not logs or the state machine's own data.",
-            "Safe to interrupt and rerun. No other client may write to the new cluster before the switch."
+            "Migrates a running etcd or Cairn cluster to this cluster",
+            "",
+            "First restore this cluster from a snapshot of the old cluster with --bump-revision=0"
+                    + " --no-mark-compacted. This command then replicates all later changes. When writes to the old"
+                    + " cluster have stopped and both clusters have the same data, it prompts you to switch the"
+                    + " clients, renews their leases for the time in --hold-leases, and exits.",
+            "",
+            "Only keys and leases are copied. Logs and the state machine's data are not. No other client"
+                    + " may write to the new cluster before the switch. You can safely interrupt this command and"
+                    + " run it again.",
+            "",
+            "Example:",
+            "  cairn migrate --from=etcd-1:2379 --endpoints=cairn-1:2379"
         })
 public final class MigrateCommand extends ClientCommand {
     private static final Duration UPDATE_INTERVAL = Duration.ofMillis(200);
@@ -41,28 +48,32 @@ public final class MigrateCommand extends ClientCommand {
             description = "endpoints of the old cluster (required)")
     private List<String> from = new ArrayList<>();
 
-    @Option(names = "--from-user", paramLabel = "NAME[:PASSWORD]", description = "user of the old cluster")
+    @Option(
+            names = "--from-user",
+            paramLabel = "NAME[:PASSWORD]",
+            description = "user to authenticate as in the old cluster")
     private @Nullable String user;
 
-    @Option(names = "--from-cacert", paramLabel = "FILE", description = "as --cacert, for the old cluster")
+    @Option(names = "--from-cacert", paramLabel = "FILE", description = "CA bundle (PEM) for verifying the old cluster")
     private String authorities = "";
 
-    @Option(names = "--from-cert", paramLabel = "FILE", description = "as --cert, for the old cluster")
+    @Option(names = "--from-cert", paramLabel = "FILE", description = "client certificate (PEM) for the old cluster")
     private String certificate = "";
 
-    @Option(names = "--from-key", paramLabel = "FILE", description = "as --key, for the old cluster")
+    @Option(names = "--from-key", paramLabel = "FILE", description = "private key (PEM) of --from-cert")
     private String key = "";
 
     @Option(
             names = "--quiet",
             paramLabel = "DURATION",
-            description = "exit once the old cluster has had no writes for this long; default: 10s")
+            description = "finish when the old cluster has received no writes for this long (default: 10s)")
     private Duration quiet = Duration.ofSeconds(10);
 
     @Option(
             names = "--hold-leases",
             paramLabel = "DURATION",
-            description = "keep renewing leases for this long at the end, while their holders switch; default: 1m")
+            description = "how long to keep renewing leases at the end, while their holders switch to the new cluster"
+                    + " (default: 1m)")
     private Duration holdLeases = Duration.ofMinutes(1);
 
     @Override
@@ -96,7 +107,7 @@ public final class MigrateCommand extends ClientCommand {
             line.update(() -> "at revision " + revision + ", " + behind + " behind");
         }
 
-        /** A call to one of the clusters failed with a transient error. */
+        /** Reports that a call to one of the clusters failed with a transient error. */
         void waiting(String why) {
             line.end();
             console().error("waiting: " + why);
@@ -113,9 +124,10 @@ public final class MigrateCommand extends ClientCommand {
             }
             if (outcome.keysOnly()) {
                 console()
-                        .error("only keys were copied: what was written to logs, and what the state machine changed in"
-                                + " its own keys and timers, is missing from the snapshot on. To move those, stop the"
-                                + " writers, then use cairn backup save and cairn backup restore");
+                        .error(
+                                "only keys were copied. Changes to logs and to the state machine's keys and timers since the"
+                                        + " snapshot are missing. To move those, stop the writers, then use cairn backup save and cairn"
+                                        + " backup restore");
             }
             output(
                     () -> new Json()

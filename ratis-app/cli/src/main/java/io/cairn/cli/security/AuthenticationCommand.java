@@ -10,7 +10,7 @@ import picocli.CommandLine.Command;
 
 @Command(
         name = "auth",
-        description = "Enable or disable authentication",
+        description = "Enables or disables authentication",
         subcommands = {
             AuthenticationCommand.Enable.class,
             AuthenticationCommand.Disable.class,
@@ -58,7 +58,7 @@ public final class AuthenticationCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "status", description = "Returns authentication status")
+    @Command(name = "status", description = "Shows whether authentication is enabled")
     static final class Status extends AuthSubcommand {
         Status() {
             super(0, 0, "auth status command does not accept any arguments");

@@ -45,9 +45,9 @@ public final class CertCommand extends CommandGroup {
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
-    /** Writes a certificate and its key into a directory, beside the authority that issued it. */
+    /** A command that writes into the certificate directory, which also contains the CA. */
     abstract static class Make extends CliCommand {
-        @Option(names = "--dir", paramLabel = "DIR", description = "certificate directory; default: tls")
+        @Option(names = "--dir", paramLabel = "DIR", description = "certificate directory (default: tls)")
         private Path directory = Path.of("tls");
 
         abstract int days();
@@ -112,9 +112,15 @@ public final class CertCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "ca", description = "Creates a CA: distribute ca.pem, and keep ca.key private")
+    @Command(
+            name = "ca",
+            description = {
+                "Creates a certificate authority (CA)",
+                "",
+                "Writes ca.pem and ca.key. Distribute ca.pem to all peers and clients, and keep ca.key" + " private."
+            })
     static final class MakeAuthority extends Make {
-        @Option(names = "--days", description = "validity in days; default: 3650")
+        @Option(names = "--days", description = "validity in days (default: 3650)")
         private int days = 3650;
 
         @Override
@@ -136,7 +142,7 @@ public final class CertCommand extends CommandGroup {
 
     /** Issues a certificate from the CA in the same directory, replacing any previous one. */
     abstract static class Issue extends Make {
-        @Option(names = "--days", description = "validity in days; default: 365")
+        @Option(names = "--days", description = "validity in days (default: 365)")
         private int days = 365;
 
         @Override
@@ -152,9 +158,19 @@ public final class CertCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "peer", description = "Issues a peer certificate, valid for all of its ports")
+    @Command(
+            name = "peer",
+            description = {
+                "Issues a certificate for all ports of a peer",
+                "",
+                "Example:",
+                "  cairn cert peer n1 --hosts=10.0.0.1,n1.example.com"
+            })
     static final class Peer extends Issue {
-        @Parameters(paramLabel = "NAME", arity = "0..1", description = "base name of its files; default: peer")
+        @Parameters(
+                paramLabel = "NAME",
+                arity = "0..1",
+                description = "name of the files to write, NAME.pem and NAME.key (default: peer)")
         private String name = "peer";
 
         @Option(
@@ -173,13 +189,21 @@ public final class CertCommand extends CommandGroup {
 
     @Command(
             name = "revoke",
-            description = "Adds a certificate to crl.pem, for --client-crl-file and --peer-crl-file; do so before"
-                    + " you renew it")
+            description = {
+                "Revokes a certificate",
+                "",
+                "Adds the certificate to the revocation list crl.pem, which you pass to the peers in"
+                        + " --client-crl-file and --peer-crl-file. Revoke a certificate before you reissue it, because"
+                        + " reissuing overwrites its file.",
+                "",
+                "Example:",
+                "  cairn cert revoke app"
+            })
     static final class Revoke extends Make {
-        @Parameters(paramLabel = "NAME", description = "base name of its files")
+        @Parameters(paramLabel = "NAME", description = "name of the certificate file, without .pem")
         private String name = "";
 
-        @Option(names = "--days", description = "validity of the list in days; default: 365")
+        @Option(names = "--days", description = "validity of the revocation list in days (default: 365)")
         private int days = 365;
 
         @Override
@@ -207,16 +231,21 @@ public final class CertCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "client", description = "Issues a client certificate")
+    @Command(
+            name = "client",
+            description = {"Issues a client certificate", "", "Example:", "  cairn cert client app --for-user=app"})
     static final class Client extends Issue {
-        @Parameters(paramLabel = "NAME", arity = "0..1", description = "base name of its files; default: client")
+        @Parameters(
+                paramLabel = "NAME",
+                arity = "0..1",
+                description = "name of the files to write, NAME.pem and NAME.key (default: client)")
         private String name = "client";
 
         @Option(
                 names = "--for-user",
                 paramLabel = "USER",
-                description = "user that the certificate authenticates with --client-cert-auth; default: none, so the"
-                        + " client must log in")
+                description = "user that the certificate authenticates as when the peers run with --client-cert-auth"
+                        + " (default: none, so the client must log in)")
         private String user = "";
 
         @Override

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "role",
-        description = "Role related commands",
+        description = "Manages roles and their permissions",
         subcommands = {
             RoleCommand.Add.class,
             RoleCommand.Delete.class,
@@ -53,7 +53,7 @@ public final class RoleCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "get", customSynopsis = SYNOPSIS + "ROLE", description = "Gets detailed information of a role")
+    @Command(name = "get", customSynopsis = SYNOPSIS + "ROLE", description = "Shows the permissions of a role")
     static final class Get extends AuthSubcommand {
         Get() {
             super(1, 1, "role get command requires role name as its argument");
@@ -81,17 +81,17 @@ public final class RoleCommand extends CommandGroup {
 
     /** A command about the permissions of a role. */
     abstract static class OfKeys extends AuthSubcommand {
-        @Option(names = "--prefix", description = "all keys with this prefix")
+        @Option(names = "--prefix", description = "apply to all keys with the prefix KEY")
         private boolean prefix;
 
-        @Option(names = "--from-key", description = "all keys greater than or equal to KEY")
+        @Option(names = "--from-key", description = "apply to all keys greater than or equal to KEY")
         private boolean fromKey;
 
         OfKeys(int argsMin, int argsMax, String whenWrong) {
             super(argsMin, argsMax, whenWrong);
         }
 
-        /** The range given by the last one or two arguments. */
+        /** Returns the range that the last one or two arguments specify. */
         final KeyRange range(int firstArg) {
             List<String> keys = args().subList(firstArg, args().size());
             if (prefix && fromKey) {
@@ -114,7 +114,12 @@ public final class RoleCommand extends CommandGroup {
     @Command(
             name = "grant-permission",
             customSynopsis = SYNOPSIS + "ROLE read|write|readwrite KEY [RANGE_END]",
-            description = "Grants a key to a role")
+            description = {
+                "Grants a role access to a key or a range of keys",
+                "",
+                "Example:",
+                "  cairn role grant-permission app readwrite /app/ --prefix"
+            })
     static final class Grant extends OfKeys {
         private static final int KEYS_FROM = 2;
 
@@ -144,7 +149,7 @@ public final class RoleCommand extends CommandGroup {
     @Command(
             name = "revoke-permission",
             customSynopsis = SYNOPSIS + "ROLE KEY [RANGE_END]",
-            description = "Revokes a key from a role")
+            description = "Revokes a role's access to a key or a range of keys")
     static final class Revoke extends OfKeys {
         private static final int KEYS_FROM = 1;
 
@@ -189,7 +194,7 @@ public final class RoleCommand extends CommandGroup {
         return text(range) + (prefix ? " (prefix " + range.start().text() + ")" : "");
     }
 
-    /** For example {@code key} or {@code [start, end)}. */
+    /** Formats a range, for example as {@code key} or {@code [start, end)}. */
     static String text(KeyRange range) {
         if (range.end().isEmpty()) {
             return range.start().text();

@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "user",
-        description = "User related commands",
+        description = "Manages users and their roles",
         subcommands = {
             UserCommand.Add.class,
             UserCommand.Delete.class,
@@ -34,7 +34,9 @@ public final class UserCommand extends CommandGroup {
                 negatable = true,
                 defaultValue = "true",
                 fallbackValue = "true",
-                description = "prompt on the terminal; otherwise read one line of standard input; default: true")
+                description =
+                        "prompt for the password on the terminal. If false, read it from one line of standard input"
+                                + " (default: true)")
         private boolean interactive;
 
         SetsPassword(String whenWrong) {
@@ -78,13 +80,13 @@ public final class UserCommand extends CommandGroup {
     static final class Add extends SetsPassword {
         @Option(
                 names = "--no-password",
-                description = "create the user without a password; only a certificate can log it in")
+                description = "create a user without a password, who can authenticate only with a certificate")
         private boolean noPassword;
 
         @Option(
                 names = "--new-user-password",
                 paramLabel = "PASSWORD",
-                description = "the password, instead of a prompt")
+                description = "password of the new user, instead of prompting for it")
         private String given = "";
 
         Add() {
@@ -125,7 +127,7 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "get", customSynopsis = SYNOPSIS + "USER", description = "Gets detailed information of a user")
+    @Command(name = "get", customSynopsis = SYNOPSIS + "USER", description = "Shows the roles of a user")
     static final class Get extends AuthSubcommand {
         @Option(names = "--detail", description = "also show the permissions of the roles")
         private boolean detail;
@@ -165,7 +167,7 @@ public final class UserCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "passwd", customSynopsis = SYNOPSIS + "USER", description = "Changes password of user")
+    @Command(name = "passwd", customSynopsis = SYNOPSIS + "USER", description = "Changes the password of a user")
     static final class Passwd extends SetsPassword {
 
         Passwd() {

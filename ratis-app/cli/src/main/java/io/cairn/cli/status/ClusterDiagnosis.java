@@ -166,17 +166,19 @@ record ClusterDiagnosis(
                 .forEach(findings::add);
         findings.addAll(overdue());
         versions(findings);
-        // Any other finding is the likelier cause, and already rules out a clean result.
+        // Report this only if there is no other finding, which would be the more likely cause.
         if (findings.isEmpty() && !alarms.isSuccess()) {
             findings.add(new Finding(
                     "",
                     "the alarms could not be checked: " + alarms.error(),
-                    "run this again; if it persists, read the leader's log"));
+                    "run `cairn doctor` again. If the error persists, check the leader's log"));
         }
         return findings;
     }
 
-    /** The IDs of members that the statuses mention, but that were not queried because the member list lacks them. */
+    /**
+     * Returns the IDs of members that appear in a status, but were not queried because they are not in the member list.
+     */
     private List<Long> uncheckedMembers() {
         Stream<Long> mentioned = leading()
                 .map(leader -> leader.followers().keySet().stream())
@@ -206,16 +208,14 @@ record ClusterDiagnosis(
                         + clusters.entrySet().stream()
                                 .map(cluster -> cluster.getValue() + " to " + Long.toHexString(cluster.getKey()))
                                 .collect(Collectors.joining(", ")),
-                "correct --endpoints, and the endpoints of your clients. If they should be one cluster, save a"
-                        + " backup of each,"
-                        + " then move the peers of one to the other, one at a time: run `cairn member add` there"
-                        + " unless it lists"
-                        + " the peer, and start it on an empty data directory with"
-                        + " --initial-cluster-state=existing and that"
-                        + " cluster's members and token");
+                "correct --endpoints and the endpoints of your clients. If the peers are meant to form one"
+                        + " cluster, first save a backup of each cluster. Then move the peers to the cluster that you"
+                        + " keep, one at a time. For each peer, run `cairn member add` on that cluster unless it"
+                        + " already lists the peer. Start the peer with an empty data directory,"
+                        + " --initial-cluster-state=existing, and the member list and token of that cluster");
     }
 
-    /** The summary to print for a cluster without findings. */
+    /** Returns the summary to print for a cluster without findings. */
     String summary() {
         String leader = leading().map(PeerStatus::name).orElse("unknown");
         return (peers.size() == 1 ? "1 member" : peers.size() + " members") + ", leader " + leader + ", "
@@ -223,7 +223,7 @@ record ClusterDiagnosis(
                 + lastCheck().map(check -> "; " + check).orElse("");
     }
 
-    /** How many members may fail before writes stop, if the leader could be queried. */
+    /** Returns how many members may fail before writes stop, or empty if the leader could not be queried. */
     private OptionalInt tolerated() {
         return leading().map(PeerStatus::toleratedFailures).orElse(OptionalInt.empty());
     }
@@ -234,12 +234,15 @@ record ClusterDiagnosis(
                 .toList();
     }
 
-    /** Whether any member knows a leader, which may itself be unreachable from here. */
+    /** Returns whether any member knows a leader. This client may be unable to reach that leader. */
     private boolean hasLeader() {
         return reportedStatuses().stream().anyMatch(status -> status.leaderId() != 0);
     }
 
-    /** A former leader whose disk hangs may not have been able to step down. */
+    /**
+     * Returns the status of the leader with the highest term. Several peers can report that they lead, because a former
+     * leader whose disk hangs may be unable to step down.
+     */
     private Optional<PeerStatus> leading() {
         return reportedStatuses().stream()
                 .filter(status -> status.role() == PeerStatus.Role.LEADER)
@@ -254,39 +257,41 @@ record ClusterDiagnosis(
                             ? new Finding(
                                     "",
                                     "no member responds",
-                                    "check --endpoints and the TLS flags. A peer opens its client port only"
-                                            + " after it has"
-                                            + " joined its cluster; until then its log says what it waits for")
+                                    "check --endpoints and the TLS flags. A peer opens its client port only after it has joined"
+                                            + " its cluster. If a peer is still starting, its log shows what it is waiting for")
                             : new Finding(
                                     "",
                                     "there is no leader, so writes fail; " + responding + " of " + peers.size()
                                             + " members respond",
                                     withoutLeader()));
         } else if (peers.size() > 1 && tolerated().orElse(1) == 0) {
-            findings.add(new Finding("", "writes stop when one more member fails", withoutTolerance()));
+            findings.add(new Finding("", "writes will stop if one more member fails", withoutTolerance()));
         }
     }
 
     private String withoutTolerance() {
         if (peers.size() == 2) {
-            return "if both run, add a third member: cairn member add NAME --peer-urls=URL";
+            return "a cluster of two members cannot tolerate a failure. If both are running, add a third member"
+                    + " with `cairn member add NAME --peer-urls=URL`";
         }
         Collection<Replication> followers = leading().orElseThrow().followers().values();
         return !followers.isEmpty() && followers.stream().allMatch(Replication.IN_SYNC::equals)
-                ? "a cluster needs three voters to tolerate a failure: add a member, or promote a learner"
-                : "attend to the members listed below, and do not stop any other meanwhile";
+                ? "a cluster needs three voters to tolerate a failure. Add a member, or promote a learner"
+                : "fix the members listed below, and do not stop any other member until they have recovered";
     }
 
     private String withoutLeader() {
         if (connectivity.hasMovedMembers()) {
-            return "addresses have changed. Start a majority at its former addresses; or stop all peers and create"
-                    + " a cluster at the new ones from all their data directories: `cairn recover commit"
-                    + " DATA-DIR... --all"
-                    + " NEW-ROOT --initial-cluster=NAME=PEER-URL,...`";
+            return "addresses have changed. Start a majority of the peers at their previous addresses."
+                    + " Alternatively, stop all peers and create a cluster at the new addresses from all of their"
+                    + " data directories with `cairn recover commit DATA-DIR... --all NEW-ROOT"
+                    + " --initial-cluster=NAME=PEER-URL,...`";
         }
         return reportedStatuses().size() == peers.size()
-                ? "all members are running: reconnect those listed below, or wait for the election"
-                : "restart the members listed below. If a majority is permanently lost: cairn recover inspect --help";
+                ? "all members are running. Restore network connectivity to any members listed below, or wait"
+                        + " for the election to complete"
+                : "restart the members listed below. If a majority is permanently lost, see `cairn recover"
+                        + " inspect --help`";
     }
 
     private Finding missing(Peer peer, String why) {
@@ -294,7 +299,8 @@ record ClusterDiagnosis(
             return new Finding(
                     peer.label(),
                     "has never started in this cluster" + connectivity.failureToReach(peer),
-                    "start its peer, or read its log if it runs; or remove it: cairn member remove " + peer.label());
+                    "start its peer. If the peer is already running, check its log. If you no longer need the"
+                            + " member, remove it: cairn member remove " + peer.label());
         }
         if (peer.lacksClientPort() && connectivity.isReached(peer)) {
             return new Finding(
@@ -304,17 +310,20 @@ record ClusterDiagnosis(
             return new Finding(
                     peer.label(),
                     "is running, but does not respond to clients: " + why,
-                    "its log says whether it is still catching up; otherwise check its --advertise-client-urls");
+                    "check its log to see whether it is still catching up. If it is not, check its"
+                            + " --advertise-client-urls");
         }
         return new Finding(
                 peer.label(),
                 "does not respond: " + why + connectivity.failureToReach(peer),
                 hasLeader()
-                        ? "start its peer; if its disk is lost, with an empty data directory and"
-                                + " --initial-cluster-state=existing. If it runs at a new address: cairn member update "
+                        ? "start its peer. If its disk is lost, start it with an empty data directory and"
+                                + " --initial-cluster-state=existing. If it is running at a new address, run: cairn member"
+                                + " update "
                                 + peer.label() + " --peer-urls=URL" + spares.forAbsent(peer.id())
-                        : "start its peer on its own data directory: an empty one cannot join without a majority. If it"
-                                + " runs, read its log, and add its client URL to --endpoints if that has changed");
+                        : "start its peer with its existing data directory, because a peer with an empty directory"
+                                + " cannot join without a quorum. If the peer is already running, check its log. If its client"
+                                + " URL has changed, add the new URL to --endpoints");
     }
 
     private void member(Peer peer, Response<PeerStatus> response, List<Finding> findings) {
@@ -333,17 +342,20 @@ record ClusterDiagnosis(
 
     private void running(PeerStatus status, Replication state, List<Finding> findings) {
         MemberDiagnosis diagnosis = new MemberDiagnosis(status.name(), state, Optional.of(status));
-        // Without a leader no peer can be ready, which has been said already.
+        // No peer can be ready without a leader, and the missing leader has already been reported.
         if (!status.ready() && hasLeader() && !diagnosis.explainsUnreadiness()) {
             findings.add(new Finding(
                     status.name(),
                     "is not ready: " + status.reason(),
-                    "wait; if this persists, its log says what it waits for"));
+                    "wait for it to become ready. If this persists, check its log to see what it is waiting for"));
         }
         findings.addAll(diagnosis.findings());
     }
 
-    /** What the leader knows of a member, unless another finding says already that the member cannot be reached. */
+    /**
+     * Returns the member's replication state according to the leader. Returns {@code UNKNOWN} instead of {@code
+     * UNREACHABLE} if another finding already reports that the member is unreachable.
+     */
     private Replication replication(Peer peer, Response<PeerStatus> response) {
         Replication state =
                 leading().map(leader -> leader.followers().get(peer.id())).orElse(Replication.UNKNOWN);
@@ -351,7 +363,10 @@ record ClusterDiagnosis(
         return state == Replication.UNREACHABLE && reported ? Replication.UNKNOWN : state;
     }
 
-    /** Returns what the members agree to be overdue, each as worded by the member that reports the lowest age. */
+    /**
+     * Returns the findings about overdue tasks, such as backups, that all members agree on. Each finding is taken from
+     * the member that reports the lowest age.
+     */
     private List<Finding> overdue() {
         return reportedStatuses().stream()
                 .flatMap(status -> status.findings().stream())
@@ -390,7 +405,8 @@ record ClusterDiagnosis(
                 : new Finding(
                         member,
                         "has raised the alarm " + alarm.type() + ": writes are rejected",
-                        "free space as the finding about the quota or the disk advises; the alarm then clears itself");
+                        "free up space as described in the finding about the quota or the disk. The alarm then clears"
+                                + " automatically");
     }
 
     private void versions(List<Finding> findings) {
@@ -400,7 +416,10 @@ record ClusterDiagnosis(
                         TreeMap::new,
                         Collectors.mapping(PeerStatus::name, Collectors.toList())));
         if (names.size() > 1) {
-            findings.add(new Finding("", "not all members run the same version: " + names, "finish the upgrade"));
+            findings.add(new Finding(
+                    "",
+                    "not all members run the same version: " + names,
+                    "complete the rolling upgrade, so that all members run the same version"));
             return;
         }
         // A member that lags may not have applied the upgrade yet.
@@ -411,9 +430,9 @@ record ClusterDiagnosis(
             findings.add(new Finding(
                     "",
                     "the upgrade is not finalized: the cluster runs at "
-                            + all.get(0).activeVersions() + ", its members can run "
+                            + all.get(0).activeVersions() + ", but its members support "
                             + all.get(0).supportedVersions(),
-                    "once you no longer want to go back: `cairn upgrade finalize`"));
+                    "when you no longer need to be able to roll back, run `cairn upgrade finalize`"));
         }
     }
 }

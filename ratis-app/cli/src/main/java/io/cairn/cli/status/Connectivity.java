@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.stream.Collectors;
 
 /**
- * Which members reach each other's peer ports.
+ * Describes which members can reach each other's peer ports.
  *
  * @param probes the probe results, by the member that probed; omits members that do not respond or whose version is too
  *     old to probe
@@ -26,7 +26,7 @@ record Connectivity(Map<Peer, Probes> probes) {
                 running, Peers.query(Peers.endpoints(running), client.status().async()::probePeers)));
     }
 
-    /** The members in the configurations of the peers that probed. */
+    /** Returns the IDs of all members in the Raft configurations of the peers that probed. */
     Set<Long> memberIds() {
         return probes.values().stream()
                 .flatMap(found -> found.members().stream())
@@ -34,7 +34,7 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .collect(Collectors.toSet());
     }
 
-    /** Whether any other member can reach the given member's peer port. */
+    /** Returns whether any other member can reach the given member's peer port. */
     boolean isReached(Peer member) {
         return probes.keySet().stream()
                 .filter(other -> !other.equals(member))
@@ -43,8 +43,8 @@ record Connectivity(Map<Peer, Probes> probes) {
     }
 
     /**
-     * Why another member could not reach the given member's peer port, as a clause to append to a message. Reports only
-     * the first failure; empty if no probe failed.
+     * Returns a clause to append to a message, which explains why another member could not reach the given member's
+     * peer port. Includes only the first failure, and is empty if no probe failed.
      */
     String failureToReach(Peer member) {
         return failures(member).stream()
@@ -53,12 +53,12 @@ record Connectivity(Map<Peer, Probes> probes) {
                 .orElse("");
     }
 
-    /** Whether every other member that probed can reach the given member's peer port. */
+    /** Returns whether every other member that probed can reach the given member's peer port. */
     boolean isReachedByAll(Peer member) {
         return failures(member).isEmpty();
     }
 
-    /** The status that a member gave to another member. */
+    /** Returns the status that the member reported in response to another member's probe. */
     Optional<PeerStatus> relayedStatus(Peer member) {
         return probes.keySet().stream()
                 .flatMap(other -> probe(other, member).flatMap(Probe::status).stream())
@@ -92,8 +92,8 @@ record Connectivity(Map<Peer, Probes> probes) {
     }
 
     /**
-     * The address that the cluster has for a member, if the member now advertises a different address and cannot be
-     * reached at the old address.
+     * Returns the address that the cluster has recorded for a member, if the member now advertises a different address
+     * and cannot be reached at the recorded address.
      */
     private Optional<String> formerAddress(Peer member) {
         return probe(member, member)
@@ -110,8 +110,9 @@ record Connectivity(Map<Peer, Probes> probes) {
                 (leaderKnown ? "run" : "once there is a leader, run") + " `cairn member update " + member.label()
                         + " --peer-urls="
                         + url
-                        + "` against the leader; if several have moved, update the leader last. That transfers"
-                        + " leadership and may time out: repeat it against the new leader");
+                        + "` against the leader. If several members have moved, update the leader last. Updating the"
+                        + " leader transfers leadership and may time out. In that case, repeat the command against the"
+                        + " new leader");
     }
 
     private List<String> failures(Peer member) {
@@ -132,8 +133,8 @@ record Connectivity(Map<Peer, Probes> probes) {
                         member.label(),
                         Finding.NETWORK,
                         "is running, but unreachable from " + String.join(", ", failures),
-                        "check its --listen-peer-urls, firewalls, and the peers' certificates. If that is"
-                                + " no longer its address, see \"Addresses have changed\" in"
+                        "check its --listen-peer-urls, any firewalls between the peers, and the peers' certificates."
+                                + " If the member has moved to a different address, see \"Addresses have changed\" in"
                                 + " docs/guides/troubleshoot.md"));
     }
 }

@@ -16,11 +16,14 @@ import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 
 /**
- * Like {@link ClusterDiagnosis}, but for the data directories of stopped peers. Directories that are not given may be
- * on other machines, so they do not count as lost.
+ * Diagnoses the data directories of stopped peers, as {@link ClusterDiagnosis} does for a running cluster. Directories
+ * that were not specified may be on other hosts, so they do not count as lost.
  */
 record DirectoryDiagnosis(RecoveryReport report) {
-    /** The default of --disk-refuse-bytes; a data directory does not record its peer's flags. */
+    /**
+     * The default of {@code --disk-refuse-bytes}. The actual value is unknown, because a data directory does not record
+     * its peer's flags.
+     */
     private static final long FREE_BYTES_MIN = 512L << 20;
 
     /** Phases in which a directory does not count towards a majority yet. */
@@ -45,12 +48,12 @@ record DirectoryDiagnosis(RecoveryReport report) {
                         "to add it again, run `cairn member reset " + quoted(directory) + "` and `cairn member add "
                                 + name + " --peer-urls=URL`, then start it with --initial-cluster-state=existing"));
             } else if (!problems.isEmpty()) {
-                findings.add(new Finding(name, "is damaged: " + String.join("; ", problems), repair(directory)));
+                findings.add(new Finding(name, "is corrupt: " + String.join("; ", problems), repair(directory)));
             } else if (JOINING.contains(directory.phase())) {
                 findings.add(new Finding(
                         name,
                         "was stopped before it had joined",
-                        "start it with the others: it resumes joining automatically"));
+                        "start it together with the other peers. It resumes joining automatically"));
             }
             long free = freeBytes.applyAsLong(directory.path().toFile());
             if (free < FREE_BYTES_MIN) {
@@ -63,19 +66,20 @@ record DirectoryDiagnosis(RecoveryReport report) {
 
     private String repair(DirectoryReport directory) {
         if (!hasMajority() && !directory.raftLogLost()) {
-            return "check its disk, then start it: if it reads the damaged data, it tries to rebuild its store";
+            return "check its disk, then start the peer. If the peer encounters the corrupt data, it tries to"
+                    + " rebuild its store";
         }
         String replace = "start the other peers, run `cairn member reset " + quoted(directory)
-                + "`, then start it: it fetches the data from them";
+                + "`, and then start this peer. It fetches the data from the other peers";
         return hasMajority()
                 ? replace
-                : "if a majority of the peers is intact: " + replace + ". If not: `cairn recover inspect "
+                : "if a majority of the peers is intact, " + replace + ". Otherwise, run `cairn recover inspect "
                         + report.directories().stream()
                                 .map(DirectoryDiagnosis::quoted)
                                 .collect(Collectors.joining(" ")) + "`";
     }
 
-    /** The summary to print for directories without findings. */
+    /** Returns the summary to print for directories without findings. */
     String summary() {
         List<String> missing = report.lostVoters();
         return "the data of "
@@ -90,7 +94,7 @@ record DirectoryDiagnosis(RecoveryReport report) {
         return report.majority();
     }
 
-    /** The path as one word of a shell command. */
+    /** Returns the path, quoted as one word of a shell command. */
     private static String quoted(DirectoryReport directory) {
         return "'" + directory.path().toString().replace("'", "'\\''") + "'";
     }

@@ -15,14 +15,20 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "doctor",
         description = {
-            "Diagnoses problems in the cluster and suggests remedies",
-            "Queries each member directly, so it works without a quorum. Exits with 1 if it finds a problem."
+            "Diagnoses problems in the cluster and suggests fixes",
+            "",
+            "Queries each member directly, so it works without a quorum. Exits with code 1 if it finds a" + " problem.",
+            "",
+            "Examples:",
+            "  cairn doctor",
+            "  cairn doctor data/n1 data/n2 data/n3"
         })
 public final class DoctorCommand extends CliCommand {
     @Parameters(
             paramLabel = "DATA-DIR",
             arity = "0..*",
-            description = "check these data directories of stopped peers instead, without changing them")
+            description = "data directories of stopped peers to check instead of a running cluster. They are not"
+                    + " modified")
     private List<Path> directories = new ArrayList<>();
 
     @Override

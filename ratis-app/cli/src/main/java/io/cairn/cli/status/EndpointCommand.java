@@ -29,7 +29,7 @@ import picocli.CommandLine.ScopeType;
 
 @Command(
         name = "endpoint",
-        description = "Endpoint related commands",
+        description = "Shows the status, health or hash of individual endpoints",
         subcommands = {EndpointCommand.Status.class, EndpointCommand.Health.class, EndpointCommand.HashKv.class})
 public final class EndpointCommand extends CommandGroup {
     @Option(
@@ -66,7 +66,7 @@ public final class EndpointCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "status", description = "Prints out the status of endpoints specified in --endpoints")
+    @Command(name = "status", description = "Prints the status of each endpoint in --endpoints")
     static final class Status extends EachEndpoint {
         private final Table table = new Table(
                 "endpoint",
@@ -154,7 +154,7 @@ public final class EndpointCommand extends CommandGroup {
         }
     }
 
-    @Command(name = "health", description = "Checks the healthiness of endpoints specified in --endpoints")
+    @Command(name = "health", description = "Checks the health of each endpoint in --endpoints")
     static final class Health extends EachEndpoint {
         private final Table table = new Table("endpoint", "health", "took", "error");
         private final List<Json> list = new ArrayList<>();
@@ -187,7 +187,7 @@ public final class EndpointCommand extends CommandGroup {
             return ExitCode.OK;
         }
 
-        /** The error for the active alarms, in the words of etcdctl; empty if there are none. */
+        /** Returns etcdctl's error text for the active alarms, or an empty string if there are none. */
         private static String alarms(CairnClient client) {
             try {
                 List<Alarm> alarms = client.maintenance().alarms().alarms();
@@ -224,7 +224,7 @@ public final class EndpointCommand extends CommandGroup {
         @Option(
                 names = "--rev",
                 paramLabel = "REVISION",
-                description = "hash up to this revision; 0 for the current one")
+                description = "hash up to this revision, or 0 for the current revision")
         private long revision;
 
         @Override

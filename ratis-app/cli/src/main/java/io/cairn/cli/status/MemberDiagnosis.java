@@ -8,9 +8,9 @@ import java.util.Set;
 import java.util.stream.Stream;
 
 /**
- * Finds out why a member does not keep up. The leader sees only the symptom: a hung disk and a link that drops large
- * frames both look like a member that answers heartbeats and acknowledges nothing. The member knows whether its own disk
- * is to blame, and if it is not, the network is.
+ * Determines why a member is falling behind. The leader sees only the symptom. For example, a hung disk and a link that
+ * drops large frames both look like a member that responds to heartbeats but acknowledges no entries. The member itself
+ * reports whether its disk is the cause. If it is not, the diagnosis blames the network.
  *
  * @param member the member's name
  * @param state what the leader knows of the member
@@ -27,13 +27,15 @@ record MemberDiagnosis(String member, Replication state, Optional<PeerStatus> st
     private static final Set<String> CAUSES = Set.of(
             "disk_stalled", "disk_slow", "apply_stalled", "machine_stalled", "snapshot_no_space", "snapshot_failed");
 
-    /** The member's own findings, followed by the leader's if those do not explain it. */
+    /**
+     * Returns the member's own findings. If they do not name a cause, adds a finding inferred from the leader's view.
+     */
     List<Finding> findings() {
         return Stream.concat(own(), hasCause() ? Stream.empty() : inferred().stream())
                 .toList();
     }
 
-    /** Whether the {@link #findings} say why the member is not ready. */
+    /** Returns whether the {@link #findings} explain why the member is not ready. */
     boolean explainsUnreadiness() {
         return hasCause() || state == Replication.NEEDS_SNAPSHOT;
     }
@@ -55,11 +57,12 @@ record MemberDiagnosis(String member, Replication state, Optional<PeerStatus> st
         return switch (state) {
             case IN_SYNC, UNKNOWN -> Optional.empty();
             case NO_SPACE ->
-                Optional.of(new Finding(member, DISK_LOW, "has a full disk, and takes no entries", "free disk space"));
+                Optional.of(
+                        new Finding(member, DISK_LOW, "has a full disk and cannot accept entries", "free disk space"));
             case NEEDS_SNAPSHOT -> Optional.of(needsSnapshot());
             case LAGGING -> Optional.of(link("receives entries too slowly to keep up with the leader"));
-            case STALLED -> Optional.of(link("answers the leader's heartbeats, but acknowledges no entries"));
-            case UNREACHABLE -> Optional.of(link("is running, but does not answer the leader's heartbeats"));
+            case STALLED -> Optional.of(link("responds to the leader's heartbeats, but acknowledges no entries"));
+            case UNREACHABLE -> Optional.of(link("is running, but does not respond to the leader's heartbeats"));
         };
     }
 
@@ -73,9 +76,10 @@ record MemberDiagnosis(String member, Replication state, Optional<PeerStatus> st
         return new Finding(
                 member,
                 NEEDS_SNAPSHOT,
-                "takes no entries until it has installed a snapshot" + progress,
-                "wait. If the transfer does not end, or starts over, check the member's network link, and raise"
-                        + " --transfer-max-rate or --raft-log-max-bytes on the other members");
+                "cannot accept entries until it has installed a snapshot" + progress,
+                "wait for the transfer to complete. If it does not complete or keeps restarting, check the"
+                        + " member's network link, and increase --transfer-max-rate or --raft-log-max-bytes on the"
+                        + " other members");
     }
 
     private Finding link(String symptom) {
@@ -84,13 +88,14 @@ record MemberDiagnosis(String member, Replication state, Optional<PeerStatus> st
                     member,
                     "out_of_sync",
                     symptom,
-                    "it does not report on its disk: check the disk, and the member's network link to the leader");
+                    "check the member's disk and its network link to the leader. The member does not report disk"
+                            + " statistics, so either could be the cause");
         }
         return new Finding(
                 member,
                 Finding.NETWORK,
-                symptom + ", although its disk works",
-                "wait if it has just started. Otherwise check its network link to the leader for low bandwidth,"
-                        + " packet loss, and an MTU that drops large packets");
+                symptom + ", although its disk is healthy",
+                "if the member has just started, wait for it to catch up. Otherwise, check its network link"
+                        + " to the leader for low bandwidth, packet loss, or an MTU mismatch that drops large packets");
     }
 }

@@ -8,11 +8,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells an operator whether a spare will replace a voter that is down. */
+/** Explains to an operator whether a spare will replace a voter that is down. */
 record SpareAdvice(List<Member> members) {
     static final SpareAdvice NONE = new SpareAdvice(List.of());
 
-    /** Gives no advice if the member list is unavailable, which is the bigger problem. */
+    /** Fetches the member list. If the list is unavailable, which is the bigger problem, the result gives no advice. */
     static SpareAdvice of(CairnClient client) {
         try {
             return new SpareAdvice(client.members().list().members());

@@ -26,8 +26,10 @@ import picocli.CommandLine.Option;
 @Command(
         name = "status",
         description = {
-            "Shows every member: role, term, Raft log, snapshot, lag",
-            "Exits with 1 when a member cannot be reached or is not ready."
+            "Shows the status of every member",
+            "",
+            "Shows each member's role, term, replication lag, snapshot and Raft log size. Exits with code"
+                    + " 1 if a member is unreachable or not ready."
         })
 public final class StatusCommand extends ClientCommand {
     /** The columns that fit a terminal. */
@@ -36,7 +38,7 @@ public final class StatusCommand extends ClientCommand {
 
     @Option(
             names = "--wide",
-            description = "also show IDs, revisions, disks, versions and how each peer recovered at its start")
+            description = "also show IDs, revisions, disk space, versions, and how each peer recovered at startup")
     private boolean wide;
 
     @Override
@@ -230,7 +232,7 @@ public final class StatusCommand extends ClientCommand {
                 .put("phases_ms", phases);
     }
 
-    /** For example {@code snapshot 120 + 4 replayed in 310ms}. */
+    /** Formats a startup, for example as {@code snapshot 120 + 4 replayed in 310ms}. */
     private static String startup(PeerStatus.Startup startup) {
         String snapshot = startup.snapshotIndex() == 0 ? "" : "snapshot " + startup.snapshotIndex() + " + ";
         return snapshot + startup.replayedEntries() + " replayed in " + GoDuration.format(startup.took());
@@ -250,7 +252,7 @@ public final class StatusCommand extends ClientCommand {
                 .put("reason", why);
     }
 
-    /** Free space, and what the peer does if there is too little. */
+    /** Formats the free space, followed by the disk level unless it is {@code ok}. */
     private static String disk(Disk disk) {
         String free = ByteSize.format(disk.freeBytes()) + " free";
         return disk.level().isEmpty() || disk.level().equals("ok") ? free : free + ", " + disk.level();
@@ -268,7 +270,7 @@ public final class StatusCommand extends ClientCommand {
     private static final double BYTES_PER_MB = 1e6;
     private static final long NOT_KNOWN = -1;
 
-    /** For example {@code receiving from n1 37% 12.0 MB/s eta 9s}, separated by commas; empty if there is none. */
+    /** Formats transfers as a comma-separated list of items such as {@code receiving from n1 37% 12.0 MB/s eta 9s}. */
     private static String transfers(List<Transfer> transfers) {
         return transfers.stream().map(StatusCommand::transfer).collect(Collectors.joining(", "));
     }

@@ -1,6 +1,6 @@
 package io.cairn.cli.text;
 
-/** Ends the command with one line on standard error and an exit code. */
+/** Terminates the command with one line on standard error and an exit code. */
 public final class CliException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -11,7 +11,7 @@ public final class CliException extends RuntimeException {
         this.exitCode = exitCode;
     }
 
-    /** A failure with the general exit code. */
+    /** Creates an exception with the general exit code {@link ExitCode#ERROR}. */
     public CliException(String line) {
         this(ExitCode.ERROR, line);
     }

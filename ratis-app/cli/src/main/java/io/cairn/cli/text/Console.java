@@ -41,7 +41,8 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
     }
 
     /**
-     * Flushes the output, and fails if it could not be written. This ends long-running commands whose output is closed.
+     * Flushes the output, and throws a {@link CliException} if it could not be written. This terminates a long-running
+     * command whose output has been closed.
      */
     public void deliver() {
         err.flush();
@@ -55,7 +56,10 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
         err.flush();
     }
 
-    /** Whether standard input is a pipe or a file. On a terminal, a missing argument must not look like a hang. */
+    /**
+     * Returns whether standard input is a pipe or a file. On a terminal, a command with a missing argument should fail
+     * instead of waiting for input, which would look like a hang.
+     */
     @SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 return a console without a terminal.
     public boolean hasInput() {
         if (in() != System.in) {

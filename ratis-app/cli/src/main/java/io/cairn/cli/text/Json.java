@@ -9,7 +9,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 
-/** A JSON object with its fields in insertion order. Written without reflection, which would slow down the start. */
+/** A JSON object with its fields in insertion order. Written without reflection, which would slow down startup. */
 public final class Json {
     private static final Object ABSENT = new Object();
 

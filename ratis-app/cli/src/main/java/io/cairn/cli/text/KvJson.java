@@ -11,7 +11,7 @@ import io.cairn.client.Watches.WatchEvent;
 import io.cairn.client.Watches.WatchEvents;
 import java.util.List;
 
-/** Results of KV calls as JSON with etcdctl's field names. */
+/** Converts the results of KV calls to JSON with etcdctl's field names. */
 public final class KvJson {
     private KvJson() {}
 

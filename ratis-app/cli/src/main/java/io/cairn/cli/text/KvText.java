@@ -11,7 +11,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.HexFormat;
 
 /**
- * Results of KV calls in etcdctl's simple format.
+ * Prints the results of KV calls in etcdctl's simple format.
  *
  * @param hex whether to print every byte as {@code \x61}
  */
@@ -60,7 +60,7 @@ public record KvText(Console console, boolean hex) {
         console.bytes(shown(kv.value()));
     }
 
-    /** The bytes as they are printed. */
+    /** Returns the bytes to print, which are escaped if {@code hex} is set. */
     public byte[] shown(Bytes bytes) {
         byte[] raw = bytes.toByteArray();
         return hex ? HexFormat.of().withPrefix("\\x").formatHex(raw).getBytes(StandardCharsets.US_ASCII) : raw;

@@ -3,7 +3,10 @@ package io.cairn.cli.text;
 import java.time.Duration;
 import java.util.function.Supplier;
 
-/** Progress on standard error: on a terminal one line that changes in place, elsewhere a new line every 10 s. */
+/**
+ * Shows progress on standard error. On a terminal, it updates one line in place. Otherwise, it prints a new line every
+ * 10 seconds.
+ */
 public final class ProgressLine {
     private static final Duration ELSEWHERE = Duration.ofSeconds(10);
 

@@ -24,7 +24,7 @@ public final class Table {
         rows.add(Arrays.stream(cells).map(Object::toString).toList());
     }
 
-    /** A copy with only these columns. */
+    /** Returns a copy with only the given columns. */
     public Table only(List<String> columns) {
         Table narrow = new Table(columns.toArray(String[]::new));
         for (List<String> row : rows) {

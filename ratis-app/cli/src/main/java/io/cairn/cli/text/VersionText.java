@@ -14,8 +14,8 @@ public final class VersionText {
     }
 
     /**
-     * Formats versions for a table cell, for example {@code 2}. For a peer that supports a higher version than the
-     * active version, for example {@code 1 -> 2} or {@code 2, machine 3 -> 4}.
+     * Formats versions for a table cell, for example as {@code 2}. If the peer supports a higher version than the
+     * active version, both are shown, as in {@code 1 -> 2} or {@code 2, machine 3 -> 4}.
      */
     public static String cell(VersionInfo active, VersionInfo supported) {
         String cluster = step(active.cluster(), supported.cluster());

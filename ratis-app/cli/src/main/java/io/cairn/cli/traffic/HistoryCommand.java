@@ -28,14 +28,19 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "history",
         description = {
-            "Lists the uncompacted changes of a key, newest first",
-            "User and client are known only to the peer that received the write, until it restarts."
+            "Lists the changes to a key, newest first",
+            "",
+            "Compacted changes are not listed. Only the peer that received a write knows its user and"
+                    + " client, and that information is lost when the peer restarts."
         })
 public final class HistoryCommand extends ClientCommand {
-    @Parameters(paramLabel = "KEY", description = "the key; it may be deleted")
+    @Parameters(paramLabel = "KEY", description = "the key, which may have been deleted")
     private String key = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "changes to show, at most 1000; default: 100")
+    @Option(
+            names = "--limit",
+            paramLabel = "N",
+            description = "maximum number of changes to list, up to 1000 (default: 100)")
     private int limit = 100;
 
     @Option(names = "--rev", paramLabel = "REVISION", description = "omit changes after this revision")

@@ -55,7 +55,7 @@ final class PeerPoll {
         return byPeer;
     }
 
-    /** An error if any member that has started has failed in any round. */
+    /** Returns an error code if any started member has failed to respond in any round. */
     int exitCode() {
         return complete ? ExitCode.OK : ExitCode.ERROR;
     }

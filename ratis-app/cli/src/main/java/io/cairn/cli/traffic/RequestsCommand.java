@@ -27,26 +27,36 @@ import picocli.CommandLine.Option;
 @Command(
         name = "requests",
         description = {
-            "Prints the requests that all members serve from now on, without values",
-            "Peers keep this log only while the command runs."
+            "Prints live requests from all members",
+            "",
+            "Values are not printed. The peers record requests only while this command is running.",
+            "",
+            "Example:",
+            "  cairn requests --prefix=/app/ --duration=30s"
         })
 public final class RequestsCommand extends ClientCommand {
     /** Short enough for the output to feel live, and to drain the peers' buffers before most workloads fill them. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
-    @Option(names = "--prefix", paramLabel = "PREFIX", description = "only requests that touch keys with this prefix")
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            description = "show only requests that access keys with this prefix")
     private String prefix = "";
 
-    @Option(names = "--from-client", paramLabel = "IP[:PORT]", description = "only requests from this address")
+    @Option(
+            names = "--from-client",
+            paramLabel = "IP[:PORT]",
+            description = "show only requests from this client address")
     private String address = "";
 
-    @Option(names = "--from-user", paramLabel = "NAME", description = "only requests of this user")
+    @Option(names = "--from-user", paramLabel = "NAME", description = "show only requests from this user")
     private String user = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "exit after this many requests; default: 1000")
+    @Option(names = "--limit", paramLabel = "N", description = "exit after this many requests (default: 1000)")
     private long limit = 1000;
 
-    @Option(names = "--duration", paramLabel = "DURATION", description = "exit after this time; default: 10m")
+    @Option(names = "--duration", paramLabel = "DURATION", description = "exit after this time (default: 10m)")
     private Duration duration = Duration.ofMinutes(10);
 
     private record Line(Peer peer, Request request) {}

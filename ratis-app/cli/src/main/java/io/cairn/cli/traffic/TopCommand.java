@@ -31,11 +31,20 @@ import java.util.stream.Collectors;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "top", description = "Shows live load on all members by prefix, key, user, client or method")
+@Command(
+        name = "top",
+        description = {
+            "Shows live request statistics for the cluster",
+            "",
+            "Groups the requests to all members by key prefix, key, user, client or method.",
+            "",
+            "Example:",
+            "  cairn top --by=client --sort-by=bytes"
+        })
 public final class TopCommand extends ClientCommand {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
-    /** Peers stop counting for a reader that is silent for 30 s. */
+    /** The interval must stay below 30 s, after which a peer discards a recording that has not been polled. */
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(20);
 
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[J";
@@ -49,19 +58,19 @@ public final class TopCommand extends ClientCommand {
     @Option(
             names = "--depth",
             paramLabel = "N",
-            description = "segments of a prefix; default: 2, as in /registry/pods/")
+            description = "number of path segments in a prefix. For example, /registry/pods/ has 2 (default: 2)")
     private int depth = 2;
 
     @Option(names = "--sort-by", paramLabel = "FIELD", description = "sort by requests (default), bytes or latency")
     private String sortBy = "requests";
 
-    @Option(names = "--limit", paramLabel = "N", description = "rows to show; default: 20")
+    @Option(names = "--limit", paramLabel = "N", description = "maximum number of rows (default: 20)")
     private int limit = 20;
 
-    @Option(names = "--interval", paramLabel = "DURATION", description = "refresh interval, 100ms to 20s; default: 2s")
+    @Option(names = "--interval", paramLabel = "DURATION", description = "refresh interval, 100ms to 20s (default: 2s)")
     private Duration interval = Duration.ofSeconds(2);
 
-    @Option(names = "--once", description = "measure for one interval, print and exit")
+    @Option(names = "--once", description = "measure for one interval, print the result and exit")
     private boolean once;
 
     @Override
@@ -173,7 +182,7 @@ public final class TopCommand extends ClientCommand {
             Duration max) {
         private static final double NANOS_PER_SECOND = 1e9;
 
-        /** One row per name, summed over all peers. */
+        /** Returns one row per name, summed over all peers. */
         static Collection<LoadRate> merge(Collection<Load> peers) {
             Map<Bytes, LoadRate> rates = new TreeMap<>();
             for (Load load : peers) {

@@ -19,15 +19,29 @@ import picocli.CommandLine.Option;
 
 @Command(
         name = "diff",
-        description = {"Shows the keys that differ between two moments", "A MOMENT is " + PointInTime.FORMS + "."})
+        description = {
+            "Shows how the keys changed between two points in time",
+            "",
+            "Accepted values for POINT: " + PointInTime.FORMS + ".",
+            "",
+            "Example:",
+            "  cairn diff --prefix=/app/ --from=-10m"
+        })
 public final class DiffCommand extends ClientCommand {
     @Option(names = "--prefix", paramLabel = "PREFIX", description = "compare only keys with this prefix")
     private String prefix = "";
 
-    @Option(names = "--from", paramLabel = "MOMENT", required = true, description = "the state that is marked with -")
+    @Option(
+            names = "--from",
+            paramLabel = "POINT",
+            required = true,
+            description = "point in time of the old values, which are marked with - (required)")
     private @Nullable PointInTime from;
 
-    @Option(names = "--to", paramLabel = "MOMENT", description = "the state that is marked with +; default: now")
+    @Option(
+            names = "--to",
+            paramLabel = "POINT",
+            description = "point in time of the new values, which are marked with + (default: now)")
     private @Nullable PointInTime to;
 
     @Override

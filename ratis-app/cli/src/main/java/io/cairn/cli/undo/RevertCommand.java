@@ -13,31 +13,44 @@ import picocli.CommandLine.Option;
 @Command(
         name = "revert",
         description = {
-            "Makes the keys under a prefix what they were at a moment",
-            "Keeps and reports keys that have changed more than once since, or after --until, and keys with leases.",
-            "A MOMENT is " + PointInTime.FORMS + ". With --from, --to may also be LOG@POSITION."
+            "Reverts the keys under a prefix to an earlier point in time",
+            "",
+            "The command skips and reports keys that have a lease, keys that have changed more than once"
+                    + " since --to, and keys that have changed after --until.",
+            "",
+            "Accepted values for POINT: " + PointInTime.FORMS + ". With --from, --to also accepts" + " LOG@POSITION.",
+            "",
+            "Examples:",
+            "  cairn revert --prefix=/app/ --to=14:05 --plan",
+            "  cairn revert --prefix=/app/ --to=4700 --from=s3://backups/prod"
         })
 public final class RevertCommand extends RevertingCommand {
-    @Option(names = "--prefix", paramLabel = "PREFIX", required = true, description = "empty for all keys")
+    @Option(
+            names = "--prefix",
+            paramLabel = "PREFIX",
+            required = true,
+            description = "prefix of the keys to revert, or an empty string for all keys (required)")
     private String prefix = "";
 
     @Option(
             names = "--to",
-            paramLabel = "MOMENT",
-            description = "the state to go back to; with --from, by default the backup's")
+            paramLabel = "POINT",
+            description = "point in time to revert to (default with --from: the state of the backup)")
     private @Nullable PointInTime to;
 
     @Option(
             names = "--until",
-            paramLabel = "MOMENT",
-            description = "take back only the changes up to here, such as the end of the mistake; default: now")
+            paramLabel = "POINT",
+            description = "revert only the changes up to this point in time, such as the end of an incident (default:"
+                    + " now)")
     private @Nullable PointInTime until;
 
     @Option(
             names = "--from",
             paramLabel = "BACKUP",
-            description = "read the old state from this backup or snapshot file; of a directory or s3://BUCKET/PREFIX,"
-                    + " from the first backup after --to or from the archive, or without --to from the newest backup")
+            description = "read the old values from this backup or snapshot file. For a directory of backups or"
+                    + " s3://BUCKET/PREFIX, read them from the first backup after --to or from the archive. Without"
+                    + " --to, read them from the newest backup")
     private @Nullable String from;
 
     @Option(names = "--force", description = "also revert keys that have changed more than once")

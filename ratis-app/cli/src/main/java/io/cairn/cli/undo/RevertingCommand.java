@@ -16,14 +16,14 @@ import picocli.CommandLine.Option;
 
 /** A command that undoes changes to keys. */
 abstract class RevertingCommand extends ClientCommand {
-    @Option(names = "--plan", description = "only show what would be done")
+    @Option(names = "--plan", description = "dry run: print the changes without making them")
     private boolean dryRun;
 
     @Option(
             names = "--staging",
             paramLabel = "DIR",
-            description =
-                    "local directory for the old values, until they are written; default: " + Staging.DEFAULT_DIRECTORY)
+            description = "local directory that stores the old values until they are written back (default: "
+                    + Staging.DEFAULT_DIRECTORY + ")")
     private @Nullable Path staging;
 
     abstract String prefix();

@@ -8,17 +8,22 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "undo",
         description = {
-            "Takes back the changes of one revision",
-            "Keeps and reports keys that have changed since, and keys with leases."
+            "Reverts the changes of one revision",
+            "",
+            "The command skips and reports keys that have a lease and keys that have changed since that" + " revision.",
+            "",
+            "Example:",
+            "  cairn undo 4711 --prefix=/app/ --plan"
         })
 public final class UndoCommand extends RevertingCommand {
-    @Parameters(paramLabel = "REVISION", description = "as shown by `cairn history KEY`")
+    @Parameters(paramLabel = "REVISION", description = "revision to undo, as shown by 'cairn history KEY'")
     private long revision;
 
     @Option(
             names = "--prefix",
             paramLabel = "PREFIX",
-            description = "only for keys with this prefix; faster, since all keys under it are read")
+            description = "undo only the changes to keys with this prefix. This is faster, because the command"
+                    + " otherwise reads all keys")
     private String prefix = "";
 
     @Override

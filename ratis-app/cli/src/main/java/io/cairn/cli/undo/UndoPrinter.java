@@ -12,7 +12,7 @@ import io.cairn.tools.undo.UndoListener;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Prints what becomes of each key as it happens, and totals at the end. Not thread-safe. */
+/** Prints the result for each key as it is processed, and the totals at the end. Not thread-safe. */
 final class UndoPrinter implements UndoListener {
     private final Console console;
     private final boolean json;
