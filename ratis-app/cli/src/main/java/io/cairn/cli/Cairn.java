@@ -66,7 +66,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
      */
     public static void main(String[] args) {
         shortenNameCache();
-        quiet();
+        silenceLogging();
         // The console has its own streams. What a state machine prints during a replay must not mix with the result.
         System.setOut(System.err);
         int exitCode = run(Console.ofProcess(), args);
@@ -86,7 +86,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         ErrorHandler errors = new ErrorHandler(console);
         CommandLine command = commandLine(console, Subcommands.neededFor(args))
                 .registerConverter(Duration.class, Cairn::duration)
-                .registerConverter(PointInTime.class, Cairn::moment)
+                .registerConverter(PointInTime.class, Cairn::pointInTime)
                 .setOut(new PrintWriter(console.out(), false, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), false, StandardCharsets.UTF_8))
                 .setAbbreviatedOptionsAllowed(false)
@@ -98,7 +98,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         try {
             int exitCode = command.execute(BooleanFlags.normalized(command, args));
             command.getOut().flush();
-            return delivered(console, exitCode);
+            return flushOutput(console, exitCode);
         } finally {
             command.getErr().flush();
             console.flush();
@@ -112,7 +112,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     }
 
     /** Flushes the output and returns the final exit code. A command whose output was lost counts as failed. */
-    private static int delivered(Console console, int exitCode) {
+    private static int flushOutput(Console console, int exitCode) {
         try {
             console.deliver();
             return exitCode;
@@ -153,7 +153,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         }
     }
 
-    private static PointInTime moment(String text) {
+    private static PointInTime pointInTime(String text) {
         try {
             return PointInTime.parse(text, Clock.system(ZoneId.systemDefault()));
         } catch (IllegalArgumentException e) {
@@ -165,7 +165,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
      * Silences library logging, because commands report errors themselves. Uses the JDK's logging, which starts
      * fastest.
      */
-    private static void quiet() {
+    private static void silenceLogging() {
         InternalLoggerFactory.setDefaultFactory(JdkLoggerFactory.INSTANCE);
         Logger.getLogger("").setLevel(Level.SEVERE);
     }

@@ -17,7 +17,7 @@ import picocli.CommandLine.UnmatchedArgumentException;
 record ErrorHandler(Console console) implements IParameterExceptionHandler, IExecutionExceptionHandler {
     @Override
     public int handleParseException(ParameterException failure, String[] args) {
-        console.error("Error: " + wrongFlag(failure));
+        console.error("Error: " + describe(failure));
         console.error("Run '" + failure.getCommandLine().getCommandSpec().qualifiedName() + " --help' for usage.");
         return ExitCode.ERROR;
     }
@@ -28,9 +28,9 @@ record ErrorHandler(Console console) implements IParameterExceptionHandler, IExe
             console.error("Error: " + known.getMessage());
             return known.exitCode();
         }
-        if (failure instanceof ToolException refused) {
-            console.error("Error: " + refused.getMessage());
-            return refused.hasBadArguments() ? ExitCode.BAD_ARGS : ExitCode.ERROR;
+        if (failure instanceof ToolException toolFailure) {
+            console.error("Error: " + toolFailure.getMessage());
+            return toolFailure.hasBadArguments() ? ExitCode.BAD_ARGS : ExitCode.ERROR;
         }
         if (failure instanceof CairnException call) {
             console.error("Error: " + ToolException.describe(call));
@@ -52,7 +52,7 @@ record ErrorHandler(Console console) implements IParameterExceptionHandler, IExe
         return ExitCode.ERROR;
     }
 
-    private static String wrongFlag(ParameterException failure) {
+    private static String describe(ParameterException failure) {
         if (failure instanceof UnmatchedArgumentException unmatched) {
             String name = unmatched.getUnmatched().get(0);
             if (unmatched.isUnknownOption()) {

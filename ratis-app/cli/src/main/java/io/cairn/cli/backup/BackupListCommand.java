@@ -32,7 +32,7 @@ final class BackupListCommand extends CliCommand {
     protected int run() throws IOException {
         try (BackupStore store = BackupStore.open(target)) {
             List<StoredBackup> backups = store.list();
-            List<RestorableRange> ranges = RestorableRange.of(store, backups, this::warnOfDamage);
+            List<RestorableRange> ranges = RestorableRange.of(store, backups, this::warnOfCorruption);
             output(() -> backups.stream().map(backup -> json(backup, ranges)).toList(), () -> {
                 printColumns(table(backups));
                 if (ranges.stream().anyMatch(RestorableRange::hasArchive)) {
@@ -44,7 +44,7 @@ final class BackupListCommand extends CliCommand {
         }
     }
 
-    private void warnOfDamage(String file) {
+    private void warnOfCorruption(String file) {
         console().error("warning: " + file + " is corrupt, so no restorable range includes it");
     }
 

@@ -58,9 +58,9 @@ public final class RecoverCommand extends CommandGroup {
                 report = new Recovery(listener).inspect(directories);
             }
             output(() -> json(report), () -> show(report));
-            boolean damaged = report.directories().stream()
+            boolean corrupt = report.directories().stream()
                     .anyMatch(one -> !one.problems().isEmpty());
-            return damaged || report.mostAdvanced().isEmpty() ? ExitCode.ERROR : ExitCode.OK;
+            return corrupt || report.mostAdvanced().isEmpty() ? ExitCode.ERROR : ExitCode.OK;
         }
 
         private void show(RecoveryReport report) {

@@ -25,7 +25,7 @@ final class BenchFill {
     /** The maximum number of attempts per transaction. It is high enough to outlast a leader change. */
     private static final int TRIES_MAX = 60;
 
-    private static final long TRY_AGAIN_MILLIS = 500;
+    private static final long RETRY_DELAY_MILLIS = 500;
 
     private final BenchPlan plan;
     private final BenchRequests requests;
@@ -108,19 +108,19 @@ final class BenchFill {
                         next(channel, done);
                     } else {
                         failedTries.increment();
-                        again(channel, first, tries, done, status);
+                        retry(channel, first, tries, done, status);
                     }
                 });
     }
 
-    private void again(Channel channel, int first, int tries, CompletableFuture<Void> done, Status status) {
+    private void retry(Channel channel, int first, int tries, CompletableFuture<Void> done, Status status) {
         if (tries >= TRIES_MAX) {
             String why = String.valueOf(status.getDescription());
             String line = why.lines().findFirst().orElse("");
             done.completeExceptionally(new CliException("cannot write the keys: " + line));
             return;
         }
-        CompletableFuture.delayedExecutor(TRY_AGAIN_MILLIS, TimeUnit.MILLISECONDS)
+        CompletableFuture.delayedExecutor(RETRY_DELAY_MILLIS, TimeUnit.MILLISECONDS)
                 .execute(() -> send(channel, first, tries + 1, done));
     }
 }

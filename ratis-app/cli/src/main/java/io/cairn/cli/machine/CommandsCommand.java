@@ -38,10 +38,10 @@ public final class CommandsCommand extends CliCommand {
 
     @Override
     protected int run() throws IOException {
-        List<String> damage = new ArrayList<>();
+        List<String> corruptions = new ArrayList<>();
         Table table = new Table("index", "time", "user", "command");
         List<Json> json = new ArrayList<>();
-        for (LoggedCommand command : read(damage::add)) {
+        for (LoggedCommand command : read(corruptions::add)) {
             table.row(command.index(), command.time(), command.user().isEmpty() ? "-" : command.user(), command.text());
             json.add(new Json()
                     .put("index", command.index())
@@ -50,15 +50,15 @@ public final class CommandsCommand extends CliCommand {
                     .put("command", command.text()));
         }
         output(json, table);
-        if (!damage.isEmpty()) {
-            throw new CliException(damage.get(0));
+        if (!corruptions.isEmpty()) {
+            throw new CliException(corruptions.get(0));
         }
         return ExitCode.OK;
     }
 
-    private List<LoggedCommand> read(Consumer<String> damaged) throws IOException {
+    private List<LoggedCommand> read(Consumer<String> onCorruption) throws IOException {
         if (dataDir != null) {
-            return CommandLog.ofDirectory(dataDir, limit, damaged);
+            return CommandLog.ofDirectory(dataDir, limit, onCorruption);
         }
         try (CairnClient client = globals().connect()) {
             return CommandLog.ofCluster(client, limit, globals().commandTimeout());

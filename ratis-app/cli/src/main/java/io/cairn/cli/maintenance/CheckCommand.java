@@ -44,7 +44,7 @@ public final class CheckCommand extends ClientCommand {
      * How long to wait while no status of the check is available. It is longer than the repair of a peer, because that
      * peer may be the only endpoint.
      */
-    private static final Duration SILENCE_MAX = Duration.ofMinutes(1);
+    private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(1);
 
     private final Clock clock = Clock.SYSTEM;
 
@@ -61,14 +61,14 @@ public final class CheckCommand extends ClientCommand {
 
     /** Waits for the check to end. If a later check supersedes it, waits for the later check instead. */
     private FullCheck await(CairnClient client, long index) throws InterruptedException {
-        long heardAt = clock.nanoTime();
+        long lastStatusAt = clock.nanoTime();
         LogInterval progressInterval = new LogInterval(clock, PROGRESS_INTERVAL, PROGRESS_INTERVAL);
-        String silence = "the peer has not applied the entry that started the check";
-        while (clock.nanoTime() - heardAt < SILENCE_MAX.toNanos()) {
+        String lastProblem = "the peer has not applied the entry that started the check";
+        while (clock.nanoTime() - lastStatusAt < STATUS_TIMEOUT.toNanos()) {
             try {
                 FullCheck check = client.maintenance().describeCheck();
                 if (check.index() >= index) {
-                    heardAt = clock.nanoTime();
+                    lastStatusAt = clock.nanoTime();
                     if (check.ended()) {
                         return check;
                     }
@@ -77,11 +77,11 @@ public final class CheckCommand extends ClientCommand {
                     }
                 }
             } catch (CairnException e) {
-                silence = String.valueOf(e.getMessage());
+                lastProblem = String.valueOf(e.getMessage());
             }
             clock.sleep(POLL_INTERVAL);
         }
-        throw new CliException("cannot get the status of the check, which continues in the background: " + silence);
+        throw new CliException("cannot get the status of the check, which continues in the background: " + lastProblem);
     }
 
     private static String progress(FullCheck check) {

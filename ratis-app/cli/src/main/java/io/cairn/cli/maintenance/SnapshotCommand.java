@@ -149,7 +149,7 @@ public final class SnapshotCommand extends CommandGroup {
     }
 
     @Command(name = "save", hidden = true)
-    static final class Save extends Elsewhere {
+    static final class Save extends RenamedCommand {
         Save() {
             super("snapshots are local to each peer. To save a copy of the data, run 'cairn backup save"
                     + " DIRECTORY' or 'etcdctl snapshot save FILE'");
@@ -157,7 +157,7 @@ public final class SnapshotCommand extends CommandGroup {
     }
 
     @Command(name = "restore", hidden = true)
-    static final class Restore extends Elsewhere {
+    static final class Restore extends RenamedCommand {
         Restore() {
             super("to restore a backup, run 'cairn backup restore DIRECTORY'; for the file of 'etcdctl snapshot save',"
                     + " run 'cairn import etcd FILE'");
@@ -165,14 +165,14 @@ public final class SnapshotCommand extends CommandGroup {
     }
 
     /** A command of etcd's tools that has a different name in Cairn. It fails with a pointer to that name. */
-    abstract static class Elsewhere extends CliCommand {
+    abstract static class RenamedCommand extends CliCommand {
         private final String advice;
 
         @Unmatched
         @SuppressWarnings("unused") // It makes picocli accept etcd's flags.
         private List<String> flags = new ArrayList<>();
 
-        Elsewhere(String advice) {
+        RenamedCommand(String advice) {
             this.advice = advice;
         }
 

@@ -59,7 +59,7 @@ abstract class MembershipChange extends ClientCommand {
     private int show(PlanOutput shown) {
         output(shown::json, () -> shown.print(console()));
         if (!shown.plan().isAllowed()) {
-            console().error("Error: the change would be rejected: " + shown.refusal());
+            console().error("Error: the change would be rejected: " + shown.rejection());
             return ExitCode.ERROR;
         }
         return ExitCode.OK;

@@ -16,7 +16,7 @@ import java.util.function.ToIntFunction;
  */
 record PlanOutput(String change, MemberPlan plan) {
     /** Returns why the change would be rejected, or an empty string if it would be accepted. */
-    String refusal() {
+    String rejection() {
         return plan.detail().isEmpty() ? plan.error() : plan.detail();
     }
 
@@ -40,7 +40,7 @@ record PlanOutput(String change, MemberPlan plan) {
                 .put("during", stage(plan.quorums()))
                 .put("after", stage(after()))
                 .put("allowed", plan.isAllowed())
-                .putUnlessEmpty("refusal", refusal());
+                .putUnlessEmpty("refusal", rejection());
     }
 
     private List<Quorum> before() {

@@ -263,13 +263,13 @@ record ClusterDiagnosis(
                                     "",
                                     "there is no leader, so writes fail; " + responding + " of " + peers.size()
                                             + " members respond",
-                                    withoutLeader()));
+                                    adviceForNoLeader()));
         } else if (peers.size() > 1 && tolerated().orElse(1) == 0) {
-            findings.add(new Finding("", "writes will stop if one more member fails", withoutTolerance()));
+            findings.add(new Finding("", "writes will stop if one more member fails", adviceForNoTolerance()));
         }
     }
 
-    private String withoutTolerance() {
+    private String adviceForNoTolerance() {
         if (peers.size() == 2) {
             return "a cluster of two members cannot tolerate a failure. If both are running, add a third member"
                     + " with `cairn member add NAME --peer-urls=URL`";
@@ -280,7 +280,7 @@ record ClusterDiagnosis(
                 : "fix the members listed below, and do not stop any other member until they have recovered";
     }
 
-    private String withoutLeader() {
+    private String adviceForNoLeader() {
         if (connectivity.hasMovedMembers()) {
             return "addresses have changed. Start a majority of the peers at their previous addresses."
                     + " Alternatively, stop all peers and create a cluster at the new addresses from all of their"
@@ -374,14 +374,14 @@ record ClusterDiagnosis(
                 .collect(Collectors.groupingBy(PeerStatus.Finding::rule, LinkedHashMap::new, Collectors.toList()))
                 .values()
                 .stream()
-                .filter(same -> same.size() == membersJudging(same.get(0).rule()))
+                .filter(same -> same.size() == membersEvaluating(same.get(0).rule()))
                 .map(same -> Collections.min(
                         same, Comparator.comparing(finding -> finding.overdue().orElseThrow())))
                 .map(finding -> new Finding("", finding.rule(), finding.problem(), finding.advice()))
                 .toList();
     }
 
-    private long membersJudging(String rule) {
+    private long membersEvaluating(String rule) {
         return reportedStatuses().stream()
                 .filter(status -> !status.abstentions().contains(rule))
                 .count();

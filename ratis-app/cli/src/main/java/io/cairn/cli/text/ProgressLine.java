@@ -8,7 +8,7 @@ import java.util.function.Supplier;
  * 10 seconds.
  */
 public final class ProgressLine {
-    private static final Duration ELSEWHERE = Duration.ofSeconds(10);
+    private static final Duration NON_TERMINAL_INTERVAL = Duration.ofSeconds(10);
 
     private final Console console;
     private final boolean terminal = Terminal.isStandardError();
@@ -19,7 +19,7 @@ public final class ProgressLine {
     /** @param onTerminal shortest time between two updates on a terminal */
     public ProgressLine(Console console, Duration onTerminal) {
         this.console = console;
-        this.interval = (terminal ? onTerminal : ELSEWHERE).toNanos();
+        this.interval = (terminal ? onTerminal : NON_TERMINAL_INTERVAL).toNanos();
     }
 
     /** Shows the text unless the last update was too recent. */
