@@ -55,6 +55,7 @@ final class HelpLayout {
 
     static void apply(CommandLine root) {
         var sections = root.getHelpSectionMap();
+        sections.put(UsageMessageSpec.SECTION_KEY_DESCRIPTION, HelpLayout::description);
         sections.put(UsageMessageSpec.SECTION_KEY_OPTION_LIST, HelpLayout::options);
         sections.put(UsageMessageSpec.SECTION_KEY_FOOTER, HelpLayout::footer);
         root.setHelpSectionMap(sections);
@@ -66,6 +67,12 @@ final class HelpLayout {
                 UsageMessageSpec.SECTION_KEY_DESCRIPTION,
                 TASKS_SECTION,
                 UsageMessageSpec.SECTION_KEY_OPTION_LIST));
+    }
+
+    /** Separates a description of several paragraphs from the list of options that follows it. */
+    private static String description(Help help) {
+        boolean paragraphs = help.commandSpec().usageMessage().description().length > 1;
+        return help.description() + (paragraphs ? "\n" : "");
     }
 
     private static String tasks(Help help) {

@@ -64,8 +64,8 @@ final class BenchClient {
     }
 
     /**
-     * Pauses before the next request. Requests on a broken connection fail immediately, which would otherwise cause a busy
-     * loop.
+     * Pauses before the next request. Requests on a broken connection fail immediately, which would otherwise cause a
+     * busy loop.
      */
     private void afterError() {
         CompletableFuture.delayedExecutor(BenchRecorder.ERROR_PAUSE_MILLIS, TimeUnit.MILLISECONDS)

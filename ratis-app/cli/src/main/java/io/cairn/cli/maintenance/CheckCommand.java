@@ -101,17 +101,18 @@ public final class CheckCommand extends ClientCommand {
         }
         if (has(check, Result.DISPUTED)) {
             console().error("Error: " + AlarmCommand.CORRUPT_PROBLEM + ". To recover, " + AlarmCommand.CORRUPT_ADVICE);
-            return ExitCode.DAMAGE_FOUND;
+            return ExitCode.CORRUPTION_FOUND;
         }
         if (has(check, Result.DAMAGED) || has(check, Result.OUTVOTED)) {
             console()
                     .error(
                             check.members().size() == 1
-                                    ? "Error: the only member has corrupt data, and there is no other member to repair it from."
-                                            + " Restore a backup"
-                                    : "Error: a member has corrupt or diverged data. It repairs itself automatically, unless its"
-                                            + " note or its log reports otherwise. Run the check again after the repair");
-            return ExitCode.DAMAGE_FOUND;
+                                    ? "Error: the only member has corrupt data, and there is no other member"
+                                            + " to repair it from. Restore a backup"
+                                    : "Error: a member has corrupt or diverged data. It repairs itself"
+                                            + " automatically, unless its note or its log reports otherwise. Run the"
+                                            + " check again after the repair");
+            return ExitCode.CORRUPTION_FOUND;
         }
         console().error("Error: the check is incomplete, because not every member took part");
         return ExitCode.CHECK_INCOMPLETE;

@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-@Command(name = "defrag", description = "Defragments the stores of the peers in --endpoints")
+@Command(name = "defrag", description = "Defragments the stores of the peers at the given endpoints")
 public final class DefragCommand extends ClientCommand {
     @Option(names = "--cluster", description = "use all endpoints from the cluster member list")
     private boolean cluster;

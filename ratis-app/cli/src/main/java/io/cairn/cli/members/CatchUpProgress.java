@@ -39,8 +39,8 @@ final class CatchUpProgress {
     /**
      * Waits until the member has caught up.
      *
-     * @param done whether the member has caught up; checked once per second, and retried after transient failures such as
-     *     a missing leader
+     * @param done whether the member has caught up; checked once per second, and retried after transient failures such
+     *     as a missing leader
      */
     void await(long id, String name, BooleanSupplier done) {
         long deadline = System.nanoTime() + timeout.toNanos();

@@ -124,10 +124,9 @@ public final class MigrateCommand extends ClientCommand {
             }
             if (outcome.keysOnly()) {
                 console()
-                        .error(
-                                "only keys were copied. Changes to logs and to the state machine's keys and timers since the"
-                                        + " snapshot are missing. To move those, stop the writers, then use cairn backup save and cairn"
-                                        + " backup restore");
+                        .error("only keys were copied. Changes to logs and to the state machine's keys"
+                                + " and timers since the snapshot are missing. To move those, stop the"
+                                + " writers, then use cairn backup save and cairn backup restore");
             }
             output(
                     () -> new Json()

@@ -257,8 +257,9 @@ record ClusterDiagnosis(
                             ? new Finding(
                                     "",
                                     "no member responds",
-                                    "check --endpoints and the TLS flags. A peer opens its client port only after it has joined"
-                                            + " its cluster. If a peer is still starting, its log shows what it is waiting for")
+                                    "check --endpoints and the TLS flags. A peer opens its client port only"
+                                            + " after it has joined its cluster. If a peer is still starting, its log"
+                                            + " shows what it is waiting for")
                             : new Finding(
                                     "",
                                     "there is no leader, so writes fail; " + responding + " of " + peers.size()
@@ -317,13 +318,14 @@ record ClusterDiagnosis(
                 peer.label(),
                 "does not respond: " + why + connectivity.failureToReach(peer),
                 hasLeader()
-                        ? "start its peer. If its disk is lost, start it with an empty data directory and"
-                                + " --initial-cluster-state=existing. If it is running at a new address, run: cairn member"
-                                + " update "
+                        ? "start its peer. If its disk is lost, start it with an empty data"
+                                + " directory and --initial-cluster-state=existing. If it is running at a"
+                                + " new address, run: cairn member update "
                                 + peer.label() + " --peer-urls=URL" + spares.forAbsent(peer.id())
-                        : "start its peer with its existing data directory, because a peer with an empty directory"
-                                + " cannot join without a quorum. If the peer is already running, check its log. If its client"
-                                + " URL has changed, add the new URL to --endpoints");
+                        : "start its peer with its existing data directory, because a peer with"
+                                + " an empty directory cannot join without a quorum. If the peer is"
+                                + " already running, check its log. If its client URL has changed, add"
+                                + " the new URL to --endpoints");
     }
 
     private void member(Peer peer, Response<PeerStatus> response, List<Finding> findings) {
