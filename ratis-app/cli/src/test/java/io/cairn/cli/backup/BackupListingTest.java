@@ -67,7 +67,7 @@ class BackupListingTest {
 
         String warning =
                 CommandLineRun.of("backup", "list", directory.toString()).err();
-        assertTrue(warning.contains(file.name() + " is damaged"), warning);
+        assertTrue(warning.contains(file.name() + " is corrupt"), warning);
     }
 
     @Test
