@@ -1,6 +1,6 @@
 package io.cairn.client;
 
-import io.cairn.client.internal.RefusalDetail;
+import io.cairn.client.internal.RejectionDetail;
 import io.cairn.common.Preview;
 import io.cairn.statemachine.Rejection;
 import java.util.Optional;
@@ -141,7 +141,7 @@ public final class CairnException extends RuntimeException {
         while (cause instanceof CairnException) {
             cause = cause.getCause();
         }
-        return cause instanceof RefusalDetail ? String.valueOf(cause.getMessage()) : "";
+        return cause instanceof RejectionDetail ? String.valueOf(cause.getMessage()) : "";
     }
 
     /**

@@ -22,7 +22,7 @@ public interface FailStop {
     }
 
     /** Stop cause: this peer's data has diverged from the majority. The next startup fetches the majority's data. */
-    final class OutvotedException extends Exception {
+    final class DivergedFromMajorityException extends Exception {
         private static final long serialVersionUID = 1L;
 
         private final long index;
@@ -33,7 +33,7 @@ public interface FailStop {
          * @param index the entry after which the data was compared
          * @param majority the ids of the members that agree
          */
-        public OutvotedException(String message, long index, Set<Long> majority) {
+        public DivergedFromMajorityException(String message, long index, Set<Long> majority) {
             this(message, index, majority, false);
         }
 
@@ -41,11 +41,11 @@ public interface FailStop {
          * Creates the cause for a peer whose data is intact, but whose cluster continues from the data of these
          * members.
          */
-        public static OutvotedException superseded(String message, long index, Set<Long> sources) {
-            return new OutvotedException(message, index, sources, true);
+        public static DivergedFromMajorityException superseded(String message, long index, Set<Long> sources) {
+            return new DivergedFromMajorityException(message, index, sources, true);
         }
 
-        private OutvotedException(String message, long index, Set<Long> majority, boolean superseded) {
+        private DivergedFromMajorityException(String message, long index, Set<Long> majority, boolean superseded) {
             super(message);
             this.superseded = superseded;
             this.index = index;

@@ -5,7 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.model.MachineFailure;
 import java.time.Instant;
 import java.util.function.BiPredicate;
@@ -28,7 +28,7 @@ final class TracedMachine implements StateMachine {
     record Trace(RecordedCall call, String effect, @Nullable Throwable thrown) {
         /** Returns whether the store rejected something that a replay without a store would accept. */
         boolean endedInStore() {
-            return thrown instanceof CommandRefusedException
+            return thrown instanceof CommandRejectedException
                     || thrown instanceof MachineFailure
                     || (thrown != null
                             && Stream.of(thrown.getStackTrace())

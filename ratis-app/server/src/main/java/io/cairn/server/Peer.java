@@ -13,8 +13,8 @@ import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.FirstStart;
+import io.cairn.consensus.directory.RecordingFailStop;
 import io.cairn.consensus.directory.RepairEvidence;
-import io.cairn.consensus.directory.StopReason;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.node.Application;
 import io.cairn.consensus.node.RaftNode;
@@ -155,7 +155,7 @@ public final class Peer implements AutoCloseable {
                 options.dataDir().toAbsolutePath(),
                 options.name(),
                 options.cluster().token()));
-        failStop = new StopReason(directory, onFault);
+        failStop = new RecordingFailStop(directory, onFault);
         RepairEvidence evidence = RepairEvidence.in(options.dataDir());
         metrics.register(MetricFamily.REPAIR_AGE_SECONDS.series(), (Gauge<Long>) () -> evidence.time()
                 .map(time -> Math.max(0, Duration.between(time, Instant.now()).toSeconds()))

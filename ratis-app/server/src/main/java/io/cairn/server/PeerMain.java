@@ -8,7 +8,7 @@ import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.directory.DataDirectory;
-import io.cairn.consensus.disk.StartSpace;
+import io.cairn.consensus.disk.StartupSpace;
 import io.cairn.server.config.ConfigException;
 import io.cairn.server.config.PeerConfig;
 import io.cairn.server.config.PeerConfigReader;
@@ -152,7 +152,7 @@ public final class PeerMain {
     }
 
     private static void requireFreeSpace(PeerConfig config) {
-        String lacking = StartSpace.lacking(config.consensus().dataDir());
+        String lacking = StartupSpace.lacking(config.consensus().dataDir());
         if (lacking != null) {
             exit(lacking, EXIT_NO_SPACE);
         }

@@ -5,7 +5,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.AbortException;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.model.FaultException;
 import java.util.function.Supplier;
@@ -39,7 +39,7 @@ final class AtomicSteps {
         budget.begin(tenant);
         try {
             return orAborted(step);
-        } catch (CommandRefusedException rejection) {
+        } catch (CommandRejectedException rejection) {
             undo();
             return new Outcome.Rejected(state.revision(), rejection.reason());
         } catch (FaultException fault) {

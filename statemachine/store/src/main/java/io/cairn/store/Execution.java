@@ -32,7 +32,7 @@ import io.cairn.store.command.WriteSet;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.State;
 import io.cairn.store.engine.StoreMetadata;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.lease.LeaseRules;
 import io.cairn.store.logs.Sequences;
@@ -167,7 +167,7 @@ final class Execution {
     private Command authorize(Command command) {
         Reason rejected = access.denial(state, command);
         if (rejected != null) {
-            throw new CommandRefusedException(rejected);
+            throw new CommandRejectedException(rejected);
         }
         return command instanceof UserCommand userCommand ? userCommand.command() : command;
     }
@@ -186,7 +186,7 @@ final class Execution {
     private Outcome run(Command command, Sender sender) {
         Reason alarm = AlarmRules.rejection(clusterMetadata, command);
         if (alarm != null && !(alarm == Reason.NO_SPACE && sender.hasSpace())) {
-            throw new CommandRefusedException(alarm);
+            throw new CommandRejectedException(alarm);
         }
         if (command instanceof Operation operation) {
             return new OperationExecution(rules, steps, entry.isLast(), sender).run(operation);
@@ -224,7 +224,7 @@ final class Execution {
             rules.machine().idempotencyKeys().retain(retain.millis());
             return new Outcome.Published(state.revision());
         }
-        if (command instanceof Command.ReleaseHold) {
+        if (command instanceof Command.ReleasePause) {
             RestorePause.NONE.save(state.userData());
             return new Outcome.Published(state.revision());
         }

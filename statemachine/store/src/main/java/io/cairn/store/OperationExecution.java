@@ -9,7 +9,7 @@ import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.engine.State;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.kv.TxnPlan;
 import io.cairn.store.machine.MachineRunner;
 import io.cairn.store.model.FaultException;
@@ -28,7 +28,7 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
 
     Outcome run(Operation operation) {
         if (rules.machineRules().state().fences(operation)) {
-            throw new CommandRefusedException(Reason.MACHINE_SUSPENDED);
+            throw new CommandRejectedException(Reason.MACHINE_SUSPENDED);
         }
         if (operation instanceof Operation.SubmitAll all) {
             return submitAll(all.commands());
@@ -52,7 +52,7 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
             Outcome outcome = steps.run(command, sender.tenant(), () -> submit(command, false));
             if (outcome instanceof Outcome.Rejected rejected && endsBatch(rejected.reason())) {
                 if (outcomes.isEmpty()) {
-                    throw new CommandRefusedException(rejected.reason());
+                    throw new CommandRejectedException(rejected.reason());
                 }
                 break;
             }
@@ -69,7 +69,7 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
         TxnPlan plan = TxnPlan.of(rules.state(), txn, rules.budget()::examined);
         Reason reason = plan.rejection(rules.state());
         if (reason != null) {
-            throw new CommandRefusedException(reason);
+            throw new CommandRejectedException(reason);
         }
         return run(plan);
     }
@@ -115,7 +115,7 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
         if (write instanceof Operation.Retain
                 && !sender.hasSpace()
                 && !rules.logs().exists(write.log())) {
-            throw new CommandRefusedException(Reason.NO_SPACE);
+            throw new CommandRejectedException(Reason.NO_SPACE);
         }
         return rules.logs().write(write, sender.user());
     }
@@ -128,7 +128,7 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
 
     private Outcome submit(Operation.Submit submit, boolean inTransaction) {
         if (rules.machineRules().versions().machine() == null) {
-            throw new CommandRefusedException(Reason.NO_STATE_MACHINE);
+            throw new CommandRejectedException(Reason.NO_STATE_MACHINE);
         }
         return rules.machine().apply(submit, new MachineRunner.Origin(sender.user(), sender.hasSpace(), inTransaction));
     }

@@ -146,7 +146,7 @@ class LifecycleTest {
             Files.write(pointer, bytes);
             FaultException fault =
                     assertThrows(FaultException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
-            assertTrue(fault.isDamage(), fault::getMessage);
+            assertTrue(fault.isCorruption(), fault::getMessage);
         }
     }
 

@@ -58,7 +58,7 @@ final class ReloadingSslContext extends SslContext {
         if (files.skipsVerification()) {
             builder.trustManager(InsecureTrustManagerFactory.INSTANCE);
         } else {
-            builder.trustManager(new UnderscoreTrust(trusted));
+            builder.trustManager(new UnderscoreHostTrust(trusted));
         }
         if (own != null) {
             builder.keyManager(own.key(), own.chain());

@@ -27,7 +27,7 @@ import picocli.CommandLine.Option;
             "  cairn elect scheduler host-1",
             "  cairn elect --listen scheduler"
         })
-public final class ElectCommand extends SessionCommand {
+public final class ElectCommand extends LockHoldingCommand {
     /** How long a dead leader keeps its leadership, as in etcd's clients. */
     private static final Duration TTL = Duration.ofSeconds(60);
 

@@ -35,7 +35,7 @@ import picocli.CommandLine.Option;
             "Example:",
             "  cairn lock deploy -- ./deploy.sh --all"
         })
-public final class LockCommand extends SessionCommand {
+public final class LockCommand extends LockHoldingCommand {
     @Option(names = "--ttl", paramLabel = "SECONDS", description = "TTL of the lock's lease (default: 10)")
     private long ttl = 10;
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Mixin;
             "Example:",
             "  cairn query '{\"account\": \"ana\"}'"
         })
-public final class QueryCommand extends MessageCommand {
+public final class QueryCommand extends MachineRequestCommand {
     @Mixin
     private final Consistency consistency = new Consistency();
 

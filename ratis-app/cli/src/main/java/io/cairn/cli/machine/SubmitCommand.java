@@ -16,7 +16,7 @@ import picocli.CommandLine.Option;
             "Example:",
             "  cairn submit '{\"Deposit\": {\"account\": \"ana\", \"amount\": 10}}'"
         })
-public final class SubmitCommand extends MessageCommand {
+public final class SubmitCommand extends MachineRequestCommand {
     @Option(
             names = "--idempotency-key",
             paramLabel = "KEY",

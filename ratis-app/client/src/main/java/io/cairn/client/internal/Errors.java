@@ -75,7 +75,7 @@ public final class Errors {
     static Status refined(Status status, Metadata trailers) {
         byte[] detail = trailers.get(DETAIL);
         if (detail != null) {
-            return status.withCause(new RefusalDetail(new String(detail, StandardCharsets.UTF_8)));
+            return status.withCause(new RejectionDetail(new String(detail, StandardCharsets.UTF_8)));
         }
         return trailers.containsKey(NOT_SENT) ? Status.UNAVAILABLE.withDescription(NO_LEADER_TEXT) : status;
     }

@@ -52,7 +52,7 @@ public final class DiskWatch implements AutoCloseable {
 
     private final DiskLevelPolicy policy;
     private final FreeSpace disk;
-    private final BallastFile reserve;
+    private final ReserveFile reserve;
     private final EarlyPurge purge;
     private final Consumer<DiskSpace> listener;
     private final FailStop failStop;
@@ -89,7 +89,7 @@ public final class DiskWatch implements AutoCloseable {
             throws IOException {
         this.policy = new DiskLevelPolicy(marks);
         this.disk = disk;
-        this.reserve = new BallastFile(dataDir, marks.reserveBytes());
+        this.reserve = new ReserveFile(dataDir, marks.reserveBytes());
         this.purge = purge;
         this.listener = listener;
         this.failStop = failStop;
@@ -142,7 +142,7 @@ public final class DiskWatch implements AutoCloseable {
             purge.expedite();
         }
         // A snapshot must fit, because the store rejects writes once a snapshot has run out of space.
-        boolean snapshotFits = !fallsFast && space.freeBytes() >= StartSpace.NEEDED_BYTES;
+        boolean snapshotFits = !fallsFast && space.freeBytes() >= StartupSpace.NEEDED_BYTES;
         if (space.level().compareTo(Level.PURGING) >= 0 && snapshotFits) {
             purge.request();
         }
@@ -182,7 +182,7 @@ public final class DiskWatch implements AutoCloseable {
      * change between two checks.
      */
     private boolean isReserveNeeded(long usable) {
-        boolean low = reserve.held() > 0 && usable < Math.min(reserve.bytes(), StartSpace.NEEDED_BYTES);
+        boolean low = reserve.held() > 0 && usable < Math.min(reserve.bytes(), StartupSpace.NEEDED_BYTES);
         boolean unchanged = usable == lastUsable;
         lastUsable = usable;
         pollsWhileLow = low ? pollsWhileLow + 1 : 0;

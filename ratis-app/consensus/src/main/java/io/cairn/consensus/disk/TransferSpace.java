@@ -22,14 +22,14 @@ public record TransferSpace(FreeSpace disk, DiskWatermarks marks, Path dataDir) 
         if (usable == FreeSpace.UNKNOWN) {
             return Long.MAX_VALUE;
         }
-        long kept = Math.max(DiskLevelPolicy.clearBytes(marks.refuseBytes()), StartSpace.NEEDED_BYTES);
+        long kept = Math.max(DiskLevelPolicy.clearBytes(marks.refuseBytes()), StartupSpace.NEEDED_BYTES);
         return Math.max(0, usable - kept - reserveMissing());
     }
 
     /** Returns the bytes missing from the reserve, which may have been released or not built yet. */
     private long reserveMissing() {
         try {
-            return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(BallastFile.NAME)));
+            return Math.max(0, marks.reserveBytes() - Files.size(dataDir.resolve(ReserveFile.NAME)));
         } catch (IOException none) {
             return marks.reserveBytes();
         }

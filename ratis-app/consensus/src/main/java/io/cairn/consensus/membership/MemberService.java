@@ -39,7 +39,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     /** This is short compared with the time that a voter must be down before a spare replaces it. */
     private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(500);
 
-    private final LeaderMembers leader;
+    private final MemberChangeExecutor leader;
     private final ThreadPoolExecutor thread;
     private final WarningThrottle refusals = new WarningThrottle();
 
@@ -56,7 +56,8 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
             Duration electionTimeout,
             BooleanSupplier stopping,
             Clock clock) {
-        this.leader = new LeaderMembers(raft, store, proposals, calls, learnersMax, electionTimeout, stopping, clock);
+        this.leader =
+                new MemberChangeExecutor(raft, store, proposals, calls, learnersMax, electionTimeout, stopping, clock);
         this.thread = DaemonThreads.pool("members", 1, new ArrayBlockingQueue<>(WAITING_MAX));
     }
 

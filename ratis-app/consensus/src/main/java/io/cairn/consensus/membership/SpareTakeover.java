@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * checks as an operator's {@code member replace}. It keeps no state of its own: each {@link #poll} continues from the replicated {@link
  * SpareTable}, so a new leader finishes or abandons what its predecessor began.
  */
-record SpareTakeover(LeaderMembers members) {
+record SpareTakeover(MemberChangeExecutor members) {
     private static final Logger LOG = LoggerFactory.getLogger(SpareTakeover.class);
 
     /** {@link MemberChanges#silentMillis} adds this many election timeouts for a member that never responded to this leader. */
@@ -36,7 +36,7 @@ record SpareTakeover(LeaderMembers members) {
     /**
      * Takes as many steps of a takeover as are safe now. Blocks, with timeouts.
      *
-     * @throws RuntimeException like {@link LeaderMembers#execute}; the next poll continues
+     * @throws RuntimeException like {@link MemberChangeExecutor#execute}; the next poll continues
      */
     void poll() {
         if (!raft().leadsReady()) {

@@ -1,6 +1,6 @@
 /**
  * Membership changes, which any peer accepts and the leader validates and executes. Start with {@code ChangePlanner}
- * for the rules and {@code LeaderMembers} for their execution.
+ * for the rules and {@code MemberChangeExecutor} for their execution.
  *
  * <h2>A new member counts only after it has joined</h2>
  *

@@ -60,7 +60,7 @@ import io.cairn.consensus.snapshot.SnapshotFetcher;
 import io.cairn.consensus.time.ClusterClock;
 import io.cairn.consensus.time.Ticker;
 import io.cairn.consensus.transport.EventLoops;
-import io.cairn.consensus.version.Finalizer;
+import io.cairn.consensus.version.UpgradeFinalizer;
 import io.cairn.consensus.version.VersionGate;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.ReplicatedState;
@@ -437,7 +437,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     @Override
     public UpgradeControl upgrades() {
-        return new Finalizer(
+        return new UpgradeFinalizer(
                 () -> reads.linearizable().thenApply(index -> context.store().cluster()), features::query, proposer);
     }
 

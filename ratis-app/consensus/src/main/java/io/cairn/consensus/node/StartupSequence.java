@@ -11,7 +11,7 @@ import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.consensus.ratis.RatisServer;
 import io.cairn.consensus.read.QuorumProbe;
 import io.cairn.consensus.read.ReadIndex;
-import io.cairn.consensus.recovery.StartBarrier;
+import io.cairn.consensus.recovery.StartupBarrier;
 import io.cairn.consensus.version.InitialVersion;
 import io.cairn.store.command.Command.PublishEntryLimit;
 import java.io.IOException;
@@ -123,7 +123,7 @@ final class StartupSequence implements AutoCloseable {
     /** Blocks until this peer has applied everything that was acknowledged before it started. Returns false if it cannot. */
     private boolean catchUp(Application application) throws InterruptedException {
         QuorumProbe probe = new QuorumProbe(context.id(), context.raft(), context.calls());
-        StartBarrier barrier = new StartBarrier(
+        StartupBarrier barrier = new StartupBarrier(
                 this::leaderCommit,
                 probe::reachesMajority,
                 context.raft()::hearsLeader,

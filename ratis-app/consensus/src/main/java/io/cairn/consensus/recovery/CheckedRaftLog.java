@@ -3,7 +3,7 @@ package io.cairn.consensus.recovery;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
@@ -28,10 +28,10 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
     static CheckedRaftLog check(DataDirectory directory, RaftLogFiles files, long covered)
             throws IOException, StartRefusedException {
         if (files.exists()) {
-            files.endPurge(covered);
+            files.completePurge(covered);
         }
         RaftLogContents contents = files.read(covered, null);
-        RaftLogDamage damage = contents.damage();
+        RaftLogCorruption damage = contents.damage();
         long start = files.exists() ? files.firstIndex() : 0;
         long end = Math.max(contents.last().index(), start - 1);
         if (damage != null) {
@@ -44,7 +44,7 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         return new CheckedRaftLog(contents, end);
     }
 
-    private static void cutTornTail(DataDirectory directory, RaftLogFiles files, RaftLogDamage damage, long covered)
+    private static void cutTornTail(DataDirectory directory, RaftLogFiles files, RaftLogCorruption damage, long covered)
             throws IOException, StartRefusedException {
         // A committed entry was synced, so corruption in it cannot be a torn write.
         if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {

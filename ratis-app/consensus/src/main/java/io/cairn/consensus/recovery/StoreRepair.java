@@ -50,7 +50,7 @@ public record StoreRepair(
             try {
                 return states.open(directory.store());
             } catch (FaultException fault) {
-                if (!fault.isDamage()) {
+                if (!fault.isCorruption()) {
                     throw fault;
                 }
                 corruption = String.valueOf(fault.getMessage());

@@ -7,7 +7,7 @@
  *
  * <p>A restarted peer that served clients too early would report long-acknowledged keys as missing. The peer therefore
  * requests the leader's commit index, and opens its client port once it has applied the Raft log up to that index
- * ({@code StartBarrier}). Until then, etcd clients use other peers.
+ * ({@code StartupBarrier}). Until then, etcd clients use other peers.
  *
  * <p>A peer that reaches no majority for 5 s opens the port anyway, and serves the state that it had before it stopped.
  * Contact with a leader counts as reaching a majority, because a leader without a majority steps down. For example, an

@@ -1,6 +1,6 @@
 /**
  * Manages the cluster version. Start with {@code VersionGate}, which keeps commands that need a higher version out of
- * the Raft log. {@code Finalizer} raises the version once all members support it.
+ * the Raft log. {@code UpgradeFinalizer} raises the version once all members support it.
  *
  * <h2>Hazards and their guards</h2>
  *

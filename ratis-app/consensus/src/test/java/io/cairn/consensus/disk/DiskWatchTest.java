@@ -77,7 +77,7 @@ class DiskWatchTest {
     }
 
     private long reserveBytes() {
-        return directory.resolve(BallastFile.NAME).toFile().length();
+        return directory.resolve(ReserveFile.NAME).toFile().length();
     }
 
     @AfterEach
@@ -198,7 +198,7 @@ class DiskWatchTest {
     /** Otherwise whatever is filling the disk would consume the reserve too. */
     @Test
     void shouldKeepTheReserveWhileFreeSpaceIsFalling() throws IOException {
-        new BallastFile(directory, MARKS.reserveBytes()).build();
+        new ReserveFile(directory, MARKS.reserveBytes()).build();
         make();
         free = 3 * MIB;
         watch.measure();
@@ -209,7 +209,7 @@ class DiskWatchTest {
 
     @Test
     void shouldReleaseTheReserveAfterTenPollsOfFallingSpace() throws IOException {
-        new BallastFile(directory, MARKS.reserveBytes()).build();
+        new ReserveFile(directory, MARKS.reserveBytes()).build();
         make();
         free = 3 * MIB;
         shrinking = true;

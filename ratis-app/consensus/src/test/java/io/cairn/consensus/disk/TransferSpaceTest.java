@@ -36,15 +36,15 @@ class TransferSpaceTest {
     @Test
     void shouldExcludeSpaceForTheReserveAndForWrites() throws IOException {
         assertEquals((1000 - 250 - 50) * MIB, available(MARKS));
-        Files.write(directory.resolve(BallastFile.NAME), new byte[(int) (20 * MIB)]);
+        Files.write(directory.resolve(ReserveFile.NAME), new byte[(int) (20 * MIB)]);
         assertEquals((1000 - 250 - 30) * MIB, available(MARKS), "20 of it are taken already");
-        Files.write(directory.resolve(BallastFile.NAME), new byte[(int) (50 * MIB)]);
+        Files.write(directory.resolve(ReserveFile.NAME), new byte[(int) (50 * MIB)]);
         assertEquals((1000 - 250) * MIB, available(MARKS));
     }
 
     @Test
     void shouldAlwaysExcludeSpaceForAStart() {
-        assertEquals(1000 * MIB - StartSpace.NEEDED_BYTES, available(new DiskWatermarks(0, 0, 0, 0)));
+        assertEquals(1000 * MIB - StartupSpace.NEEDED_BYTES, available(new DiskWatermarks(0, 0, 0, 0)));
     }
 
     @Test

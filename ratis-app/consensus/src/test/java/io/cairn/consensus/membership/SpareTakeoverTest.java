@@ -64,7 +64,7 @@ class SpareTakeoverTest {
         }
         apply(new SetSpare(4, AFTER_MILLIS));
         PeerCalls calls = new PeerCalls((address, request, timeout, quick) -> respond(address), 1, () -> 0, id -> null);
-        takeover = new SpareTakeover(new LeaderMembers(
+        takeover = new SpareTakeover(new MemberChangeExecutor(
                 raft,
                 entries.store(),
                 (command, requester) -> {

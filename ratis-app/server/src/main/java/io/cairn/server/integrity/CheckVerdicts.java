@@ -45,7 +45,7 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
     Optional<Set<Long>> opposingMajority() {
         return status.hashes().keySet().stream()
                 .map(this::verdict)
-                .flatMap(verdict -> verdict instanceof HashVerdict.Outvoted outvoted
+                .flatMap(verdict -> verdict instanceof HashVerdict.Diverged outvoted
                         ? Stream.of(outvoted.majority())
                         : Stream.empty())
                 .findAny();
@@ -66,7 +66,7 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
             return member.setResult(Result.DISPUTED).setNote("the members that agree may be copies of each other");
         }
         HashVerdict verdict = verdict(report.member());
-        if (verdict instanceof HashVerdict.Outvoted) {
+        if (verdict instanceof HashVerdict.Diverged) {
             return member.setResult(Result.OUTVOTED)
                     .setNote(disputed ? "not repaired while the CORRUPT alarm is raised" : report.note());
         }

@@ -228,7 +228,7 @@ public final class DivergenceCheck implements AutoCloseable {
             if (verdict instanceof HashVerdict.Confirmed) {
                 ended = true;
                 confirmed(index);
-            } else if (verdict instanceof HashVerdict.Outvoted outvoted) {
+            } else if (verdict instanceof HashVerdict.Diverged outvoted) {
                 independentMajority
                         .areMajority(outvoted.majority())
                         .thenAcceptAsync(
@@ -256,7 +256,7 @@ public final class DivergenceCheck implements AutoCloseable {
         }
 
         private Set<Long> agreeing() {
-            return HashVerdict.of(network.ownId(), checksums, voters) instanceof HashVerdict.Outvoted outvoted
+            return HashVerdict.of(network.ownId(), checksums, voters) instanceof HashVerdict.Diverged outvoted
                     ? outvoted.majority()
                     : Set.of();
         }
@@ -343,7 +343,7 @@ public final class DivergenceCheck implements AutoCloseable {
             return;
         }
         String message = "after entry " + index + ", its running checksum differs from that of a majority";
-        stop(message, new FailStop.OutvotedException(message, index, majority));
+        stop(message, new FailStop.DivergedFromMajorityException(message, index, majority));
     }
 
     private void stop(String message, Exception cause) {

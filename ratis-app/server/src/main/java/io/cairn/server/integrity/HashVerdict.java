@@ -19,7 +19,7 @@ public sealed interface HashVerdict {
      *
      * @param majority the IDs of the voters that agree on a different hash
      */
-    record Outvoted(Set<Long> majority) implements HashVerdict {}
+    record Diverged(Set<Long> majority) implements HashVerdict {}
 
     /** A voter has another hash, and no majority agrees on any hash. */
     record Disputed() implements HashVerdict {}
@@ -42,7 +42,7 @@ public sealed interface HashVerdict {
         });
         for (Map.Entry<Object, Set<Long>> agreeing : votes.entrySet()) {
             if (Majority.isReached(agreeing.getValue().size(), voters.size())) {
-                return agreeing.getKey().equals(own) ? new Confirmed() : new Outvoted(agreeing.getValue());
+                return agreeing.getKey().equals(own) ? new Confirmed() : new Diverged(agreeing.getValue());
             }
         }
         return votes.keySet().stream().allMatch(own::equals) ? new Unknown() : new Disputed();

@@ -25,8 +25,8 @@ final class UnrepairedCorruption {
 
     /** Stops the peer after a failed read, unless the cause is corrupt data and this peer is the only member. */
     void readFailed(String what, Throwable cause) {
-        boolean isDamage = cause instanceof FaultException fault && fault.isDamage();
-        if (!isDamage || !isOnlyMember.getAsBoolean()) {
+        boolean isCorruption = cause instanceof FaultException fault && fault.isCorruption();
+        if (!isCorruption || !isOnlyMember.getAsBoolean()) {
             failStop.stop(what, cause);
         } else if (description.isEmpty()) {
             description = String.valueOf(cause.getMessage());

@@ -74,7 +74,8 @@ final class DivergenceResolver {
             waitingSince = OptionalLong.empty();
         } else if (reports.allVoters(suspended) || hasWaitedEnough()) {
             String message = "the cluster continues from the data of other members";
-            Throwable cause = FailStop.OutvotedException.superseded(message, suspension.index(), reports.that(chosen));
+            Throwable cause = FailStop.DivergedFromMajorityException.superseded(
+                    message, suspension.index(), reports.that(chosen));
             // Stopping writes to the disk, which the scheduler must not wait for.
             return CompletableFuture.runAsync(
                     () -> failStop.stop(message, cause), task -> DaemonThreads.start("superseded", task));

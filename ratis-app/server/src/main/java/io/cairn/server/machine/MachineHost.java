@@ -91,7 +91,7 @@ public final class MachineHost implements AutoCloseable {
     private final CodeCache queryCode = new CodeCache(commandCode);
     private final MachineJournal journal;
     private final MachineRecovery recovery;
-    private final Supervisor supervisor;
+    private final MachineSupervisor supervisor;
     private final Activation activation;
     private final Deployment deployment;
     private final DivergenceResolver divergenceResolver;
@@ -127,7 +127,7 @@ public final class MachineHost implements AutoCloseable {
         services.push(blocking::shutdownNow);
         journal = resources.push(new MachineJournal(options.dataDirectory()));
         recovery = new MachineRecovery(replicated, journal, results, blocking);
-        var context = new Supervisor.Context(
+        var context = new MachineSupervisor.Context(
                 own,
                 commandCode,
                 journal,
@@ -135,7 +135,7 @@ public final class MachineHost implements AutoCloseable {
                 recovery::reports,
                 new VoterProgress(recovery::isVoter, recovery::reportsUntil),
                 failStop);
-        supervisor = resources.push(new Supervisor(context, MachineWorker.Limits.DEFAULT, Clock.SYSTEM));
+        supervisor = resources.push(new MachineSupervisor(context, MachineWorker.Limits.DEFAULT, Clock.SYSTEM));
         store.drive(supervisor);
         replicated.consensus().register(new MatchCheck());
         activation = new Activation(options.peer(), own, store, features::query, replicated);

@@ -60,8 +60,8 @@ public final class MachineJournal implements AutoCloseable {
     }
 
     private final Path directory;
-    private final RecordFile progress;
-    private final RecordFile effects;
+    private final SlotFile progress;
+    private final SlotFile effects;
     private final ConcurrentNavigableMap<Long, String> skipped = new ConcurrentSkipListMap<>();
     private volatile Stall stall = Stall.NONE;
     private volatile long passed;
@@ -72,8 +72,8 @@ public final class MachineJournal implements AutoCloseable {
     public MachineJournal(Path dataDirectory) throws IOException {
         directory = dataDirectory.resolve(DataDirectory.MACHINE);
         readStalls();
-        progress = new RecordFile(directory.resolve("progress"), 3);
-        effects = new RecordFile(effectsFile(), 2);
+        progress = new SlotFile(directory.resolve("progress"), 3);
+        effects = new SlotFile(effectsFile(), 2);
         long[] stored = progress.read(0);
         passed = stored[0];
         begun = stored[1];

@@ -71,7 +71,7 @@ final class MachineMessages {
         if (suspension != null) {
             status.setSuspension(suspension(suspension, view.machine().reason()));
         }
-        MachineRows.DroppedTimers dropped = view.machine().dropped();
+        MachineRows.FailedTimers dropped = view.machine().dropped();
         if (dropped.count() > 0) {
             status.setDroppedTimer(DroppedTimer.newBuilder()
                     .setId(toWire(dropped.id()))

@@ -120,7 +120,7 @@ final class MachineRecovery {
         if (suspension != null) {
             health.setSuspensionAgeMs(Math.max(0, nowMillis - suspension.timeMillis()));
         }
-        MachineRows.DroppedTimers dropped = view.machine().dropped();
+        MachineRows.FailedTimers dropped = view.machine().dropped();
         boolean ofActiveCode = state.kept().isEmpty()
                 || dropped.timeMillis() > state.kept().get(0).timeMillis();
         if (view.versions().hasV11() ? health.getFailedTimers() > 0 : dropped.count() > 0 && ofActiveCode) {

@@ -1,6 +1,6 @@
 /**
  * Hosts the application's state machine. This package loads and activates its code, serves commands and queries, and
- * handles calls that stall or diverge between peers. Start with {@code MachineHost}. {@code Supervisor} runs the calls,
+ * handles calls that stall or diverge between peers. Start with {@code MachineHost}. {@code MachineSupervisor} runs the calls,
  * and {@code Deployment} puts new code into the Raft log.
  *
  * <h2>Apply timeouts are resolved out of band</h2>
@@ -21,7 +21,7 @@
  *
  * <ul>
  *   <li>A command of an application stops every peer. Guarded by {@code Submissions}, {@code CommandTransaction} and
- *       {@code Supervisor}. Tested by {@code PoisonIT}, {@code StateMachineTest} and {@code SupervisorTest}.
+ *       {@code MachineSupervisor}. Tested by {@code PoisonIT}, {@code StateMachineTest} and {@code MachineSupervisorTest}.
  * </ul>
  */
 @NullMarked

@@ -67,7 +67,7 @@ public final class Failures {
         }
         if (cause instanceof FaultException fault) {
             failStop.accept(fault);
-            if (fault.isDamage()) {
+            if (fault.isCorruption()) {
                 return Status.UNKNOWN
                         .withDescription("cairn: this peer's store is corrupt; run cairn doctor")
                         .asRuntimeException();

@@ -26,7 +26,7 @@ public final class SpaceMaintenance implements AutoCloseable {
 
     private final ReplicatedStore replicated;
     private final LiveSize size;
-    private final GarbageCollector garbage;
+    private final CompactedRowCollector garbage;
     private final Defragmenter defragmenter;
     private final Reclaimer reclaimer;
     private final Quota quota;
@@ -48,7 +48,7 @@ public final class SpaceMaintenance implements AutoCloseable {
         Store store = replicated.store();
         Replica replica = replicated.consensus().replica();
         size = new LiveSize(store);
-        garbage = new GarbageCollector(
+        garbage = new CompactedRowCollector(
                 store, watched, failStop, replicated.consensus().backgroundScheduler("garbage-collector"));
         defragmenter = new Defragmenter(store, proposals, failStop);
         reclaimer = new Reclaimer(replicated, defragmenter);

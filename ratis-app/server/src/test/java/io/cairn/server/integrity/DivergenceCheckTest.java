@@ -125,7 +125,7 @@ class DivergenceCheckTest {
         }
 
         Set<Long> divergedFrom() {
-            return ((FailStop.OutvotedException)
+            return ((FailStop.DivergedFromMajorityException)
                             stopped.orTimeout(30, TimeUnit.SECONDS).join())
                     .majority();
         }

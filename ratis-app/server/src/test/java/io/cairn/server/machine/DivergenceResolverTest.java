@@ -39,7 +39,7 @@ class DivergenceResolverTest {
                     steps.add(command);
                     return CompletableFuture.completedFuture(new Outcome.Published(1));
                 },
-                (what, cause) -> steps.add(((FailStop.OutvotedException) cause).majority()),
+                (what, cause) -> steps.add(((FailStop.DivergedFromMajorityException) cause).majority()),
                 restartsItself,
                 time);
     }

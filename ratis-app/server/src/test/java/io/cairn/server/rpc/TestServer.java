@@ -18,7 +18,7 @@ import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.consensus.transport.EventLoops;
-import io.cairn.consensus.version.Finalizer;
+import io.cairn.consensus.version.UpgradeFinalizer;
 import io.cairn.protocol.FeaturesResponse;
 import io.cairn.server.admin.AdminService;
 import io.cairn.server.admin.ArchiveProgress;
@@ -161,7 +161,7 @@ public final class TestServer implements AutoCloseable {
                         new ArchiveProgress(report -> {}, Clock.SYSTEM),
                         peer,
                         members,
-                        new Finalizer(
+                        new UpgradeFinalizer(
                                 () -> CompletableFuture.completedFuture(peer.cluster()),
                                 () -> CompletableFuture.completedFuture(new MemberFeatures.Responses(
                                         List.of(), Map.of(FakePeer.MEMBER, FeaturesResponse.getDefaultInstance()))),

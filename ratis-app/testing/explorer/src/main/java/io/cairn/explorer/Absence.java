@@ -20,7 +20,7 @@ enum Absence {
     /** Like {@link #ISOLATE}, but the peer then crashes, so that it never proposes those writes again. */
     ISOLATE_CRASH;
 
-    void begin(Draft draft, String peer) {
+    void begin(ScenarioBuilder draft, String peer) {
         switch (this) {
             case STOP -> draft.leave(peer, Verb.STOP, Verb.START);
             case CRASH -> draft.leave(peer, Verb.CRASH, Verb.START);
@@ -51,7 +51,7 @@ enum Absence {
      * Makes the peer the leader and isolates it. A leader has several entries in flight only if its links were slow
      * from the beginning of its term.
      */
-    private static void isolate(Draft draft, String peer) {
+    private static void isolate(ScenarioBuilder draft, String peer) {
         draft.requireMajority();
         draft.require(draft.isVoter(peer));
         draft.step(Verb.DELAY, peer).step(Verb.LEAD, peer).leave(peer, Verb.ISOLATE, Verb.HEAL_LATE);

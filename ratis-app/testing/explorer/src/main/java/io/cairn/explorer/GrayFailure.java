@@ -64,7 +64,7 @@ enum GrayFailure {
     }
 
     /** Adds the steps that give the peer this fault, and the steps that expose its effects. */
-    void begin(Draft draft, String peer, boolean leads) {
+    void begin(ScenarioBuilder draft, String peer, boolean leads) {
         draft.requireMajority();
         switch (this) {
             case CORRUPT_SEGMENTS -> corruptNeededSegment(draft, peer, leads);
@@ -81,7 +81,7 @@ enum GrayFailure {
      * Adds steps in which another voter misses the entries of several terms. Each term has a segment of its own, and
      * after a restart Ratis has only the last two in memory.
      */
-    private void corruptNeededSegment(Draft draft, String peer, boolean leads) {
+    private void corruptNeededSegment(ScenarioBuilder draft, String peer, boolean leads) {
         String laggard = draft.presentVoterBut(peer);
         draft.step(Verb.CUT, laggard).step(Verb.ELECT).step(Verb.ELECT);
         draft.step(Verb.CRASH, peer).step(Verb.START, peer).step(Verb.SERVE, peer);
@@ -89,7 +89,7 @@ enum GrayFailure {
         draft.step(Verb.HEAL, laggard);
     }
 
-    private static Draft lead(Draft draft, String peer, boolean leads) {
+    private static ScenarioBuilder lead(ScenarioBuilder draft, String peer, boolean leads) {
         return leads ? draft.step(Verb.LEAD, peer) : draft;
     }
 }

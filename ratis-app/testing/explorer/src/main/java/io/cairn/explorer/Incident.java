@@ -48,7 +48,7 @@ enum Incident {
     /** All peers lose power during the fsync of the same write, and their disks keep only some of its sectors. */
     POWER_LOSS;
 
-    void happen(Draft draft) {
+    void happen(ScenarioBuilder draft) {
         draft.requireMajority();
         switch (this) {
             case PURGE -> draft.step(Verb.ELECT).step(Verb.SNAPSHOT);
@@ -72,7 +72,7 @@ enum Incident {
         }
     }
 
-    private void interruptReplacement(Draft draft) {
+    private void interruptReplacement(ScenarioBuilder draft) {
         String old = draft.presentVoter();
         String learner = draft.learner();
         String leader = draft.presentVoterBut(old);
@@ -102,7 +102,7 @@ enum Incident {
         }
     }
 
-    private static void interruptTakeover(Draft draft) {
+    private static void interruptTakeover(ScenarioBuilder draft) {
         String spare = draft.learner();
         String leader = draft.presentVoter();
         draft.step(Verb.LEAD, leader).step(Verb.INTERRUPT_FINAL, draft.presentVoterBut(leader));
@@ -110,7 +110,7 @@ enum Incident {
         draft.crashWhileCut(leader);
     }
 
-    private static void outage(Draft draft) {
+    private static void outage(ScenarioBuilder draft) {
         String first = draft.presentVoter();
         List<String> present = draft.present();
         present.forEach(peer -> draft.step(Verb.CRASH, peer));

@@ -15,9 +15,9 @@ final class Scenarios {
     private static final int DRAWN_PARTS_MIN = 4;
     private static final int DRAWN_PARTS_MAX = 7;
 
-    private record Part(String name, Consumer<Draft> write) {}
+    private record Part(String name, Consumer<ScenarioBuilder> write) {}
 
-    private static final List<Part> ABSENCES = absences("", Draft::presentVoter);
+    private static final List<Part> ABSENCES = absences("", ScenarioBuilder::presentVoter);
     private static final List<Part> LEARNER_ABSENCES = absences("learner-", Scenarios::learnerInSync);
     private static final List<Part> INCIDENTS = Stream.of(Incident.values())
             .map(incident -> new Part(Step.word(incident), incident::happen))
@@ -28,7 +28,7 @@ final class Scenarios {
     private static final List<Part> LAGGARD = List.of(ABSENCES.get(Absence.CUT_LATE.ordinal()));
 
     private static final List<Part> PURGE = List.of(INCIDENTS.get(Incident.PURGE.ordinal()));
-    private static final List<Part> RETURN = List.of(new Part("return", Draft::bringBack));
+    private static final List<Part> RETURN = List.of(new Part("return", ScenarioBuilder::bringBack));
 
     private static final List<Part> FAULTS =
             Stream.of(GrayFailure.values()).flatMap(Scenarios::inEachRole).toList();
@@ -65,18 +65,18 @@ final class Scenarios {
                 new Part(name + "learner", draft -> fault.begin(draft, learnerInSync(draft), false)));
     }
 
-    private static void leadAbsent(Draft draft) {
+    private static void leadAbsent(ScenarioBuilder draft) {
         String peer = draft.absentMember();
         draft.require(draft.isVoter(peer));
         draft.step(Verb.LEAD, peer);
     }
 
     /** Crashes an absent peer. The crash ends a lasting fault, for example in the middle of a transfer. */
-    private static void crashAbsent(Draft draft) {
+    private static void crashAbsent(ScenarioBuilder draft) {
         draft.leave(draft.absentMember(), Verb.CRASH, Verb.START);
     }
 
-    private static List<Part> absences(String prefix, Function<Draft, String> peer) {
+    private static List<Part> absences(String prefix, Function<ScenarioBuilder, String> peer) {
         return Stream.of(Absence.values())
                 .map(absence -> new Part(prefix + Step.word(absence), draft -> absence.begin(draft, peer.apply(draft))))
                 .toList();
@@ -86,7 +86,7 @@ final class Scenarios {
      * Picks a learner after writing enough entries that it can be promoted. A learner that has only just left can be
      * promoted if it has nine tenths of the Raft log.
      */
-    private static String learnerInSync(Draft draft) {
+    private static String learnerInSync(ScenarioBuilder draft) {
         return draft.step(Verb.WRITE).learner();
     }
 
@@ -148,7 +148,7 @@ final class Scenarios {
     static Scenario drawn(long seed) {
         Random random = new Random(new SplittableRandom(seed).nextLong());
         List<List<Part>> kinds =
-                List.of(absences("", Draft::presentMember), FAULTS, INCIDENTS, INCIDENTS, PURGE, RETURN);
+                List.of(absences("", ScenarioBuilder::presentMember), FAULTS, INCIDENTS, INCIDENTS, PURGE, RETURN);
         int voters = random.nextInt(3, 6);
         int length = random.nextInt(DRAWN_PARTS_MIN, DRAWN_PARTS_MAX + 1);
         while (true) {
@@ -166,7 +166,7 @@ final class Scenarios {
 
     private static Optional<Scenario> compose(
             String prefix, int voters, List<Part> parts, boolean leaderCrashesFirst, IntUnaryOperator choice) {
-        Draft draft = new Draft(voters, choice);
+        ScenarioBuilder draft = new ScenarioBuilder(voters, choice);
         StringBuilder name = new StringBuilder(prefix + voters);
         for (Part part : parts) {
             part.write().accept(draft);

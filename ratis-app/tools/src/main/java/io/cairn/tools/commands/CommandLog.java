@@ -123,7 +123,7 @@ public final class CommandLog {
     public static List<LoggedCommand> ofDirectory(Path path, int limit, Consumer<String> damaged) throws IOException {
         CommandLog log = new CommandLog(limit);
         try (SurvivingDirectory directory = SurvivingDirectory.open(path)) {
-            RaftLogContents.RaftLogDamage damage =
+            RaftLogContents.RaftLogCorruption damage =
                     directory.raftLog().read(0, log.new Collector()).damage();
             if (damage != null && !damage.torn()) {
                 damaged.accept("the Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);

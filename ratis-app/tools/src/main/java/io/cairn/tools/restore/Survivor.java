@@ -3,7 +3,7 @@ package io.cairn.tools.restore;
 import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
@@ -76,7 +76,7 @@ record Survivor(
 
     /** Whether the peer may have acknowledged entries that its Raft log no longer has. */
     boolean hasLostRaftLog() {
-        RaftLogDamage damage = raftLog.damage();
+        RaftLogCorruption damage = raftLog.damage();
         return damage != null && !damage.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);
     }
 

@@ -7,7 +7,7 @@ import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
@@ -128,7 +128,7 @@ final class SurvivorReader {
         return found;
     }
 
-    private void damage(@Nullable RaftLogDamage damage) {
+    private void damage(@Nullable RaftLogCorruption damage) {
         if (damage != null && !damage.torn()) {
             problems.add("its Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);
         }

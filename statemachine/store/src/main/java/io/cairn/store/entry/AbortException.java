@@ -5,7 +5,7 @@ import io.cairn.store.command.Outcome;
 import java.util.function.LongFunction;
 
 /**
- * Rolls back a command like a {@link CommandRefusedException}, but with an outcome that the client's session remembers.
+ * Rolls back a command like a {@link CommandRejectedException}, but with an outcome that the client's session remembers.
  */
 public final class AbortException extends RuntimeException {
     private static final long serialVersionUID = 1L;

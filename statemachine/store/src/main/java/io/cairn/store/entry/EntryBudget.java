@@ -64,11 +64,11 @@ public final class EntryBudget {
     /**
      * Charges bytes to the budget. Call before retaining memory until the end of the entry.
      *
-     * @throws CommandRefusedException if too little is left
+     * @throws CommandRejectedException if too little is left
      */
     public void take(long more) {
         if (bytes + more > limit.bytes()) {
-            throw new CommandRefusedException(
+            throw new CommandRejectedException(
                     bytes + more - bytesBefore > limit.bytes() ? Reason.TOO_LARGE : Reason.ENTRY_FULL);
         }
         chargeUser(more);
@@ -79,7 +79,7 @@ public final class EntryBudget {
      * Charges the user for a key that a comparison or a filter has examined. Examining a key takes no memory, but it
      * delays all later commands.
      *
-     * @throws CommandRefusedException if the user's share is used up
+     * @throws CommandRejectedException if the user's share is used up
      */
     public void examined() {
         chargeUser(EXAMINED_KEY_BYTES);
@@ -91,7 +91,7 @@ public final class EntryBudget {
         }
         long charged = byUser.getOrDefault(tenant, 0L) + more;
         if (charged > limit.sharedBytes()) {
-            throw new CommandRefusedException(
+            throw new CommandRejectedException(
                     charged - userBytesBefore > limit.sharedBytes() ? Reason.TOO_LARGE : Reason.ENTRY_FULL);
         }
         byUser.put(tenant, charged);

@@ -9,14 +9,14 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.State;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.model.KeyValue;
 import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Reads, writes and compacts keys as etcd does. An operation that is rejected throws a {@link CommandRefusedException}.
+ * Reads, writes and compacts keys as etcd does. An operation that is rejected throws a {@link CommandRejectedException}.
  */
 public record KvRules(Overlay state, EntryBudget budget) {
     /** Overhead of a {@link KeyValue}, excluding key and value. */
@@ -28,11 +28,11 @@ public record KvRules(Overlay state, EntryBudget budget) {
 
     public Outcome put(Put put) {
         if (put.lease() != 0 && state.leases().get(put.lease()) == null) {
-            throw new CommandRefusedException(Reason.LEASE_NOT_FOUND);
+            throw new CommandRejectedException(Reason.LEASE_NOT_FOUND);
         }
         KeyValue previous = state.current(put.key(), put.prevKv() || put.ignoreValue());
         if (previous == null && (put.ignoreValue() || put.ignoreLease())) {
-            throw new CommandRefusedException(Reason.KEY_NOT_FOUND);
+            throw new CommandRejectedException(Reason.KEY_NOT_FOUND);
         }
         Bytes value = put.value();
         if (previous != null && put.ignoreValue()) {
@@ -81,10 +81,10 @@ public record KvRules(Overlay state, EntryBudget budget) {
 
     public Outcome compact(Compact compact) {
         if (compact.revision() <= state.compactedRevision()) {
-            throw new CommandRefusedException(Reason.COMPACTED);
+            throw new CommandRejectedException(Reason.COMPACTED);
         }
         if (compact.revision() > state.revision()) {
-            throw new CommandRefusedException(Reason.FUTURE_REVISION);
+            throw new CommandRejectedException(Reason.FUTURE_REVISION);
         }
         state.compact(compact.revision());
         return new Outcome.Compacted(state.revision());

@@ -8,20 +8,20 @@ import io.cairn.store.command.Command.LeaseRevoke;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.engine.Overlay;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Lease;
 
 /**
- * Grants, revokes and expires leases. A command that is rejected throws a {@link CommandRefusedException}.
+ * Grants, revokes and expires leases. A command that is rejected throws a {@link CommandRejectedException}.
  *
  * @param entryId the term and index of the entry that is being applied
  */
 public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
     public Outcome grant(LeaseGrant grant, Tenant tenant) {
         if (state.leases().get(grant.id()) != null) {
-            throw new CommandRefusedException(Reason.LEASE_EXISTS);
+            throw new CommandRejectedException(Reason.LEASE_EXISTS);
         }
         Lease lease = new Lease(grant.id(), grant.ttlSeconds(), entryId.index());
         state.leases().add(lease);
@@ -39,11 +39,11 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
      */
     public Outcome expire(LeaseExpire expire) {
         if (expire.term() != entryId.term()) {
-            throw new CommandRefusedException(Reason.OLD_TERM);
+            throw new CommandRejectedException(Reason.OLD_TERM);
         }
         Lease lease = lease(expire.id());
         if (lease.granted() != expire.granted()) {
-            throw new CommandRefusedException(Reason.LEASE_NOT_FOUND);
+            throw new CommandRejectedException(Reason.LEASE_NOT_FOUND);
         }
         return revoke(lease);
     }
@@ -51,7 +51,7 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
     private Lease lease(long id) {
         Lease lease = state.leases().get(id);
         if (lease == null) {
-            throw new CommandRefusedException(Reason.LEASE_NOT_FOUND);
+            throw new CommandRejectedException(Reason.LEASE_NOT_FOUND);
         }
         return lease;
     }

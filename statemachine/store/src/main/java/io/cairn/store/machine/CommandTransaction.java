@@ -7,7 +7,7 @@ import io.cairn.statemachine.Transaction;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.logs.LogRules;
@@ -38,7 +38,7 @@ public final class CommandTransaction implements Transaction {
      * The context that all commands of an entry share.
      *
      * @param budget a callback that is charged with the heap bytes that a change is about to use. It may throw a
-     *     {@link CommandRefusedException}
+     *     {@link CommandRejectedException}
      */
     public record Context(Overlay state, LogRules logs, MachineTimers timers, long nowMillis, LongConsumer budget) {}
 

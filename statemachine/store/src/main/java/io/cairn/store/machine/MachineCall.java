@@ -5,7 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.entry.AbortException;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.model.FaultException;
 import java.util.Objects;
 import java.util.function.BiConsumer;
@@ -26,7 +26,7 @@ final class MachineCall {
     /** Bounds the search through an exception's causes, which can form a cycle. */
     private static final int CAUSES_MAX = 32;
 
-    private @Nullable CommandRefusedException rejection;
+    private @Nullable CommandRejectedException rejection;
     private @Nullable FaultException fault;
     /** The exception that the state machine's scan visitor threw, which propagates through the store's code. */
     private @Nullable RuntimeException visitorFailure;
@@ -45,7 +45,7 @@ final class MachineCall {
      * Calls the state machine and returns its result.
      *
      * @throws AbortException if the state machine threw
-     * @throws CommandRefusedException if the state machine exceeded the entry's memory budget
+     * @throws CommandRejectedException if the state machine exceeded the entry's memory budget
      * @throws FaultException if the store or the JVM failed, which other peers may not see
      */
     Bytes run(EntryAttempt.Call call, Supplier<Bytes> machine) {
@@ -111,7 +111,7 @@ final class MachineCall {
         }
         try {
             return attempt.read(step);
-        } catch (CommandRefusedException rejected) {
+        } catch (CommandRejectedException rejected) {
             rejection = rejected;
             throw rejected;
         } catch (FaultException failure) {

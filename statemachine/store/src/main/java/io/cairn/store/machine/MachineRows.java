@@ -34,8 +34,8 @@ public record MachineRows(RowTable table) {
     private static final Bytes DROPPED = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("dropped"));
 
     /** The total number of timers that have failed in this cluster, and the details of the last failure. */
-    public record DroppedTimers(long count, Bytes id, long timeMillis, String failure) {
-        public static final DroppedTimers NONE = new DroppedTimers(0, Bytes.EMPTY, 0, "");
+    public record FailedTimers(long count, Bytes id, long timeMillis, String failure) {
+        public static final FailedTimers NONE = new FailedTimers(0, Bytes.EMPTY, 0, "");
     }
 
     public MachineState state() {
@@ -70,11 +70,11 @@ public record MachineRows(RowTable table) {
                 new Suspension.Copy(0, 0, 0));
     }
 
-    public DroppedTimers dropped() {
+    public FailedTimers dropped() {
         return read(
                 DROPPED,
-                in -> new DroppedTimers(in.readVarint(), in.readBytes(), in.readVarint(), in.readText()),
-                DroppedTimers.NONE);
+                in -> new FailedTimers(in.readVarint(), in.readBytes(), in.readVarint(), in.readText()),
+                FailedTimers.NONE);
     }
 
     /** Returns the state machine's own keys. */
@@ -130,7 +130,7 @@ public record MachineRows(RowTable table) {
                         .toArray());
     }
 
-    static void put(TableOverlay table, DroppedTimers dropped) {
+    static void put(TableOverlay table, FailedTimers dropped) {
         ByteWriter out = new ByteWriter().writeVarint(dropped.count()).writeBytes(dropped.id());
         table.put(
                 DROPPED,

@@ -13,7 +13,7 @@ import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.StoreMetadata;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.MachineState.Source;
@@ -87,7 +87,7 @@ public final class MachineRules {
     /**
      * Applies a control command.
      *
-     * @throws CommandRefusedException if the state has changed so that the command no longer applies
+     * @throws CommandRejectedException if the state has changed so that the command no longer applies
      */
     public void run(MachineControl command, EntryBudget budget) {
         if (command instanceof StoreCode store) {
@@ -158,7 +158,7 @@ public final class MachineRules {
 
     private static void require(boolean fits) {
         if (!fits) {
-            throw new CommandRefusedException(Reason.MACHINE_CHANGED);
+            throw new CommandRejectedException(Reason.MACHINE_CHANGED);
         }
     }
 

@@ -5,7 +5,7 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Outcome;
-import io.cairn.store.entry.CommandRefusedException;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.machine.EntryAttempt.Call;
 import io.cairn.store.model.MachineFailure;
@@ -70,7 +70,7 @@ public final class MachineRunner {
     public Outcome apply(Submit command, Origin origin) {
         Outcome.Reason obstacle = rules.obstacle();
         if (obstacle != null) {
-            throw new CommandRefusedException(obstacle);
+            throw new CommandRejectedException(obstacle);
         }
         Outcome first = keys.firstOutcome(origin.user(), command, entry.state().revision());
         return first != null
@@ -91,7 +91,7 @@ public final class MachineRunner {
                 ? MachineFailure.describe(failed.cause())
                 : "it was refused as " + ((Outcome.Rejected) outcome).reason();
         long count = new MachineRows(table).dropped().count() + 1;
-        MachineRows.put(table, new MachineRows.DroppedTimers(count, timer, entry.nowMillis(), failure));
+        MachineRows.put(table, new MachineRows.FailedTimers(count, timer, entry.nowMillis(), failure));
         return failure;
     }
 
@@ -115,7 +115,7 @@ public final class MachineRunner {
             // Replacing or deleting the state machine's own data needs no space, since it has no history.
             long freed = call.kind() == Call.Kind.TIMER ? Timers.sizeOf(call.subject()) : 0;
             if (!origin.mayGrow() && (transaction.putsSharedKey() || changes.growth() > freed)) {
-                throw new CommandRefusedException(Outcome.Reason.NO_SPACE);
+                throw new CommandRejectedException(Outcome.Reason.NO_SPACE);
             }
             transaction.commit();
             effects.returned(result, changes, transaction, origin.inTransaction());

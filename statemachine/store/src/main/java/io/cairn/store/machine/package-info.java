@@ -6,7 +6,7 @@
  *
  * <ul>
  *   <li>New code changes the result of an old command. Guarded by {@code MachineRules} and {@code MachineJournal}.
- *       Tested by {@code KeptCodeIT}, {@code SupervisorTest} and {@code PoisonIT}.
+ *       Tested by {@code KeptCodeIT}, {@code MachineSupervisorTest} and {@code PoisonIT}.
  * </ul>
  */
 @NullMarked

@@ -31,7 +31,7 @@ public final class FaultException extends RuntimeException {
     }
 
     /** Returns whether the cause is the store's files or the underlying disk. */
-    public boolean isDamage() {
+    public boolean isCorruption() {
         return corrupt;
     }
 }

@@ -398,7 +398,7 @@ class MachineRunnerTest {
 
         try (View view = fixture.store.view()) {
             assertEquals(
-                    new MachineRows.DroppedTimers(1, A, 2000, "no, at Shop.onTimer(Shop.java:17)"),
+                    new MachineRows.FailedTimers(1, A, 2000, "no, at Shop.onTimer(Shop.java:17)"),
                     view.machine().dropped());
         }
     }

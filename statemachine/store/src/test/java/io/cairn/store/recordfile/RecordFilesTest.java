@@ -110,7 +110,7 @@ class RecordFilesTest {
 
     private static void assertCorrupt(Executable action) {
         FaultException found = assertThrows(FaultException.class, action);
-        assertTrue(found.isDamage(), found.getMessage());
+        assertTrue(found.isCorruption(), found.getMessage());
     }
 
     @Test

@@ -243,6 +243,6 @@ class BlobFilesTest {
 
     private static void assertCorrupt(Executable verification) {
         FaultException found = assertThrows(FaultException.class, verification);
-        assertTrue(found.isDamage(), found.getMessage());
+        assertTrue(found.isCorruption(), found.getMessage());
     }
 }

@@ -81,6 +81,6 @@ class LiveFilesTest {
     private void assertCorrupt(String reason) {
         FaultException found =
                 assertThrows(FaultException.class, () -> peer.store.writeCheckpoint(directory.resolve("checkpoint")));
-        assertTrue(found.isDamage() && found.getMessage().contains(reason), found.getMessage());
+        assertTrue(found.isCorruption() && found.getMessage().contains(reason), found.getMessage());
     }
 }

@@ -22,7 +22,7 @@ class RocksFailuresTest {
         Files.writeString(current, Files.readString(current).replace("MANIFEST-0", "MANIFEST-2"));
         FaultException fault =
                 assertThrows(FaultException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));
-        assertTrue(fault.isDamage());
+        assertTrue(fault.isCorruption());
     }
 
     @Test
@@ -31,7 +31,7 @@ class RocksFailuresTest {
         Files.delete(directory.resolve("CURRENT"));
         FaultException fault =
                 assertThrows(FaultException.class, () -> Database.open(directory, StoreOptions.DEFAULTS, false));
-        assertTrue(fault.isDamage());
+        assertTrue(fault.isCorruption());
     }
 
     @Test

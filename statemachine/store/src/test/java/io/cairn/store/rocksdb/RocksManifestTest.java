@@ -124,6 +124,6 @@ class RocksManifestTest {
 
     private static void assertCorrupt(Executable verification) {
         FaultException found = assertThrows(FaultException.class, verification);
-        assertTrue(found.isDamage(), found.getMessage());
+        assertTrue(found.isCorruption(), found.getMessage());
     }
 }

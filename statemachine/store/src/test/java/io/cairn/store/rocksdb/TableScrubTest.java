@@ -59,7 +59,7 @@ class TableScrubTest {
                         peer.store.verify();
                         missed.add(table.getFileName() + " at " + at + " of " + good.length);
                     } catch (FaultException found) {
-                        assertTrue(found.isDamage(), found.getMessage());
+                        assertTrue(found.isCorruption(), found.getMessage());
                     }
                 }
                 Files.write(table, good);
@@ -84,7 +84,7 @@ class TableScrubTest {
 
             peer.store.tables().defragment();
             Files.delete(tables().get(tables().size() - 1));
-            assertTrue(assertThrows(FaultException.class, peer.store::verify).isDamage());
+            assertTrue(assertThrows(FaultException.class, peer.store::verify).isCorruption());
         }
     }
 }

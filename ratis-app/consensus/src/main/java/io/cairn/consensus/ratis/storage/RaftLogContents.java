@@ -22,7 +22,7 @@ public record RaftLogContents(
         EntryId last,
         NavigableMap<Long, Long> terms,
         long openBytes,
-        @Nullable RaftLogDamage damage) {
+        @Nullable RaftLogCorruption damage) {
     public RaftLogContents {
         terms = new TreeMap<>(terms);
     }
@@ -43,7 +43,7 @@ public record RaftLogContents(
      * @param torn whether a crash during a write or a truncation explains the corruption, so that the Raft log may be
      *     truncated here without losing an acknowledged entry
      */
-    public record RaftLogDamage(Path file, long offset, long index, String reason, boolean torn) {
+    public record RaftLogCorruption(Path file, long offset, long index, String reason, boolean torn) {
         @Override
         public String toString() {
             return file + " at byte " + offset + ", where entry " + index + " should be: " + reason;

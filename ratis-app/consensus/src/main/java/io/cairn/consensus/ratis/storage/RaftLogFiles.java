@@ -4,7 +4,7 @@ import io.cairn.common.DurableFiles;
 import io.cairn.consensus.SnapshotControl.RaftLogExtent;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.consensus.ratis.storage.SyncedIndexFile.Synced;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -128,7 +128,7 @@ public record RaftLogFiles(Path directory) {
      *
      * @param covered last index covered by this peer's state
      */
-    public void endPurge(long covered) throws IOException {
+    public void completePurge(long covered) throws IOException {
         List<Segment> all = segments(0);
         List<Segment> left = all.subList(0, purged(all, covered));
         if (left.isEmpty()) {
@@ -154,7 +154,7 @@ public record RaftLogFiles(Path directory) {
     }
 
     /** Truncates the Raft log just before a write or a truncation that a crash has interrupted. Durable on return. */
-    public void cut(RaftLogDamage tail) throws IOException {
+    public void cut(RaftLogCorruption tail) throws IOException {
         if (!tail.torn()) {
             throw new IllegalArgumentException("cannot truncate what may have been acknowledged: " + tail);
         }

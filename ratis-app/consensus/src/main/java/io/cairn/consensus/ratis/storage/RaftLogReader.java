@@ -3,7 +3,7 @@ package io.cairn.consensus.ratis.storage;
 import io.cairn.consensus.SnapshotControl.RaftLogExtent;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import io.cairn.consensus.ratis.storage.SyncedIndexFile.Synced;
 import io.cairn.store.command.BatchCodec.MalformedBatchException;
@@ -44,7 +44,7 @@ final class RaftLogReader {
     }
 
     RaftLogContents read(List<Segment> segments) throws IOException {
-        RaftLogDamage corruption = null;
+        RaftLogCorruption corruption = null;
         for (int i = 0; i < segments.size() && corruption == null; i++) {
             Segment segment = segments.get(i);
             Path file = files.file(segment);
@@ -52,7 +52,7 @@ final class RaftLogReader {
             if (first != 0 && begin != last.index() + 1) {
                 long next = last.index() + 1;
                 boolean torn = begin > next && wasBeingTruncated(next);
-                corruption = new RaftLogDamage(file, 0, next, "the Raft log continues at entry " + begin, torn);
+                corruption = new RaftLogCorruption(file, 0, next, "the Raft log continues at entry " + begin, torn);
             } else {
                 corruption = read(file, segment, i == segments.size() - 1);
             }
@@ -60,7 +60,7 @@ final class RaftLogReader {
         return new RaftLogContents(first, last, terms, openBytes, corruption);
     }
 
-    private @Nullable RaftLogDamage read(Path path, Segment segment, boolean newest) throws IOException {
+    private @Nullable RaftLogCorruption read(Path path, Segment segment, boolean newest) throws IOException {
         byte[] file = Files.readAllBytes(path);
         RaftLogExtent extent = segment.extent();
         long next = extent.firstIndex();
@@ -68,7 +68,7 @@ final class RaftLogReader {
         if (!Arrays.equals(file, 0, Math.min(at, file.length), HEADER, 0, at)) {
             // A new segment contains only zeros until its header is written.
             boolean begun = segment.open() && newest && TornTail.isZero(file, commonWithHeader(file), file.length);
-            return begun ? null : new RaftLogDamage(path, 0, next, "it has no header", false);
+            return begun ? null : new RaftLogCorruption(path, 0, next, "it has no header", false);
         }
         while (segment.open() ? !TornTail.isZero(file, at, file.length) : next <= extent.lastIndex()) {
             SegmentEntry frame = SegmentEntry.at(file, at);
@@ -79,7 +79,7 @@ final class RaftLogReader {
                                 && next > synced.indexUnlessAfter(last.term())
                                 && new TornTail(file, last.term(), next).at(at)
                         : at == file.length && next > extent.firstIndex() && wasBeingTruncated(next);
-                return new RaftLogDamage(path, at, next, defect == null ? "there is no entry" : defect, torn);
+                return new RaftLogCorruption(path, at, next, defect == null ? "there is no entry" : defect, torn);
             }
             EntryId entryId = new EntryId(frame.term(), next);
             record(entryId);

@@ -81,7 +81,7 @@
  *       {@code RaftLogDurabilityIT} and {@code OpenedStateTest}.
  *   <li>A corrupt Raft log is truncated silently. Guarded by {@code RaftLogReader} and {@code RaftSettings}. Tested by
  *       {@code RaftLogReaderTest}, {@code RaftSettingsTest} and {@code BadStartIT}.
- *   <li>A peer serves older state after a crash. Guarded by {@code CommitIndexFile} and {@code StartBarrier}. Tested by
+ *   <li>A peer serves older state after a crash. Guarded by {@code CommitIndexFile} and {@code StartupBarrier}. Tested by
  *       {@code CrashWithoutMajorityIT}.
  * </ul>
  */

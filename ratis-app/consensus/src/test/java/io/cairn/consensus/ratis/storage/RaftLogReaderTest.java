@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.raft.EntryConsumer;
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -48,8 +48,8 @@ class RaftLogReaderTest {
         return raftLog.files().read(0, null);
     }
 
-    private RaftLogDamage damage(String what) throws IOException {
-        RaftLogDamage damage = read().damage();
+    private RaftLogCorruption damage(String what) throws IOException {
+        RaftLogCorruption damage = read().damage();
         assertNotNull(damage, what);
         return damage;
     }
@@ -111,7 +111,7 @@ class RaftLogReaderTest {
             Arrays.fill(zeroed, begin + kept, end, (byte) 0);
             for (byte[] torn : List.of(zeroed, Arrays.copyOf(whole, begin + kept))) {
                 Files.write(open, torn);
-                RaftLogDamage tail = damage("kept " + kept);
+                RaftLogCorruption tail = damage("kept " + kept);
                 assertTrue(tail.torn(), "kept " + kept + " of " + lengthOfLast() + ": " + tail);
                 assertEquals(6, tail.index());
                 assertEquals(begin, tail.offset());
@@ -133,7 +133,7 @@ class RaftLogReaderTest {
                     byte[] changed = whole.clone();
                     changed[at] ^= (byte) change;
                     Files.write(file, changed);
-                    RaftLogDamage damage = damage(file.getFileName() + " byte " + at);
+                    RaftLogCorruption damage = damage(file.getFileName() + " byte " + at);
                     assertFalse(damage.torn(), damage::toString);
                     assertThrows(
                             IllegalArgumentException.class,

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogDamage;
+import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.file.Files;
@@ -91,7 +91,7 @@ class TornTailTest {
 
     private void assertAccepted(byte[] torn, String what) throws IOException {
         RaftLogContents contents = read(torn);
-        RaftLogDamage damage = contents.damage();
+        RaftLogCorruption damage = contents.damage();
         assertTrue(damage == null || damage.torn(), what + ": " + damage);
         assertTrue(contents.last().index() >= 1, what);
     }
@@ -125,7 +125,7 @@ class TornTailTest {
     @Test
     void shouldCutTheIntactEntriesAfterAHoleToo() throws IOException {
         write(0, noise(40), noise(20_000), noise(40));
-        RaftLogDamage damage = read(without(sector -> sector / 8 == 2)).damage();
+        RaftLogCorruption damage = read(without(sector -> sector / 8 == 2)).damage();
         assertNotNull(damage);
 
         raftLog.files().cut(damage);
@@ -142,7 +142,7 @@ class TornTailTest {
         for (int subset = 1; subset < 1 << sectors(); subset++) {
             int lost = subset;
             RaftLogContents contents = read(without(sector -> (lost >> sector & 1) == 1));
-            RaftLogDamage damage = contents.damage();
+            RaftLogCorruption damage = contents.damage();
             // A log that just ends early is refused when it is compared with the synced index.
             assertTrue(damage == null ? contents.last().index() < 4 : !damage.torn(), "subset " + subset);
         }
@@ -179,7 +179,7 @@ class TornTailTest {
     }
 
     private void assertRefused(byte[] damaged, String what) throws IOException {
-        RaftLogDamage damage = read(damaged).damage();
+        RaftLogCorruption damage = read(damaged).damage();
         assertNotNull(damage, what);
         assertFalse(damage.torn(), what);
     }

@@ -22,7 +22,7 @@ final class BrowserFile implements HttpHandler {
     private static final List<String> SCRIPTS = List.of(
             "page.js",
             "cluster.js",
-            "judgement.js",
+            "health.js",
             "trends.js",
             "raftlogs.js",
             "keys.js",

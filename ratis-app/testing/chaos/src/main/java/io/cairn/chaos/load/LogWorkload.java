@@ -71,7 +71,7 @@ public final class LogWorkload {
                 new GuardedAppender(anywhere(), kept),
                 new LogAppender(anywhere(), trimmed, numbers()),
                 new LogTrimmer(anywhere(), trimmed, numbers()),
-                new Commander(anywhere(), journal, numbers())));
+                new CommandSubmitter(anywhere(), journal, numbers())));
         for (int peer = 0; peer < cluster.peers().size(); peer++) {
             actors.add(new Pipeliner(cluster, peer, journal, recorder));
             actors.add(new EndReader(at(peer), journal));
@@ -160,7 +160,7 @@ public final class LogWorkload {
      */
     private void awaitTimers() {
         LogCaller caller = anywhere();
-        try (Commander last = new Commander(caller, journal, numbers())) {
+        try (CommandSubmitter last = new CommandSubmitter(caller, journal, numbers())) {
             Await.until(
                     "the last timer is scheduled",
                     TIMEOUT,

@@ -19,7 +19,7 @@ public final class Mutants {
             ReadWithoutQuorum.MUTANT,
             ReplyBeforeCommit.MUTANT,
             UnsafeFlush.MUTANT,
-            AppliedIndexApart.MUTANT,
+            AppliedIndexLags.MUTANT,
             DedupeTableNotSaved.MUTANT,
             LeasesNeverEnd.MUTANT,
             WatchNotResynced.MUTANT,

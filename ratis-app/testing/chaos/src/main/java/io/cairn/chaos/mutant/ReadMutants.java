@@ -63,7 +63,7 @@ final class ReadMutants {
                 "a peer opens its client port before it has caught up",
                 true,
                 List.of(MethodChange.instead(
-                        "io.cairn.consensus.recovery.StartBarrier", "await", types -> FixedValue.value(true))));
+                        "io.cairn.consensus.recovery.StartupBarrier", "await", types -> FixedValue.value(true))));
 
         private ServesTooEarly() {}
     }

@@ -1,7 +1,7 @@
 // The Cluster view. It polls the peer once per second while it is visible.
 
 import { byId, bytes, duration, element, fill, number, plural, setText, span } from "./elements.js";
-import { findings, leaderOf, nameOf, verdict, effectOfFailure } from "./judgement.js";
+import { findings, leaderOf, nameOf, verdict, effectOfFailure } from "./health.js";
 import { showRaftLogs } from "./raftlogs.js";
 import { Trend } from "./trends.js";
 

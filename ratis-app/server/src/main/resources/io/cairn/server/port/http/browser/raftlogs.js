@@ -1,7 +1,7 @@
 // Each peer's Raft log as a bar. All bars have the same scale, so a peer that lags has a shorter one.
 
 import { byId, element, fill, number, setText } from "./elements.js";
-import { nameOf } from "./judgement.js";
+import { nameOf } from "./health.js";
 
 /** The fraction of a bar that represents the entries that every peer has purged, regardless of their number. */
 const PURGED_SHARE = 0.15;

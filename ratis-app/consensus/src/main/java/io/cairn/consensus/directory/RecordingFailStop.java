@@ -2,7 +2,7 @@ package io.cairn.consensus.directory;
 
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.FailStop.DivergedException;
-import io.cairn.consensus.FailStop.OutvotedException;
+import io.cairn.consensus.FailStop.DivergedFromMajorityException;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.FailStop.RepairableException;
 import io.cairn.store.model.FaultException;
@@ -11,8 +11,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Records why the peer stopped, so that the next startup can act on it immediately. */
-public record StopReason(DataDirectory directory, FailStop failStop) implements FailStop {
-    private static final Logger LOG = LoggerFactory.getLogger(StopReason.class);
+public record RecordingFailStop(DataDirectory directory, FailStop failStop) implements FailStop {
+    private static final Logger LOG = LoggerFactory.getLogger(RecordingFailStop.class);
 
     @Override
     public void stop(String what, Throwable cause) {
@@ -21,11 +21,11 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
         } catch (IOException e) {
             LOG.warn("cannot record why this peer stops", e);
         }
-        if (!(cause instanceof OutvotedException) && !isCorruption(cause)) {
+        if (!(cause instanceof DivergedFromMajorityException) && !isCorruption(cause)) {
             failStop.stop(what, cause);
             return;
         }
-        if (cause instanceof OutvotedException diverged && diverged.isSuperseded()) {
+        if (cause instanceof DivergedFromMajorityException diverged && diverged.isSuperseded()) {
             failStop.stop(what + "; the next startup fetches their data", new RepairableException(cause));
             return;
         }
@@ -42,7 +42,7 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
             directory.removed();
         } else if (cause instanceof DivergedException) {
             directory.diverged(what);
-        } else if (cause instanceof OutvotedException diverged) {
+        } else if (cause instanceof DivergedFromMajorityException diverged) {
             directory.markDiverged(
                     new DivergenceMarker(diverged.index(), diverged.majority(), diverged.isSuperseded()));
         } else if (isCorruption(cause)) {
@@ -52,7 +52,7 @@ public record StopReason(DataDirectory directory, FailStop failStop) implements 
 
     private static boolean isCorruption(Throwable cause) {
         for (Throwable one = cause; one != null; one = one.getCause()) {
-            if (one instanceof FaultException fault && fault.isDamage()) {
+            if (one instanceof FaultException fault && fault.isCorruption()) {
                 return true;
             }
         }

@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** Deletes the rows that compactions made unreachable, in small batches, and counts new keys. */
-final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
+final class CompactedRowCollector implements PhysicalCompaction, AutoCloseable {
     /** As in etcd: delete this many rows, then pause to let other disk I/O through. */
     private static final int BATCH_ROWS = 1000;
 
@@ -38,7 +38,7 @@ final class GarbageCollector implements PhysicalCompaction, AutoCloseable {
      *     right after a write would make those watches miss the write
      * @param scheduler runs the collections, which block; closed with this collector
      */
-    GarbageCollector(Store store, LongSupplier delivered, FailStop failStop, Scheduler scheduler) {
+    CompactedRowCollector(Store store, LongSupplier delivered, FailStop failStop, Scheduler scheduler) {
         this.store = store;
         this.delivered = delivered;
         this.failStop = failStop;

@@ -52,7 +52,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
 /** Peer 1 is the leader; 2 and 3 are followers. */
-class LeaderMembersTest {
+class MemberChangeExecutorTest {
     private static final Participant N1 = new Participant(1, "h:1", true);
     private static final Participant N2 = new Participant(2, "h:2", true);
     private static final Participant N3 = new Participant(3, "h:3", true);
@@ -68,7 +68,7 @@ class LeaderMembersTest {
     private final Set<String> closedAddresses = new HashSet<>();
     private final Set<String> stoppingAddresses = new HashSet<>();
     private AppliedEntries entries;
-    private LeaderMembers leader;
+    private MemberChangeExecutor leader;
     private long sequence;
     private Runnable whenNotified = () -> {};
     private UnavailableException.@Nullable Reason proposalsFail;
@@ -84,7 +84,7 @@ class LeaderMembersTest {
             publish(id);
         }
         PeerCalls calls = new PeerCalls(this::transport, 1, () -> 0, id -> null);
-        leader = new LeaderMembers(
+        leader = new MemberChangeExecutor(
                 raft,
                 entries.store(),
                 this::apply,

@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  *
  * @param caughtUp a linearizable read
  */
-public record Finalizer(
+public record UpgradeFinalizer(
         Supplier<CompletableFuture<ClusterState>> caughtUp,
         Supplier<CompletableFuture<Responses>> features,
         Proposals proposals)

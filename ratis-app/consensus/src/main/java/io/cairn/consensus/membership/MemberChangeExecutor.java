@@ -48,7 +48,7 @@ import org.slf4j.LoggerFactory;
  * Executes the plans of {@link ChangePlanner} on the leader, one at a time. Blocks, with timeouts. Single-threaded unless
  * noted.
  */
-record LeaderMembers(
+record MemberChangeExecutor(
         MemberChanges raft,
         ReplicatedState store,
         Proposals proposals,
@@ -57,7 +57,7 @@ record LeaderMembers(
         Duration electionTimeout,
         BooleanSupplier stopping,
         Clock clock) {
-    private static final Logger LOG = LoggerFactory.getLogger(LeaderMembers.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MemberChangeExecutor.class);
 
     /** The timeout of one step. It leaves the rest of the 7 s request timeout for finding the leader. */
     private static final Duration STEP_TIMEOUT = Duration.ofSeconds(5);

@@ -3,12 +3,12 @@ package io.cairn.store.entry;
 import io.cairn.store.command.Outcome.Reason;
 
 /** Aborts a command from any depth of transaction nesting. */
-public final class CommandRefusedException extends RuntimeException {
+public final class CommandRejectedException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
     private final Reason reason;
 
-    public CommandRefusedException(Reason reason) {
+    public CommandRejectedException(Reason reason) {
         super(reason.name(), null, false, false);
         this.reason = reason;
     }

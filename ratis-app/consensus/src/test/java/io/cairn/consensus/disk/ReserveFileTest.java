@@ -11,19 +11,19 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class BallastFileTest {
+class ReserveFileTest {
     private static final long BYTES = (2L << 20) + 17;
 
     @TempDir
     Path directory;
 
     private Path file() {
-        return directory.resolve(BallastFile.NAME);
+        return directory.resolve(ReserveFile.NAME);
     }
 
     @Test
     void shouldAllocateAndReleaseSpace() throws IOException {
-        BallastFile reserve = new BallastFile(directory, BYTES);
+        ReserveFile reserve = new ReserveFile(directory, BYTES);
         assertEquals(BYTES, reserve.missing());
         reserve.build();
         assertEquals(BYTES, reserve.held());
@@ -44,23 +44,23 @@ class BallastFileTest {
 
     @Test
     void shouldTakeOverTheReserveOfAnEarlierProcess() throws IOException {
-        new BallastFile(directory, BYTES).build();
-        assertEquals(BYTES, new BallastFile(directory, BYTES).held());
+        new ReserveFile(directory, BYTES).build();
+        assertEquals(BYTES, new ReserveFile(directory, BYTES).held());
     }
 
     @Test
     void shouldReleaseAReserveOfTheWrongSize() throws IOException {
         Files.write(file(), new byte[5]);
-        assertEquals(0, new BallastFile(directory, BYTES).held());
+        assertEquals(0, new ReserveFile(directory, BYTES).held());
         assertFalse(Files.exists(file()));
-        new BallastFile(directory, BYTES).build();
-        assertEquals(0, new BallastFile(directory, 0).held());
+        new ReserveFile(directory, BYTES).build();
+        assertEquals(0, new ReserveFile(directory, 0).held());
         assertFalse(Files.exists(file()));
     }
 
     @Test
     void shouldLeaveNoFileWhenTheBuildFails() throws IOException {
-        BallastFile reserve = new BallastFile(directory.resolve("absent"), BYTES);
+        ReserveFile reserve = new ReserveFile(directory.resolve("absent"), BYTES);
         assertThrows(IOException.class, reserve::build);
         assertEquals(0, reserve.held());
     }

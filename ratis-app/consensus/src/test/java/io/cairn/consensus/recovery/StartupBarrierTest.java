@@ -12,7 +12,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
 
-class StartBarrierTest {
+class StartupBarrierTest {
     private static final CompletableFuture<Long> NO_LEADER =
             CompletableFuture.failedFuture(new IllegalStateException("no leader"));
     private static final CompletableFuture<Boolean> YES = CompletableFuture.completedFuture(true);
@@ -25,7 +25,7 @@ class StartBarrierTest {
     void shouldWaitUntilTheFirstCommitIndexIsApplied() throws Exception {
         AtomicLong committed = new AtomicLong(100);
         AtomicLong applied = new AtomicLong(97);
-        StartBarrier barrier = new StartBarrier(
+        StartupBarrier barrier = new StartupBarrier(
                 () -> CompletableFuture.completedFuture(committed.getAndAdd(1000)),
                 () -> YES,
                 SILENCE,
@@ -40,12 +40,12 @@ class StartBarrierTest {
     void shouldNotWaitForAnIndexThatWasLostWithItsLeader() throws Exception {
         AtomicLong index = new AtomicLong(100);
         long began = time.nanoTime();
-        StartBarrier barrier = new StartBarrier(
+        StartupBarrier barrier = new StartupBarrier(
                 () -> CompletableFuture.completedFuture(index.getAndSet(95)),
                 () -> YES,
                 SILENCE,
                 () -> {
-                    assertTrue(time.nanoTime() - began < StartBarrier.ALONE_AFTER.toNanos(), "still waiting");
+                    assertTrue(time.nanoTime() - began < StartupBarrier.ALONE_AFTER.toNanos(), "still waiting");
                     return 95;
                 },
                 time);
@@ -58,8 +58,8 @@ class StartBarrierTest {
         AtomicLong requests = new AtomicLong();
         long began = time.nanoTime();
         // Longer than a peer without a majority would wait.
-        StartBarrier barrier = new StartBarrier(
-                () -> time.nanoTime() - began < 2 * StartBarrier.ALONE_AFTER.toNanos()
+        StartupBarrier barrier = new StartupBarrier(
+                () -> time.nanoTime() - began < 2 * StartupBarrier.ALONE_AFTER.toNanos()
                         ? NO_LEADER
                         : CompletableFuture.completedFuture(requests.incrementAndGet()),
                 () -> YES,
@@ -74,13 +74,13 @@ class StartBarrierTest {
     @Test
     void shouldProbeAgainAfterAPause() throws Exception {
         AtomicLong requests = new AtomicLong();
-        StartBarrier barrier = new StartBarrier(
+        StartupBarrier barrier = new StartupBarrier(
                 () -> requests.get() < 2 ? NO_LEADER : CompletableFuture.completedFuture(5L),
                 () -> {
                     if (requests.incrementAndGet() > 1) {
                         return YES;
                     }
-                    time.advance(StartBarrier.ALONE_AFTER);
+                    time.advance(StartupBarrier.ALONE_AFTER);
                     return NO;
                 },
                 SILENCE,
@@ -94,8 +94,8 @@ class StartBarrierTest {
     void shouldCatchUpWhileItHearsALeaderAlthoughItsProbesFail() throws Exception {
         long began = time.nanoTime();
         LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
-        StartBarrier barrier =
-                new StartBarrier(() -> CompletableFuture.completedFuture(60L), () -> NO, () -> true, applied, time);
+        StartupBarrier barrier =
+                new StartupBarrier(() -> CompletableFuture.completedFuture(60L), () -> NO, () -> true, applied, time);
 
         assertTrue(barrier.await(0, () -> false));
         assertEquals(60, applied.getAsLong());
@@ -103,16 +103,16 @@ class StartBarrierTest {
 
     @Test
     void shouldGiveUpOnlyAfterTheLeaderHasFallenSilent() throws Exception {
-        long silentFrom = time.nanoTime() + 3 * StartBarrier.ALONE_AFTER.toNanos();
+        long silentFrom = time.nanoTime() + 3 * StartupBarrier.ALONE_AFTER.toNanos();
         BooleanSupplier hearsLeader = () -> time.nanoTime() - silentFrom < 0;
 
-        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, hearsLeader, () -> 5, time).await(0, () -> false));
+        assertFalse(new StartupBarrier(() -> NO_LEADER, () -> NO, hearsLeader, () -> 5, time).await(0, () -> false));
         assertFalse(hearsLeader.getAsBoolean());
     }
 
     @Test
     void shouldGiveUpWhenNoMajorityCanBeReached() throws Exception {
-        StartBarrier barrier = new StartBarrier(() -> NO_LEADER, () -> NO, SILENCE, () -> 5, time);
+        StartupBarrier barrier = new StartupBarrier(() -> NO_LEADER, () -> NO, SILENCE, () -> 5, time);
         assertFalse(barrier.await(0, () -> false));
     }
 
@@ -120,7 +120,7 @@ class StartBarrierTest {
     void shouldReplayItsOwnCommitsEvenWithoutAMajority() throws Exception {
         long began = time.nanoTime();
         LongSupplier applied = () -> Duration.ofNanos(time.nanoTime() - began).toSeconds();
-        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, SILENCE, applied, time).await(60, () -> false));
+        assertFalse(new StartupBarrier(() -> NO_LEADER, () -> NO, SILENCE, applied, time).await(60, () -> false));
         assertTrue(applied.getAsLong() >= 60);
     }
 
@@ -132,6 +132,6 @@ class StartBarrierTest {
             assertTrue(time.nanoTime() - began < Duration.ofMinutes(1).toNanos(), "still waiting");
             return true;
         };
-        assertFalse(new StartBarrier(() -> NO_LEADER, () -> NO, hearsLeader, () -> 5, time).await(0, () -> false));
+        assertFalse(new StartupBarrier(() -> NO_LEADER, () -> NO, hearsLeader, () -> 5, time).await(0, () -> false));
     }
 }

@@ -49,7 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** This peer has a real store and journal. The test reports for two other members. */
 @Tag("thorough")
-class SupervisorTest {
+class MachineSupervisorTest {
     private static final long INDEX = 3;
     private static final MachineReport STALLED =
             MachineReport.newBuilder().setStalled(INDEX).build();
@@ -71,7 +71,7 @@ class SupervisorTest {
     private volatile boolean promotedLater;
     private OneMember member;
     private MachineJournal journal;
-    private Supervisor supervisor;
+    private MachineSupervisor supervisor;
 
     /** Starts the peer with an empty store, as after a crash that lost all that was not flushed. */
     @BeforeEach
@@ -85,7 +85,7 @@ class SupervisorTest {
             code.accept(transaction);
             return command;
         };
-        var context = new Supervisor.Context(
+        var context = new MachineSupervisor.Context(
                 new ConfiguredMachine(machine, null),
                 new CodeCache(null),
                 journal,
@@ -93,7 +93,7 @@ class SupervisorTest {
                 this::reports,
                 new VoterProgress(() -> voters.contains(1L) && !promotedLater, suffices -> reports()),
                 (what, cause) -> stopped.complete(cause));
-        supervisor = resources.push(new Supervisor(
+        supervisor = resources.push(new MachineSupervisor(
                 context, new MachineWorker.Limits(Duration.ofSeconds(2), MachineThread.STACK_BYTES), Clock.SYSTEM));
         member.store.drive(supervisor);
         member.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
@@ -159,7 +159,7 @@ class SupervisorTest {
     @Test
     void shouldWaitForAMemberThatMayHaveAppliedTheEntry() throws Exception {
         others.put(2L, STALLED);
-        code = SupervisorTest::recurse;
+        code = MachineSupervisorTest::recurse;
         CompletableFuture<Outcome> outcome = submitAndStall();
         Await.holds("it waits", Duration.ofMillis(500), () -> !outcome.isDone());
 
@@ -172,7 +172,7 @@ class SupervisorTest {
     void shouldNotWaitForALearnerThatIsDown() throws Exception {
         voters = Set.of(1L, 2L);
         others.put(2L, STALLED);
-        code = SupervisorTest::recurse;
+        code = MachineSupervisorTest::recurse;
 
         assertSkipped(Await.result(submitInBackground()), "StackOverflowError");
     }
@@ -254,7 +254,7 @@ class SupervisorTest {
     @Test
     void shouldSkipAgainInAReplayWithoutRunningTheCall() throws Exception {
         others.putAll(Map.of(2L, STALLED, 3L, STALLED));
-        code = SupervisorTest::recurse;
+        code = MachineSupervisorTest::recurse;
         submit();
         others.clear();
         start();
@@ -266,7 +266,7 @@ class SupervisorTest {
     /** Another member may have skipped the entry on the strength of this peer's report. */
     @Test
     void shouldNotRunAnEntryAfterARestartOnceItHasReportedAStall() throws Exception {
-        code = SupervisorTest::recurse;
+        code = MachineSupervisorTest::recurse;
         CompletableFuture<Outcome> before = submitAndStall();
         supervisor.stop();
         assertThrows(ExecutionException.class, () -> Await.result(before));
@@ -298,11 +298,11 @@ class SupervisorTest {
     @Test
     void shouldFetchTheDataOfAMemberThatHasAppliedWhatThisPeerCannot() {
         others.putAll(Map.of(2L, STALLED, 3L, APPLIED));
-        code = SupervisorTest::recurse;
+        code = MachineSupervisorTest::recurse;
 
         assertThrows(FaultException.class, this::submit);
 
-        var cause = assertInstanceOf(FailStop.OutvotedException.class, stopped.getNow(null));
+        var cause = assertInstanceOf(FailStop.DivergedFromMajorityException.class, stopped.getNow(null));
         assertEquals(List.of(true, INDEX, Set.of(3L)), List.of(cause.isSuperseded(), cause.index(), cause.majority()));
     }
 
@@ -311,7 +311,7 @@ class SupervisorTest {
         submit();
         start();
         others.putAll(Map.of(2L, STALLED, 3L, STALLED));
-        code = SupervisorTest::recurse;
+        code = MachineSupervisorTest::recurse;
 
         assertThrows(FaultException.class, this::submit);
 

@@ -30,8 +30,8 @@ import org.slf4j.LoggerFactory;
  * Runs the state machine on a peer, and recovers from a call that does not return, as described in {@link
  * StallVerdict}. Call the methods on the apply thread, unless their documentation says otherwise.
  */
-final class Supervisor implements MachineDriver, AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(Supervisor.class);
+final class MachineSupervisor implements MachineDriver, AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(MachineSupervisor.class);
 
     /**
      * The number of process deaths in one entry after which the entry counts as stalled. A process may be killed during
@@ -72,7 +72,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
      */
     private volatile boolean ranOwn;
 
-    Supervisor(Context peer, MachineWorker.Limits limits, Clock clock) {
+    MachineSupervisor(Context peer, MachineWorker.Limits limits, Clock clock) {
         this.peer = peer;
         this.journal = peer.journal();
         this.worker = new MachineWorker(limits);
@@ -246,7 +246,7 @@ final class Supervisor implements MachineDriver, AutoCloseable {
     }
 
     private FaultException supersede(String message, long index, Set<Long> sources) {
-        peer.failStop().stop(message, FailStop.OutvotedException.superseded(message, index, sources));
+        peer.failStop().stop(message, FailStop.DivergedFromMajorityException.superseded(message, index, sources));
         return new FaultException(message);
     }
 

@@ -21,8 +21,8 @@ import org.slf4j.LoggerFactory;
  * majority nor hears from a leader that it can call. Such a peer serves the state that it had before it stopped.
  * Blocks.
  */
-public final class StartBarrier {
-    private static final Logger LOG = LoggerFactory.getLogger(StartBarrier.class);
+public final class StartupBarrier {
+    private static final Logger LOG = LoggerFactory.getLogger(StartupBarrier.class);
 
     /** How long to wait for a majority. The same as in etcd, and enough for an election and another peer's startup. */
     static final Duration ALONE_AFTER = Duration.ofSeconds(5);
@@ -53,7 +53,7 @@ public final class StartBarrier {
      *     leader without one steps down, and because probes can time out on an overloaded machine
      * @param applied last index applied here
      */
-    public StartBarrier(
+    public StartupBarrier(
             Supplier<CompletableFuture<Long>> committed,
             Supplier<CompletableFuture<Boolean>> reachesMajority,
             BooleanSupplier hearsLeader,

@@ -14,7 +14,7 @@ import java.util.List;
 import picocli.CommandLine.Parameters;
 
 /** A command that sends one message to the state machine and prints its result. */
-abstract class MessageCommand extends ClientCommand {
+abstract class MachineRequestCommand extends ClientCommand {
     @Parameters(
             paramLabel = "WORD",
             arity = "0..*",

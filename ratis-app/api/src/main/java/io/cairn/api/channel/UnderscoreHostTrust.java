@@ -18,14 +18,14 @@ import org.jspecify.annotations.Nullable;
  * Verifies servers as the JDK does, but does its own matching of host names that contain an underscore: the JDK finds
  * no certificate valid for such a name, whereas etcd's clients do.
  */
-final class UnderscoreTrust extends X509ExtendedTrustManager {
+final class UnderscoreHostTrust extends X509ExtendedTrustManager {
     /** The type of a subject alternative name, as numbered in RFC 5280, section 4.2.1.6. */
     private static final int DNS_NAME = 2;
 
     private final X509ExtendedTrustManager jdk;
 
     /** @param authorities the trusted CA certificates; null for the system trust store */
-    UnderscoreTrust(@Nullable List<X509Certificate> authorities) throws SSLException {
+    UnderscoreHostTrust(@Nullable List<X509Certificate> authorities) throws SSLException {
         try {
             TrustManagerFactory factory = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             factory.init(authorities == null ? null : store(authorities));

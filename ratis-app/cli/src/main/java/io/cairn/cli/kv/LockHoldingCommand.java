@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Parameters;
 
 /** A command that holds a lock or leads an election until it is interrupted, and then releases it. */
-abstract class SessionCommand extends ClientCommand {
+abstract class LockHoldingCommand extends ClientCommand {
     /**
      * How long to wait for the lock's release on termination. If the cluster does not respond in this time, the lock
      * expires with its lease.

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Random;
 
 /** Submits the commands of {@link JournalMachine} round-robin. */
-final class Commander implements Actor {
+final class CommandSubmitter implements Actor {
     private static final Duration PACE = Duration.ofMillis(40);
     private static final List<String> VERBS = List.of(
             JournalMachine.SCHEDULE,
@@ -31,7 +31,7 @@ final class Commander implements Actor {
     private final Random random;
     private int turn;
 
-    Commander(LogCaller caller, String journal, Random random) {
+    CommandSubmitter(LogCaller caller, String journal, Random random) {
         this.caller = caller;
         this.journal = journal;
         this.random = random;

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A peer's first response after startup, to clients that send requests from the very start. */
 @Tag("slow")
-class StartBarrierIT {
+class StartupBarrierIT {
     private static final int MISSED = 200;
 
     @RegisterExtension

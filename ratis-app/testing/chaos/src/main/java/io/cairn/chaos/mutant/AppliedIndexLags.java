@@ -9,7 +9,7 @@ import net.bytebuddy.asm.Advice;
  * The revision does not, because rows of future revisions are harmless. The class is public because the instrumented
  * code calls it. It is used by the peer's apply thread.
  */
-public final class AppliedIndexApart {
+public final class AppliedIndexLags {
     /** The position is written once per this many entries. */
     private static final int EVERY = 20;
 
@@ -21,13 +21,13 @@ public final class AppliedIndexApart {
             "data is saved with each entry, but the applied index only occasionally",
             true,
             List.of(
-                    MethodChange.around("io.cairn.store.engine.MetaRows", "applied", AppliedIndexApart.class),
+                    MethodChange.around("io.cairn.store.engine.MetaRows", "applied", AppliedIndexLags.class),
                     MethodChange.around("io.cairn.store.engine.MetaRows", "writeOrigins", Seen.class)));
 
     private static byte[] saved = new byte[POSITION_BYTES];
     private static int entries;
 
-    private AppliedIndexApart() {}
+    private AppliedIndexLags() {}
 
     @Advice.OnMethodExit
     static void exit(@Advice.Return byte[] row) {

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
  * The reserve file, which occupies disk space so that the space can be freed in an emergency. Modified by one thread
  * only.
  */
-final class BallastFile {
+final class ReserveFile {
     static final String NAME = "reserve";
 
     private static final int BLOCK_BYTES = 1 << 20;
@@ -26,7 +26,7 @@ final class BallastFile {
      *
      * @param bytes the full size; 0 disables the reserve
      */
-    BallastFile(Path directory, long bytes) throws IOException {
+    ReserveFile(Path directory, long bytes) throws IOException {
         this.file = directory.resolve(NAME);
         this.bytes = bytes;
         if (Files.exists(file)) {

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
  * filters out scenarios that would do nothing. {@link Interpreter} decides from the real cluster what a step may do and
  * must achieve.
  */
-final class Draft {
+final class ScenarioBuilder {
     /** Fewer voters tolerate no fault at all. */
     private static final int VOTERS_MIN = 2;
 
@@ -33,7 +33,7 @@ final class Draft {
     private boolean possible = true;
 
     /** @param choice a function that picks an index below the given number of candidates */
-    Draft(int initialMembers, IntUnaryOperator choice) {
+    ScenarioBuilder(int initialMembers, IntUnaryOperator choice) {
         this.initialMembers = initialMembers;
         this.choice = choice;
         while (peers < initialMembers) {
@@ -42,7 +42,7 @@ final class Draft {
         step(Verb.LEAD, "n1");
     }
 
-    Draft step(Verb verb, String... names) {
+    ScenarioBuilder step(Verb verb, String... names) {
         steps.add(new Step(verb, List.of(names)));
         return this;
     }

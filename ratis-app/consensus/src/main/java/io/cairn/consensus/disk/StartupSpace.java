@@ -10,11 +10,11 @@ import org.jspecify.annotations.Nullable;
  * Checks that there is enough disk space for startup. A peer that fails the check can be restarted once space has been
  * freed.
  */
-public final class StartSpace {
+public final class StartupSpace {
     /** Space for the next Raft log file and for what the store writes when it opens. */
     static final long NEEDED_BYTES = 16L << 20;
 
-    private StartSpace() {}
+    private StartupSpace() {}
 
     /**
      * Checks the free space, and releases the reserve if necessary. No other process may be using the data directory.
@@ -37,7 +37,7 @@ public final class StartSpace {
 
     private static boolean released(Path dataDir) {
         try {
-            return Files.deleteIfExists(dataDir.resolve(BallastFile.NAME));
+            return Files.deleteIfExists(dataDir.resolve(ReserveFile.NAME));
         } catch (IOException e) {
             // Treat a reserve that cannot be deleted as absent.
             return false;

@@ -17,8 +17,8 @@ import org.slf4j.LoggerFactory;
  * as soon as it returns, and survives a power loss after {@link #sync}. The records only guard against unlikely faults,
  * so a failure to write them is only logged. Thread-safe.
  */
-final class RecordFile implements AutoCloseable {
-    private static final Logger LOG = LoggerFactory.getLogger(RecordFile.class);
+final class SlotFile implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger(SlotFile.class);
 
     private final Path path;
     private final int fields;
@@ -38,7 +38,7 @@ final class RecordFile implements AutoCloseable {
      *
      * @param fields the number of {@code long} values in a record
      */
-    RecordFile(Path path, int fields) throws IOException {
+    SlotFile(Path path, int fields) throws IOException {
         this.path = path;
         this.fields = fields;
         this.file = Files.exists(path) ? new RandomAccessFile(path.toFile(), "r") : null;

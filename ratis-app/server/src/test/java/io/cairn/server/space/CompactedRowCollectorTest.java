@@ -16,11 +16,11 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class GarbageCollectorTest {
+class CompactedRowCollectorTest {
     @Test
     void shouldNotKeepAWaiterThatCancelled(@TempDir Path directory) throws Exception {
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
-                GarbageCollector collector = new GarbageCollector(
+                CompactedRowCollector collector = new CompactedRowCollector(
                         store, () -> Long.MAX_VALUE, (what, cause) -> {}, new PooledScheduler("collector"))) {
             CompletableFuture<Void> cancelled = collector.done(1, new Requester(ClientId.LOCAL, () -> true));
             CompletableFuture<Void> wanted = collector.done(1, Requester.LOCAL);
@@ -33,7 +33,7 @@ class GarbageCollectorTest {
     @Test
     void shouldCountKeysAhead(@TempDir Path directory) throws Exception {
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS);
-                GarbageCollector collector = new GarbageCollector(
+                CompactedRowCollector collector = new CompactedRowCollector(
                         store, () -> Long.MAX_VALUE, (what, cause) -> {}, new PooledScheduler("collector"))) {
             collector.start();
             collector.done(1, Requester.LOCAL).get(60, TimeUnit.SECONDS);
