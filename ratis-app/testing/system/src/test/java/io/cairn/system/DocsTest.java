@@ -23,6 +23,9 @@ class DocsTest {
     private static final Pattern NAME =
             Pattern.compile("(?<![^\\s(\\[*])`([A-Z][A-Z]?[a-z]\\w*(?=[`.#(<])|io\\.cairn(?:\\.[a-z]\\w*)+(?=[`.]))");
 
+    /** A class name in the design notes of a package. The compiler checks only links, and those cannot refer to tests or other modules. */
+    private static final Pattern NAME_IN_JAVADOC = Pattern.compile("\\{@code[\\s*]+([A-Z][A-Z]?[a-z]\\w*)[}.#(<]");
+
     /** What the sources declare or import: types, packages, and protobuf's services, calls and messages. */
     private static final Pattern DECLARED = Pattern.compile(
             "(?m)(?:\\b(?:class|interface|enum|record) (?=[A-Z])|^\\s*(?:service|rpc|message) |^package |^import [\\w.]*\\.)([\\w.]+)");
@@ -50,6 +53,13 @@ class DocsTest {
                             !declared.contains(name) && !FOREIGN.matcher(name).matches())
                     .distinct()
                     .forEach(name -> unknown.add(page.getFileName() + ": " + name));
+        }
+        for (Path info : TidyTest.sources("src/main/java", "package-info.java")) {
+            matches(NAME_IN_JAVADOC, Files.readString(info)).stream()
+                    .filter(name ->
+                            !declared.contains(name) && !FOREIGN.matcher(name).matches())
+                    .distinct()
+                    .forEach(name -> unknown.add(info.getParent().getFileName() + "/package-info.java: " + name));
         }
         assertEquals(List.of(), unknown);
     }
