@@ -32,7 +32,7 @@ case ${1:-} in
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
 esac
 build_if_needed
-[[ -d $CHAOS_LIB ]] || build
+build_module_if_needed ratis-app/testing/chaos
 find_java java
 quiet_jvm_flags
 class_archives

@@ -22,7 +22,7 @@ case ${1:-} in
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
 esac
 build_if_needed
-[[ -d $TESTING/explorer/target/classes ]] || build
+build_module_if_needed ratis-app/testing/explorer
 find_java java
 peer_jvm_flags
 # Peers live for seconds, so the optimizing compiler would cost more than it saves. Each start takes a direct buffer of 12 MiB.

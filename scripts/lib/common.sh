@@ -156,24 +156,37 @@ require_maven() {
   export JAVA_HOME MAVEN_OPTS="${MAVEN_FLAGS[*]} ${PEER_FLAGS[*]} ${MAVEN_OPTS:-}"
 }
 
-# Builds only what the scripts run: no tests, no packages, no Spring starter.
-# In a subshell, so that the JDK that builds does not decide which Java runs.
-build() (
-  require_maven
-  say "building with JDK $JAVA_MAJOR (the first build downloads dependencies and takes a few minutes) ..."
+# Builds the distribution, which contains what a peer and the command line need.
+build() {
   local began
   began=$(date +%s.%N)
+  build_module ratis-app
+  # Use the start time, because changes made during the build are not included in it.
+  touch -d "@$began" "$CAIRN_DIST/.built"
+}
+
+# build_module DIRECTORY: builds a module and the modules that it depends on, without tests or packages.
+# It runs in a subshell, so that the JDK that builds does not decide which Java runs.
+build_module() (
+  require_maven
+  say "building with JDK $JAVA_MAJOR (the first build downloads dependencies and takes a few minutes) ..."
   cd "$CAIRN_HOME" || exit
   mkdir -p target
   set -o pipefail
-  if ! mvn -B -Dstyle.color=never -Dmaven.test.skip -DskipPackages -pl '!ratis-app/spring,!ratis-app/testing/conformance' package 2>&1 \
+  if ! mvn -B -T2 -Dstyle.color=never -Dmaven.test.skip -DskipPackages --projects "$1" --also-make package 2>&1 \
     | tee target/build.log | sed -unE 's/^\[INFO\] Building (.*) [^ ]+ +(\[[0-9]+\/[0-9]+\])$/  \2 \1/p'; then
     grep -a -m 20 '^\[ERROR\]' target/build.log >&2 || true
     die "the build failed; Maven's output is in $CAIRN_HOME/target/build.log"
   fi
-  # Use the start time: changes made during the build are not included in it.
-  touch -d "@$began" "$CAIRN_DIST/.built"
 )
+
+# build_module_if_needed DIRECTORY: builds a module that is not part of the distribution, unless it is newer than the distribution.
+build_module_if_needed() {
+  local target=$CAIRN_HOME/$1/target
+  [[ -z $(find "$target" -maxdepth 1 \( -name '*.jar' -o -name .built \) -newer "$CAIRN_DIST/.built" 2>/dev/null) ]] || return 0
+  build_module "$1"
+  touch "$target/.built"
+}
 
 # ---- Local peers ----
 

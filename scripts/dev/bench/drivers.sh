@@ -98,6 +98,7 @@ read_cost() { order "$1-client" read "$2"; }
 start_embedded() {
   local class_path="$DIR/embedded-lib/*" main=$1
   if [[ $1 == cairn || $1 == base ]]; then
+    [[ $1 == base ]] || build_module_if_needed ratis-app/embedded >&2
     class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*:$(home_of "$1")/ratis-app/embedded/target/classes" main=Cairn
   elif [[ ! -d $DIR/embedded-lib ]]; then
     fetch_libraries "$EMBEDDED_SOURCES" "$DIR/embedded-lib"
