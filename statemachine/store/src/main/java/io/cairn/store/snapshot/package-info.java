@@ -1,6 +1,6 @@
 /**
  * Creates, verifies and stores snapshots. A snapshot is a RocksDB checkpoint with a
- * {@link io.cairn.store.snapshot.Manifest}. It is created while entries continue to be applied. Start with
+ * {@link io.cairn.common.snapshot.Manifest}. It is created while entries continue to be applied. Start with
  * {@link io.cairn.store.snapshot.SnapshotStore}.
  *
  * <h2>Hazards and their guards</h2>
