@@ -10,7 +10,7 @@
 #   simulation    100,000 seeds of the simulation, and each of its guards removed
 #   libraries     the slow tests of the other modules
 #   conformance   the comparisons with etcd, and its clients against both
-#   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions, the page in Chromium
+#   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions and examples, the page in Chromium
 #   recovery      the advice for outages, backups in S3, continuous backups, undo, a slow link, peers with 256 MiB
 #   migration     from etcd 3.4 to 3.7 and back, and a rolling upgrade from the last release
 #   packages      the Debian package, the image, other programs' class paths, the release artifacts
@@ -23,6 +23,7 @@
 # Except with --quick, Cairn's artifacts are installed in the local Maven repository.
 # CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
 # OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of migration with etcd 3.4 to 3.6.
+# WEED_BIN, a directory with weed and rclone, adds the tests of backups in S3.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -100,32 +101,33 @@ push() {
 # slow_tests MODULES [TAGS]: in the syntax of mvn --projects, and of JUnit's tag expressions.
 slow_tests() { maven_tests verify -Dgroups="slow${2:+ & $2}" -DskipPackages --projects "$1"; }
 
-part_peers() { slow_tests ratis-app/testing/system '!storage'; }
+part_peers() { slow_tests ratis-app/testing/system '!storage & !guides & !recovery & !migration'; }
 part_storage() { slow_tests ratis-app/testing/system storage; }
 part_simulation() { slow_tests ratis-app/consensus simulation; }
 part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance' '!simulation'; }
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
 
 part_scripts() {
-  start_beside script_tests secure to-tls disk host-names logs state-machines
+  start_beside script_tests secure to-tls disk host-names logs start-flags
   # Not in a network of its own: Maven may have to download what the projects need.
   "$DEV/test/embedded.sh" --installed
   "$DEV/test/languages.sh"
   script_tests cluster page tutorial
   await_beside
+  slow_tests ratis-app/testing/system guides
 }
 
 part_recovery() {
-  start_beside script_tests outage undo slow-link
-  script_tests backup continuous-backup memory orders
+  start_beside script_tests slow-link memory orders
+  slow_tests ratis-app/testing/system recovery
   await_beside
 }
 
 part_migration() {
-  start_beside script_tests etcd-snapshot from-etcd
   # The last release is not built in a network of its own: Maven may have to download what it needs.
   "$DEV/test/last-release.sh" >/dev/null
-  script_tests upgrade
+  start_beside script_tests upgrade
+  slow_tests ratis-app/testing/system migration
   await_beside
 }
 

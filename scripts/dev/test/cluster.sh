@@ -191,7 +191,7 @@ expect "second backup" . cairn backup save "$CAIRN_DATA/backups"
 [[ $(cairn backup list "$CAIRN_DATA/backups" -w json | grep -o '"verified"' | wc -l) == 2 ]] || die "two verified backups"
 expect "backup verify" . cairn backup verify "$CAIRN_DATA/backups"
 
-step "a continuous backup has a write that no backup has; continuous-backup.sh does this with faults and S3"
+step "a continuous backup has a write that no backup has; ContinuousBackupIT does this with faults and S3"
 "$SCRIPTS/cairn" backup schedule "$CAIRN_DATA/backups" --continuous >"$CAIRN_DATA/schedule.out" 2>&1 &
 schedule=$!
 revision=$(cairn put archived yes -w json | grep -oE '"revision":[0-9]+' | cut -d: -f2)

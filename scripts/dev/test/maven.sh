@@ -33,6 +33,7 @@ maven_tests() {
   )
   [[ -z ${CAIRN_ETCD_BIN:-} ]] || options+=("-Dcairn.etcd.bin=$(realpath -- "$CAIRN_ETCD_BIN")")
   [[ -z ${OLDER_ETCD:-} ]] || options+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
+  [[ -z ${WEED_BIN:-} ]] || options+=("-Dcairn.s3.bin=$(realpath -- "$WEED_BIN")")
   mkdir -p "${MAVEN_LOG%/*}"
   if ! maven "${options[@]}" "$@" 2>&1 | tee "$MAVEN_LOG" | sed -nuE 's|^\[INFO\] Building (.*) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])$|\2 \1|p'; then
     report_failure

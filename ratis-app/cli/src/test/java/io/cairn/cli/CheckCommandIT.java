@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How a full check is shown. scripts/dev/test/outage.sh runs it with real peers, and follows the advice. */
+/** How a full check is shown. CorruptionAdviceIT runs it with real peers, and follows the advice. */
 class CheckCommandIT {
     private final FakeCairn cluster = new FakeCairn(new long[] {5, 5, 5}, 7, 7, 7);
 

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Against a machine that echoes. scripts/dev/test/state-machines.sh uses a real cluster. */
+/** Against a machine that echoes. JobQueueIT uses a real cluster. */
 class MachineCommandsIT {
     private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
     private Server server;

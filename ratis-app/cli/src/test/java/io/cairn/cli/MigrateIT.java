@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Migrates between two real etcds. Both start empty, so the target is already a copy of the source.
- * scripts/dev/test/from-etcd.sh and etcd-snapshot.sh cover starting from a snapshot and migrating to Cairn.
+ * FromEtcdIT and EtcdSnapshotIT cover starting from a snapshot and migrating to Cairn.
  */
 @RequiresEtcd
 class MigrateIT {

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the commands say about a cluster in trouble. scripts/dev/test/outage.sh follows their advice with real peers. */
+/** What the commands say about a cluster in trouble. OutageAdviceIT follows their advice with real peers. */
 class OutageCommandsIT {
     private final List<FakeCairn> clusters = new ArrayList<>();
 

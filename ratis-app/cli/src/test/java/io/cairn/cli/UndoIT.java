@@ -41,7 +41,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** diff, undo and revert against a real etcd. scripts/dev/test/undo.sh runs them against Cairn, with times and backups. */
+/** diff, undo and revert against a real etcd. RevertIT runs them against Cairn, with times and backups. */
 @RequiresEtcd
 class UndoIT {
     /** Less than the command puts into a transaction, so that it has to split them. */

@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** scripts/dev/test/outage.sh runs the import command on a real etcd's directory. */
+/** FromEtcdIT runs the import command on a real etcd's directory. */
 class FirstStartIT {
     private final ServerAddress place = ServerAddress.onLoopback();
 

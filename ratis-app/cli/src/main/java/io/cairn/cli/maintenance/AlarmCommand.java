@@ -20,7 +20,7 @@ public final class AlarmCommand extends CommandGroup {
             "the members' data has diverged and no majority agreed on it. Writes are rejected, and no"
                     + " data was deleted";
 
-    /** The advice for the CORRUPT alarm. scripts/dev/test/outage.sh follows these steps. */
+    /** The advice for the CORRUPT alarm. CorruptionAdviceIT follows these steps. */
     public static final String CORRUPT_ADVICE =
             "start all members and run `cairn check`. If all members agree, the alarm clears"
                     + " automatically. If the check confirms a majority that has the correct data, run `cairn alarm"

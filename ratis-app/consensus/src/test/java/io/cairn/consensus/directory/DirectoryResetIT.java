@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** scripts/dev/test/outage.sh follows the same advice with real peers, on a mount point. */
+/** OutageAdviceIT follows the same advice with real peers, on a mount point. */
 class DirectoryResetIT {
     private static final long CLUSTER = 9;
 

@@ -77,7 +77,7 @@ class EtcdctlAdminIT extends WithEtcdctl {
         }
     }
 
-    /** etcd's own tool reads the snapshot. scripts/dev/test/etcd-snapshot.sh covers the round trip through etcd 3.7. */
+    /** etcd's own tool reads the snapshot. EtcdSnapshotIT covers the round trip through etcd 3.7. */
     @Test
     void shouldSaveWhatEtcdctlReads() throws IOException, InterruptedException {
         Etcdctl etcdctl = both.withCairn();

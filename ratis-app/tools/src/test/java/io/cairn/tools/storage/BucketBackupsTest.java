@@ -22,7 +22,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bucket's contents at each step. scripts/dev/test/backup.sh covers the same against real object stores. */
+/** The bucket's contents at each step. S3BackupIT covers the same against real object stores. */
 class BucketBackupsTest {
     private static final S3Address ADDRESS = S3Address.parse("s3://bucket/cairn");
     private static final long OTHER_CLUSTER = 0xcd;

@@ -2,6 +2,7 @@ package io.cairn.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.api.archive.ArchiveFile;
 import io.cairn.client.CairnClient;
@@ -129,6 +130,20 @@ class BackupResultsIT {
                         "--initial-cluster=n1=http://127.0.0.1:2380"))
                 .contains("is stale");
         assertThat(cairn(1, "machine", "keys")).contains("may be stale");
+    }
+
+    @Test
+    @Tag("root")
+    void shouldReportAFullDiskAndLeaveNothingBehind() throws Exception {
+        Path backups = directory.resolve("backups");
+        try (SmallDisk disk = SmallDisk.mount(backups, "8k")) {
+            assumeTrue(disk != null, "cannot mount a file system");
+            cluster = clusters.of(1, directory).start();
+
+            assertThat(cairn(1, "backup", "save", backups))
+                    .containsPattern("Error: cannot write the backup to .*: No space left on device");
+            assertThat(backups).isEmptyDirectory();
+        }
     }
 
     @Test

@@ -15,14 +15,12 @@ import io.cairn.client.admin.FullCheck.Result;
 import io.cairn.common.DurableFiles;
 import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
-import io.cairn.store.offline.Inspection;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Directories;
 import io.cairn.testkit.EtcdClient;
 import io.cairn.testkit.ServerAddress;
 import java.io.IOException;
 import java.io.RandomAccessFile;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -44,13 +42,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
-import org.rocksdb.ColumnFamilyDescriptor;
-import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.Options;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
-/** Three real peers in this process, which restarts them. scripts/dev/test/outage.sh has processes that repair themselves. */
+/** Three real peers in this process, which restarts them. CorruptionAdviceIT has processes that repair themselves. */
 @Timeout(300)
 @Tag("slow")
 @Tag("storage")
@@ -344,22 +338,7 @@ class FullCheckIT {
 
     /** Changes the last letter of the key's value. Checksums stay valid, the running one included. */
     private void forge(int i, char last) throws IOException, RocksDBException {
-        String live = Inspection.live(data(i).resolve("store")).toString();
-        List<ColumnFamilyHandle> handles = new ArrayList<>();
-        try (Options options = new Options();
-                RocksDB rocks = RocksDB.open(
-                        live,
-                        RocksDB.listColumnFamilies(options, live).stream()
-                                .map(ColumnFamilyDescriptor::new)
-                                .toList(),
-                        handles)) {
-            ColumnFamilyHandle latest = handles.get(1);
-            byte[] key = "key".getBytes(StandardCharsets.UTF_8);
-            byte[] row = rocks.get(latest, key);
-            row[row.length - 1] = (byte) last;
-            rocks.put(latest, key, row);
-            handles.forEach(ColumnFamilyHandle::close);
-        }
+        ForgedRow.write(data(i), "latest", "key", before -> last);
     }
 
     private Path data(int i) {
