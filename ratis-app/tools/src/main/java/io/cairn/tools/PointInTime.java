@@ -23,20 +23,22 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A point in the past, given by a user as a revision, a time, or a log's position. Command-line options may have this type.
- * {@link Object#toString} returns text that parses to the same revision or instant, at any later time and in any zone.
+ * A point in the past, given by a user as a revision, a time, or a log's position. Command-line options may have this
+ * type. {@link Object#toString} returns text that parses to the same revision or instant, at any later time and in any
+ * zone.
  */
 public sealed interface PointInTime {
-    /** The accepted forms of a moment, for the help text of an option. */
-    String FORMS = "a revision, 14:05, 2026-12-24T14:05:30, the same with a zone (Z, +01:00), or -10m";
+    /** The accepted forms of a point in time, for the help text of an option. */
+    String FORMS = "a revision, a time (14:05 or 2026-12-24T14:05:30) with an optional zone (Z or +01:00),"
+            + " or a relative time (-10m)";
 
-    /** The same, for an option that reads backups. */
+    /** The accepted forms for an option that reads backups. */
     String FORMS_OF_BACKUPS = "LOG@POSITION, " + FORMS;
 
     /**
-     * The revision that this moment stands for in a cluster.
+     * Returns the revision that corresponds to this point in time in a cluster.
      *
-     * @param listener the listener that is told which revision a time resolved to
+     * @param listener the listener that receives the revision that a time resolved to
      * @throws ToolException if the cluster cannot resolve the time to a revision
      */
     long revisionIn(CairnClient client, ToolListener listener);
@@ -54,13 +56,13 @@ public sealed interface PointInTime {
         }
     }
 
-    /** Right after the append of a record. Only a replay can find its revision. */
+    /** The point in time immediately after a record was appended. Only a replay can find its revision. */
     record Position(String log, long position) implements PointInTime {
         private static final Pattern FORM = Pattern.compile("(.+)@([1-9]\\d{0,17})");
 
         @Override
         public long revisionIn(CairnClient client, ToolListener listener) {
-            throw ToolException.badArguments("a position names a moment only in backups; name a revision or a time");
+            throw ToolException.badArguments("LOG@POSITION works only with backups; specify a revision or a time");
         }
 
         @Override
@@ -117,7 +119,7 @@ public sealed interface PointInTime {
             }
             Matcher parts = CLOCK.matcher(text.toUpperCase(Locale.ROOT));
             if (!parts.matches()) {
-                throw new IllegalArgumentException("\"" + text + "\" is not a moment; use " + FORMS);
+                throw new IllegalArgumentException("\"" + text + "\" is not a point in time; use " + FORMS);
             }
             ZoneId zone = parts.group(3) == null ? clock.getZone() : ZoneOffset.of(parts.group(3));
             LocalDate date =

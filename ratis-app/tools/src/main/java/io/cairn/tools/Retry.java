@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 
 /** Retries calls on transient failures and reports why. Not thread-safe. */
 public final class Retry {
-    /** Long enough to start the peers of a cluster by hand, or to replace a machine. */
+    /** Long enough to start the peers of a cluster manually, or to replace a machine. */
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration PAUSE = Duration.ofMillis(200);
@@ -61,13 +61,16 @@ public final class Retry {
         });
     }
 
-    /** Whether a server refused a request for its size or operation count, so that a smaller request may succeed. */
+    /**
+     * Returns whether a server rejected a request for its size or operation count, so that a smaller request may
+     * succeed.
+     */
     public static boolean exceedsLimit(CairnException failure) {
         return failure.kind() == Kind.TOO_LARGE
                 || String.valueOf(failure.getMessage()).contains("too many operations");
     }
 
-    /** Whether to retry. A "future revision" error is retried too, because the member may only be lagging. */
+    /** Returns whether to retry. A "future revision" error is retried too, because the member may only be lagging. */
     private static boolean isRetryable(CairnException failure) {
         return failure.isTransient() || failure.kind() == Kind.FUTURE_REVISION;
     }

@@ -10,7 +10,7 @@ import java.nio.file.NoSuchFileException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A tool has refused a request or has failed. The message is one line that tells an operator why, and what to do. */
+/** A tool has rejected a request or has failed. The message is one line with the cause and advice for the operator. */
 public final class ToolException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 
@@ -34,12 +34,12 @@ public final class ToolException extends RuntimeException {
         return new ToolException(line, null, true);
     }
 
-    /** Whether this exception was created by {@link #badArguments}. */
+    /** Returns whether this exception was created by {@link #badArguments}. */
     public boolean hasBadArguments() {
         return badArguments;
     }
 
-    /** The error line for a failed call. Leaves etcd's own messages as they are, because scripts match them. */
+    /** Returns the error line for a failed call. Leaves etcd's own messages as they are, because scripts match them. */
     public static String describe(CairnException failure) {
         String message = String.valueOf(failure.getMessage());
         boolean unknown = failure.applied() == Applied.UNKNOWN && !message.startsWith("etcdserver: ");

@@ -49,9 +49,9 @@ class PointInTimeTest {
         2026-10-25T02:30     | occurs twice in Europe/Berlin; use 2026-10-25T02:30+02:00 or 2026-10-25T02:30+01:00
         25:00                | is not a valid time
         2026-02-30 10:00     | is not a valid time
-        yesterday            | is not a moment; use a revision
-        0                    | is not a moment
-        99999999999999999999 | is not a moment
+        yesterday            | is not a point in time; use a revision
+        0                    | is not a point in time
+        99999999999999999999 | is not a point in time
         -5                   | duration
         """)
     void shouldRefuse(String text, String reason) {

@@ -25,8 +25,10 @@ public final class CheckedText {
     }
 
     /**
-     * @param name the name of the file, for errors
-     * @param prefixes what the lines begin with, in order
+     * Verifies the checksum and parses the lines.
+     *
+     * @param name the name of the file, for error messages
+     * @param prefixes the expected prefixes of the first lines, in order
      * @return the rest of each of these lines, then any further lines in full
      */
     public static List<String> decode(String name, byte[] bytes, String... prefixes) throws CorruptSnapshotException {

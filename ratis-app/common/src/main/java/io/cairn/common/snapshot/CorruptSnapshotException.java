@@ -23,12 +23,12 @@ public final class CorruptSnapshotException extends IOException {
         this.reason = reason;
     }
 
-    /** Name of the damaged, missing or extra file, as in the manifest; {@code manifest} for the manifest itself. */
+    /** Returns the name of the corrupt, missing or extra file, or {@code manifest} for the manifest itself. */
     public String file() {
         return file;
     }
 
-    /** A human-readable description of the problem. */
+    /** Returns a human-readable description of the problem. */
     public String reason() {
         return reason;
     }

@@ -13,15 +13,18 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Verifies and syncs {@link IncomingFiles} on other threads, each as soon as it is complete. One thread calls it. */
+/** Verifies and syncs {@link IncomingFiles} on other threads, each as soon as it is complete. Not thread-safe. */
 final class FileVerifier {
     /** Where a complete file came from, which determines what is still unknown about it. */
     enum Origin {
-        /** It was written in one go, and has already matched its checksum. */
+        /** The file was written without interruption, and has already matched its checksum. */
         STREAMED,
-        /** At least a part is from an earlier attempt, which a crash may have damaged. */
+        /** At least a part of the file is from an earlier attempt, which a crash may have corrupted. */
         RESUMED,
-        /** It is a link to an identical file of a local snapshot or an earlier backup, which may have been damaged since. */
+        /**
+         * The file is a link to an identical file of a local snapshot or an earlier backup, which may have been
+         * corrupted since.
+         */
         LINKED
     }
 
@@ -108,7 +111,10 @@ final class FileVerifier {
         return tasks.await(timeout);
     }
 
-    /** Returns the errors of the files that were found corrupt, and forgets those files, so that they can be submitted again. */
+    /**
+     * Returns the errors of the files that were found corrupt, and forgets those files, so that they can be submitted
+     * again.
+     */
     List<CorruptSnapshotException> takeCorrupt() {
         List<FileSum> found = submitted.stream().filter(corrupt::containsKey).toList();
         found.forEach(submitted::remove);

@@ -72,7 +72,10 @@ public final class IncomingFiles implements AutoCloseable {
     /** Verifies the internal checksums of a complete file. Thread-safe. */
     @FunctionalInterface
     public interface FileCheck {
-        /** Whatever this throws ends the transfer, and is thrown by the next call to the {@link IncomingFiles}. */
+        /**
+         * Verifies the file. An exception aborts the transfer, and is rethrown by the next call to the
+         * {@link IncomingFiles}.
+         */
         void verify(Path file) throws IOException;
     }
 
@@ -145,7 +148,8 @@ public final class IncomingFiles implements AutoCloseable {
      * Writes the first missing chunk, or a prefix of it, and consumes the buffer.
      *
      * @throws IllegalArgumentException for any other data; nothing was written
-     * @throws IOException if the write fails, in which case the same chunk is still missing, or if an earlier file could not be verified
+     * @throws IOException if the write fails, in which case the same chunk is still missing, or if an earlier file
+     *     could not be verified
      */
     public void write(String file, long at, ByteBuffer data) throws IOException {
         int length = data.remaining();
@@ -181,12 +185,15 @@ public final class IncomingFiles implements AutoCloseable {
         }
     }
 
-    /** Bytes that no longer need fetching; decreases when a file turns out to be corrupt. */
+    /**
+     * Returns the number of bytes that no longer need fetching. The number decreases when a file turns out to be
+     * corrupt.
+     */
     public long bytesReceived() {
         return received;
     }
 
-    /** Bytes of the files that are verified and durable. Thread-safe. */
+    /** Returns the total size of the files that are verified and durable. Thread-safe. */
     public long bytesVerified() {
         return verifier.verifiedBytes();
     }
@@ -195,7 +202,8 @@ public final class IncomingFiles implements AutoCloseable {
      * Waits until all files are verified and durable. Call once nothing is missing.
      *
      * @return false if that takes longer than the timeout
-     * @throws CorruptSnapshotException if files do not match the manifest; it names the first file and has a suppressed exception for each other file. All of them were deleted and are missing again
+     * @throws CorruptSnapshotException if files do not match the manifest; it names the first file and has a suppressed
+     *     exception for each other file. All of them were deleted and are missing again
      */
     public boolean awaitVerified(Duration timeout) throws IOException {
         if (!partial.isEmpty()) {
@@ -212,7 +220,10 @@ public final class IncomingFiles implements AutoCloseable {
         throw corrupt.get(0);
     }
 
-    /** Returns an error for each file that was found corrupt, and deletes those files, so that they are missing again. Call once the task group has finished. */
+    /**
+     * Returns an error for each file that was found corrupt, and deletes those files, so that they are missing again.
+     * Call once the task group has finished.
+     */
     public List<CorruptSnapshotException> takeCorrupt() throws IOException {
         List<CorruptSnapshotException> corrupt = verifier.takeCorrupt();
         for (CorruptSnapshotException file : corrupt) {

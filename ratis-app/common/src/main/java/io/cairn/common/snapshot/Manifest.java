@@ -52,7 +52,7 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
         }
     }
 
-    /** Sum of the files' sizes. */
+    /** Returns the total size of the files. */
     public long bytes() {
         return files.stream().mapToLong(FileSum::size).sum();
     }
@@ -76,7 +76,7 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
         return ManifestText.decode(bytes);
     }
 
-    /** @throws CorruptSnapshotException if the manifest file is missing or damaged */
+    /** @throws CorruptSnapshotException if the manifest file is missing or corrupt */
     public static Manifest read(Path file) throws IOException {
         try {
             long size = Files.size(file);

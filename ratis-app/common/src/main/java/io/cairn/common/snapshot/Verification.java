@@ -49,7 +49,7 @@ public final class Verification {
                 manifest.files().stream().map(FileSum::name).collect(Collectors.toSet()));
     }
 
-    /** Reads everything: the manifest and all files. */
+    /** Reads and verifies the manifest and all files. */
     public static void everything(Path directory, Manifest manifest) throws IOException {
         everything(directory, manifest, new HashSet<>(), bytes -> {});
     }

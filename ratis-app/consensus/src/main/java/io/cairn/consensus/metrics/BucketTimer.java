@@ -11,7 +11,8 @@ import java.util.concurrent.atomic.LongAdder;
 import java.util.stream.LongStream;
 
 /**
- * A Dropwizard timer that is also a Prometheus histogram, whose fixed buckets can be aggregated across peers. Thread-safe.
+ * A Dropwizard timer that is also a Prometheus histogram, whose fixed buckets can be aggregated across peers.
+ * Thread-safe.
  */
 public final class BucketTimer extends Timer {
     private static final double NANOS_PER_SECOND = 1e9;
@@ -59,7 +60,7 @@ public final class BucketTimer extends Timer {
                 .toArray());
     }
 
-    /** The number of buckets, without the overflow bucket. */
+    /** Returns the number of buckets, without the overflow bucket. */
     public int buckets() {
         return samples.boundsNanos.length;
     }
@@ -83,7 +84,10 @@ public final class BucketTimer extends Timer {
         private final LongAdder[] counts;
         private final LongAdder sumNanos = new LongAdder();
 
-        /** Every entry of the Raft log updates a dozen timers, and Dropwizard's default reservoir took 2% of its CPU time. */
+        /**
+         * Every entry of the Raft log updates a dozen timers, and Dropwizard's default reservoir took 2% of its CPU
+         * time.
+         */
         private final Reservoir recent = new SlidingWindowReservoir(RECENT_SAMPLES);
 
         Samples(long[] boundsNanos) {

@@ -10,7 +10,8 @@ public final class MetricName {
     /**
      * Returns {@code name{label="value",…}}.
      *
-     * @param labels alternating names and values; the names must be valid in Prometheus, and the values may hold anything
+     * @param labels alternating names and values; the names must be valid in Prometheus, and the values may hold
+     *     anything
      */
     public static String of(String name, String... labels) {
         if (labels.length == 0) {
@@ -27,7 +28,7 @@ public final class MetricName {
         return full.append('}').toString();
     }
 
-    /** The part before the labels, sanitized for Prometheus. */
+    /** Returns the part before the labels, sanitized for Prometheus. */
     public static String family(String name) {
         int brace = name.indexOf('{');
         return sanitized(brace < 0 ? name : name.substring(0, brace));

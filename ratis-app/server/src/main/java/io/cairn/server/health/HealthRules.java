@@ -233,7 +233,7 @@ public final class HealthRules {
     private static Optional<String> symptom(Follower.State state) {
         return switch (state) {
             case IN_SYNC, UNKNOWN, UNRECOGNIZED -> Optional.empty();
-            case LAGGING -> Optional.of("falls behind");
+            case LAGGING -> Optional.of("is lagging");
             case STALLED -> Optional.of("acknowledges no entries");
             case NEEDS_SNAPSHOT -> Optional.of("needs a snapshot");
             case NO_SPACE -> Optional.of("has a full disk");

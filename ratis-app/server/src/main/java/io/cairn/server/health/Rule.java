@@ -11,10 +11,9 @@ enum Rule {
     DISK_SLOW("check its disk, and what else writes to it; a healthy disk syncs in a few milliseconds"),
     APPLY_STALLED("if this persists, save a thread dump (jcmd PID Thread.print) and restart the peer"),
     SNAPSHOT_NO_SPACE("free disk space or grow the volume; the transfer then resumes automatically"),
-    SNAPSHOT_FAILED(
-            "remove the cause; the peer tries again every ten seconds, and its log has the error of each source"),
+    SNAPSHOT_FAILED("fix the cause; the peer retries every ten seconds, and logs the error from each source"),
     DISK_LOW("free disk space; the peer then recovers automatically"),
-    RAFT_LOG_ALMOST_FULL("see why it is retained: cairn snapshot explain"),
+    RAFT_LOG_ALMOST_FULL("to see why the Raft log is retained, run: cairn snapshot explain"),
     QUOTA_ALMOST_USED("restart the peers one at a time with a larger --quota-backend-bytes"),
     CLOCK_SKEWED("synchronize the clocks of all members. The cluster's time is the latest time that a"
             + " majority of the voters' clocks have reached, and it never goes backward"),

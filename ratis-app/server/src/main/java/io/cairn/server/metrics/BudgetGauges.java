@@ -7,7 +7,7 @@ import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 
-/** How much of each budget the clients of a port hold. */
+/** Gauges that show how much of each budget the clients of a port use. */
 public final class BudgetGauges {
     private BudgetGauges() {}
 

@@ -45,7 +45,8 @@ public final class PeerGauges {
     }
 
     /**
-     * Adds the age of the archive that is furthest behind: -1 if none is expected, and infinite until this peer has had a report of each.
+     * Adds the age of the archive that is furthest behind: -1 if no archive is expected, and infinite until this peer
+     * has received a report on every archive.
      *
      * @param ageMillis negative if it is not known
      */
@@ -101,7 +102,7 @@ public final class PeerGauges {
         view(MetricFamily.ETCD_DEBUGGING_MVCC_COMPACT_REVISION, View::compactedRevision);
     }
 
-    /** Totals only: metrics need no login, and the number of logs has no bound. */
+    /** Adds only totals, because metrics can be read without authentication and the number of logs is unbounded. */
     private void addUserData() {
         view(MetricFamily.LOGS, view -> view.usage().logs());
         view(MetricFamily.LOGS_RECORDS, view -> view.usage().records());

@@ -11,7 +11,7 @@ import java.lang.management.MemoryMXBean;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The process and its JVM, under the names that Prometheus' own clients use. */
+/** Gauges of the process and its JVM, under the names that Prometheus' own clients use. */
 public final class ProcessGauges {
     private static final Path STATUS = Path.of("/proc/self/status");
     private static final int KIB = 1024;

@@ -78,7 +78,7 @@ final class Archiver implements BackupLoop.Archiving {
 
     private long pendingBytes;
 
-    /** The run of a peer whose Raft log is known to have {@link #lastEntry}. */
+    /** Identifies the peer process whose Raft log is known to contain {@link #lastEntry}. */
     private OptionalLong checkedSource = OptionalLong.empty();
 
     /** The last entry that was read or found in the archive; null if the next entry does not follow one. */
@@ -139,7 +139,7 @@ final class Archiver implements BackupLoop.Archiving {
                 : endOfArchive(backups.archive(end.clusterId()), backup).index();
         backedUp(end.clusterId(), backup);
         if (restorable < end.index()) {
-            String cause = newest.isEmpty() ? "no backup is left" : "a file that they need is missing or damaged";
+            String cause = newest.isEmpty() ? "no backup is left" : "a file that they need is missing or corrupt";
             steps.accept("entries " + (restorable + 1) + " to " + end.index() + " were archived, but " + cause
                     + ": the Raft log has a gap until the next backup, which is due now");
             lost = end;
@@ -156,7 +156,7 @@ final class Archiver implements BackupLoop.Archiving {
     public void requireSameCluster() throws IOException {
         if (replaced) {
             throw new IOException(
-                    "the cluster has started again without its data, or from an older copy of it: " + store.location()
+                    "the cluster has restarted without its data, or from an older copy of it: " + store.location()
                             + " has entries that the cluster lacks. Restore it, or give the schedule another target");
         }
     }
@@ -265,8 +265,9 @@ final class Archiver implements BackupLoop.Archiving {
     }
 
     /**
-     * Fails unless the peer has the entry that the archive ends with. A peer whose disk was set back writes other entries at
-     * the same indexes, possibly in the same term, and may be past the end of the archive by the time it is asked.
+     * Fails unless the peer has the entry that the archive ends with. A peer whose disk was rolled back writes other
+     * entries at the same indexes, possibly in the same term, and may be past the end of the archive by the time it is
+     * queried.
      */
     private void refuseOtherHistory(long peer) throws IOException {
         if (lastEntry != null) {
@@ -279,7 +280,7 @@ final class Archiver implements BackupLoop.Archiving {
         checkedSource = OptionalLong.of(peer);
     }
 
-    /** Peers forget after a while that an entry was skipped. */
+    /** Returns the entry without its skipped flag, which peers keep only for a limited time. */
     private static CommittedEntry content(CommittedEntry entry) {
         return entry.toBuilder().clearSkipped().build();
     }

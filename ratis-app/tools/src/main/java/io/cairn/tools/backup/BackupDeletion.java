@@ -12,8 +12,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * Deletes backups, and the files that no other backup needs. Each method returns false if it left a backup or its files because
- * deleting them might have deleted something else too.
+ * Deletes backups, and the files that no other backup needs. Each method returns false if it kept a backup or its
+ * files, because deleting them might have destroyed other data.
  *
  * @param location a directory or {@code s3://BUCKET/PREFIX}
  */

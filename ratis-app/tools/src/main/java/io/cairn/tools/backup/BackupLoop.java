@@ -50,8 +50,8 @@ final class BackupLoop {
     static final Duration AUDIT_INTERVAL = Duration.ofMinutes(5);
 
     /**
-     * How long a restorable range before a gap in the archive is kept, so that there is time to notice a mistake made
-     * in that range.
+     * How long a restorable range before a gap in the archive is kept, so that there is time to notice an operator
+     * error made in that range.
      */
     private static final Duration RANGE_KEPT_FOR = Duration.ofDays(1);
 
@@ -63,7 +63,7 @@ final class BackupLoop {
 
     /** The cluster that is backed up. Its methods may also throw {@link CairnException} and {@link ToolException}. */
     interface Cluster {
-        /** The cluster ID, which a restore changes. */
+        /** Returns the cluster ID, which a restore changes. */
         long id();
 
         /** Saves a backup, verifies it, adds it, and returns its name. */
@@ -73,7 +73,7 @@ final class BackupLoop {
         void recordSchedule(Optional<Instant> good, Duration every);
     }
 
-    /** The component that archives the Raft log beside the backups. Thread-safe. */
+    /** The component that archives the Raft log in parallel with the backups. Thread-safe. */
     interface Archiving {
         Archiving NONE = new Archiving() {
             @Override
@@ -88,11 +88,11 @@ final class BackupLoop {
         /** @param index the Raft index of the newest good backup; 0 if there is none */
         void backedUp(long clusterId, long index);
 
-        /** Whether the archive has a gap after the newest good backup. */
+        /** Returns whether the archive has a gap after the newest good backup. */
         boolean needsBackup();
 
         /**
-         * Lists the archive files after the newest backup. A file that is missing or known to be damaged counts as a
+         * Lists the archive files after the newest backup. A file that is missing or known to be corrupt counts as a
          * gap.
          */
         default void audit(BackupStore backups) throws IOException {}
@@ -248,8 +248,9 @@ final class BackupLoop {
     }
 
     /**
-     * Returns the outdated backups that may be deleted. The first backup of a restorable range is the only way to the moments
-     * before the second, so it stays while its period is kept. It also stays for a day if its whole range would go.
+     * Returns the outdated backups that may be deleted. The first backup of a restorable range is needed to restore any
+     * point in time before the second backup, so it is retained as long as its period is. It is also retained for a day
+     * if its whole range would otherwise be deleted.
      */
     private List<StoredBackup> deletable(BackupInventory backups) throws IOException {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));

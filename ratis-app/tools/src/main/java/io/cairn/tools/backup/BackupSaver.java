@@ -33,7 +33,9 @@ import java.util.concurrent.CompletableFuture;
  * @param timeout the timeout for the peer to send a backup
  */
 public record BackupSaver(CairnClient client, Duration timeout, Staging staging, ToolListener listener) {
-    /** Longer than a peer waits for a linearizable read, and than a busy machine takes to load the network libraries. */
+    /**
+     * Longer than a peer waits for a linearizable read, and than a busy machine takes to load the network libraries.
+     */
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(15);
 
     /**
@@ -44,7 +46,7 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
      */
     public record Result(
             BackupSaved saved, VerifiedBackup verified, int uploadedFiles, long uploadedBytes, boolean stale) {
-        /** Whether the backup is in a bucket. */
+        /** Returns whether the backup is in a bucket. */
         public boolean isRemote() {
             return S3Address.is(verified.path());
         }
@@ -69,7 +71,8 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     /**
      * Like {@link #save(String, String)}, from the first of the client's endpoints that has every acknowledged write.
      *
-     * @param allowsStale whether to take the most advanced peer that responds if none can confirm that
+     * @param allowsStale whether to take the most advanced peer that responds if no peer can confirm that it has every
+     *     acknowledged write
      */
     public Result saveNewest(String location, boolean allowsStale) throws IOException {
         String endpoint;
@@ -91,7 +94,10 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
         return save(endpoint, location, false);
     }
 
-    /** Returns the first endpoint that serves a linearizable read. Unlike a read of keys, this one works on learners too. */
+    /**
+     * Returns the first endpoint that serves a linearizable read. Unlike a read of keys, this one works on learners
+     * too.
+     */
     String currentEndpoint() {
         List<String> endpoints = client.endpoints();
         for (int i = 0; ; i++) {

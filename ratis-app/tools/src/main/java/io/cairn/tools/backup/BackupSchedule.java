@@ -45,7 +45,9 @@ public record BackupSchedule(Duration every, RetentionRule keep) {
                 .orElse(Duration.ZERO);
     }
 
-    /** The backups to delete, oldest first. The latest is always kept, since it determines when the next is due. */
+    /**
+     * Returns the backups to delete, oldest first. The latest is always kept, since it determines when the next is due.
+     */
     public List<BackupName> outdated(Collection<BackupName> good, Instant now) {
         Set<BackupName> outdated = new TreeSet<>(good);
         outdated.removeAll(keep.kept(good));

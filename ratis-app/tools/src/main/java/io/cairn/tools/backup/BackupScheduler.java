@@ -19,7 +19,8 @@ import java.util.concurrent.Executors;
 import java.util.function.Consumer;
 
 /**
- * Saves verified backups of a cluster on a schedule, and deletes old ones once a newer good one exists. One thread runs it.
+ * Saves verified backups of a cluster on a schedule, and deletes old ones once a newer good one exists. One thread runs
+ * it.
  *
  * @param location a directory or {@code s3://BUCKET/PREFIX}; only backups of this cluster are deleted there
  * @param name the name under which the cluster tracks the health of this schedule
@@ -48,7 +49,8 @@ public record BackupScheduler(
     }
 
     /**
-     * Like {@link #run}, and also archives the Raft log, so that any moment since the oldest backup can be restored.
+     * Like {@link #run}, and also archives the Raft log, so that any point in time since the oldest backup can be
+     * restored.
      *
      * @param reader a separate client for reading Raft entries, so that they do not queue behind a backup transfer
      */
@@ -87,7 +89,10 @@ public record BackupScheduler(
         }
     }
 
-    /** The default name of the schedule that saves to this location, however that is spelled. */
+    /**
+     * Returns the default name of the schedule that saves to this location. Equivalent spellings of a location get the
+     * same name.
+     */
     public static String identity(String location) {
         return S3Address.is(location)
                 ? S3Address.parse(location).toString()

@@ -51,7 +51,7 @@ public final class CommandLog {
      * Reads the committed commands from the first of the client's endpoints that responds. Needs the root role, and a
      * leader.
      *
-     * @param timeout for each page of about a MiB
+     * @param timeout the timeout for each page of about 1 MiB
      */
     public static List<LoggedCommand> ofCluster(CairnClient client, int limit, Duration timeout) throws IOException {
         CairnException failure = null;
@@ -72,7 +72,10 @@ public final class CommandLog {
         CommittedEntries read(long clusterId, long firstIndex) throws IOException;
     }
 
-    /** Goes back twice as far each time, since it is not known how many entries hold enough commands. */
+    /**
+     * Reads the newest commands of a peer. The number of commands per entry is unknown, so each attempt reads twice as
+     * many entries as the previous attempt.
+     */
     private static List<LoggedCommand> ofPeer(Pages pages, int limit) throws IOException {
         CommittedEntries end = pages.read(0, 1);
         for (long entries = limit; ; entries *= 2) {
@@ -118,7 +121,7 @@ public final class CommandLog {
      * Reads the commands in the data directory of a stopped peer, and changes nothing. The last ones may never have
      * been committed.
      *
-     * @param damaged receives a line if the Raft log is damaged, in which case the result ends there
+     * @param damaged receives a line if the Raft log is corrupt, in which case the result ends there
      */
     public static List<LoggedCommand> ofDirectory(Path path, int limit, Consumer<String> damaged) throws IOException {
         CommandLog log = new CommandLog(limit);

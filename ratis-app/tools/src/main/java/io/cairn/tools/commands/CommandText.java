@@ -13,7 +13,9 @@ import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** Describes a command in one line. Fields are named one by one, so that no secret can get in by accident. */
+/**
+ * Describes a command in one line. Each printed field is selected explicitly, so that no secret is printed by accident.
+ */
 final class CommandText {
     /** Enough for the JSON of a typical command. */
     private static final int BYTES_SHOWN = 400;

@@ -116,7 +116,7 @@ final class CopiedLeases implements AutoCloseable {
         }
     }
 
-    /** Ends a lease in the new cluster, and deletes its keys there in one revision. */
+    /** Revokes a lease in the new cluster, and deletes its keys there in one revision. */
     void end(long id) throws InterruptedException {
         due.remove(id);
         retry.untilDone(Kind.NOT_FOUND, () -> target.leases().revoke(id));

@@ -23,8 +23,8 @@ record CopyCheck(MigrationEndpoints clusters) {
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(5);
 
     /**
-     * The first key that differs in value, revisions, version or lease; empty if none does. Scans everything, which
-     * blocks writes on etcd, so use it only when writes have stopped.
+     * Returns the first key that differs in value, revisions, version or lease; empty if none does. Scans everything,
+     * which blocks writes on etcd, so use it only when writes have stopped.
      */
     Optional<Bytes> difference(long revision) throws InterruptedException {
         return sameHash(revision) ? Optional.empty() : differenceOfKeys(revision);
@@ -41,8 +41,8 @@ record CopyCheck(MigrationEndpoints clusters) {
     }
 
     /**
-     * Whether both clusters have the same hash. Also false if the comparison is inconclusive: etcd releases hash
-     * differently, or cannot hash at a compacted revision.
+     * Returns whether both clusters have the same hash. Also false if the comparison is inconclusive: etcd releases
+     * hash differently, or cannot hash at a compacted revision.
      */
     private boolean sameHash(long revision) throws InterruptedException {
         try {
@@ -61,7 +61,7 @@ record CopyCheck(MigrationEndpoints clusters) {
         }
     }
 
-    /** The hash from the first member that returns one. Not retried, because hashing is expensive. */
+    /** Returns the hash from the first member that returns one. Not retried, because hashing is expensive. */
     private static KvHash hash(CairnClient cluster, long revision) {
         CairnException last = null;
         for (String endpoint : cluster.endpoints()) {

@@ -60,7 +60,7 @@ record DeletedRanges(MigrationEndpoints clusters) {
         merge(deletes.subList(half, deletes.size()), puts, ops);
     }
 
-    /** Whether the deleted keys are in ascending order, and the change puts no key between them. */
+    /** Returns whether the deleted keys are in ascending order, and the change puts no key between them. */
     private static boolean isRun(List<WatchEvent> deletes, NavigableSet<Bytes> puts) {
         return IntStream.range(1, deletes.size())
                         .allMatch(i -> key(deletes, i - 1).compareTo(key(deletes, i)) < 0)

@@ -136,7 +136,10 @@ public record Migration(MigrationEndpoints clusters, Duration quiet, Duration ho
         }
     }
 
-    /** The revision also shows a changed password, which the API does not return. */
+    /**
+     * Returns whether the clusters' users or roles differ. The API does not return passwords, so only the auth revision
+     * reveals a changed password.
+     */
     private boolean usersChanged() throws InterruptedException {
         long old = usersRevision(clusters.source());
         return old != NOT_REPORTED && old != usersRevision(clusters.target())

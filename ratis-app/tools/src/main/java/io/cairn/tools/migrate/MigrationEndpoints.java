@@ -42,17 +42,20 @@ public record MigrationEndpoints(CairnClient source, CairnClient target, Retry r
         }
     }
 
-    /** The source's current revision, from a linearizable read. */
+    /** Returns the source's current revision, from a linearizable read. */
     long sourceRevision() throws InterruptedException {
         return revision(source);
     }
 
-    /** The target's current revision, from a linearizable read. */
+    /** Returns the target's current revision, from a linearizable read. */
     long targetRevision() throws InterruptedException {
         return revision(target);
     }
 
-    /** Whether the source has logs or state machine data. Always false for etcd, which does not implement the call. */
+    /**
+     * Returns whether the source has logs or state machine data. Always false for etcd, which does not implement the
+     * call.
+     */
     boolean sourceHasUserData() throws InterruptedException {
         return retry.untilResponse(this::sourceHasUserDataNow);
     }
@@ -73,7 +76,7 @@ public record MigrationEndpoints(CairnClient source, CairnClient target, Retry r
         }
     }
 
-    /** Whether the target can be read at the revision before the given revision. */
+    /** Returns whether the target can be read at the revision before the given revision. */
     boolean targetHasHistory(long revision) throws InterruptedException {
         try {
             retry.untilResponse(() -> target.kv().range(PROBE_KEY, COUNT.revision(revision - 1)));

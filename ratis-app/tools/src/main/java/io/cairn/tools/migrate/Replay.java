@@ -211,8 +211,8 @@ final class Replay {
     }
 
     /**
-     * Whether the change deletes the key that proves an in-flight transaction was applied. That transaction would be
-     * applied twice if its response were lost.
+     * Returns whether the change deletes the key that proves an in-flight transaction was applied. That transaction
+     * would be applied twice if its response were lost.
      */
     private boolean hidesOneInFlight(Change change) {
         Set<Bytes> deleted = new HashSet<>();
@@ -236,7 +236,7 @@ final class Replay {
         return Txn.when(conditions.toArray(Compare[]::new)).then(ops.toArray(Op[]::new));
     }
 
-    /** The first key the change put, which proves it was applied. An absent key may just not be written yet. */
+    /** Returns the first key the change put, which proves it was applied. An absent key may just not be written yet. */
     private static Optional<KeyValue> put(Change change) {
         return change.events().stream()
                 .filter(event -> !event.deleted())
@@ -252,8 +252,8 @@ final class Replay {
     }
 
     /**
-     * Writes a change with more keys than a transaction may have operations. Only the end of a lease and range deletes
-     * produce such changes.
+     * Writes a change with more keys than a transaction may have operations. Only lease revocations, lease expiry and
+     * range deletes produce such changes.
      */
     private void writeLarge(Change change) throws InterruptedException {
         Optional<Long> lease = endedLease(change);

@@ -38,9 +38,9 @@ final class SourceChanges implements AutoCloseable {
     }
 
     /**
-     * The next change, or empty on timeout.
+     * Returns the next change, or empty on timeout.
      *
-     * @throws CairnException if the old cluster ended the watch; of kind COMPACTED if the next revision is compacted
+     * @throws CairnException if the old cluster canceled the watch; of kind COMPACTED if the next revision is compacted
      */
     Optional<Change> next(Duration timeout) throws InterruptedException {
         if (ahead.full && ahead.changes.isEmpty()) {
@@ -83,7 +83,7 @@ final class SourceChanges implements AutoCloseable {
         restartWatch();
     }
 
-    /** The newest revision reported by the old cluster. */
+    /** Returns the newest revision reported by the old cluster. */
     long known() {
         return ahead.known;
     }

@@ -7,9 +7,12 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Set;
 
-/** What the API tells about a cluster's users and roles, in a form that does not depend on their order. */
+/** A cluster's users and roles as the API reports them, in a form that does not depend on their order. */
 record UsersAndRoles(Map<String, Set<String>> rolesByUser, Map<String, Set<Auth.Permission>> permissionsByRole) {
-    /** It permits everything, whatever it was granted, and etcd's releases list it differently. */
+    /**
+     * The root role is not compared. It permits everything regardless of its grants, and etcd's releases list it
+     * differently.
+     */
     private static final String ROOT_ROLE = "root";
 
     static UsersAndRoles of(CairnClient cluster, Retry retry) throws InterruptedException {

@@ -68,7 +68,7 @@ final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
     }
 
     /**
-     * Marks a file as damaged, so that listings show the gap and the next restore uses another file with the same
+     * Marks a file as corrupt, so that listings show the gap and the next restore uses another file with the same
      * entries, if there is one.
      */
     private void mark(ArchiveFile file) {

@@ -27,10 +27,10 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Files of the archive, and the moment up to which they are replayed.
+ * Files of the archive, and the point in time up to which they are replayed.
  *
  * @param source supplies the verified files that continue the backup, in order
- * @param last the milestone to stop at
+ * @param last the revision or position to stop at
  * @param lastMillis the time to stop at; later entries are left out; {@link #NO_LIMIT} for no limit
  * @param compare whether the replayed state must match the peer's state at the end of each file
  * @param observer receives the store before the first entry and after each entry
@@ -60,12 +60,14 @@ record ArchiveReplay(
         }
     }
 
-    /** Yields one file after the other. */
+    /** Supplies the archive files in order. */
     interface Source {
         CommittedEntries next() throws IOException;
     }
 
-    /** Replays the archive onto the store. Reads all files, even if the moment is reached before the last file. */
+    /**
+     * Replays the archive onto the store. Reads all files, even if the point in time is reached before the last file.
+     */
     void replay(Store store, @Nullable MachineFile machine, boolean runsKeptCode, ToolListener listener)
             throws IOException {
         Skipped skipped = new Skipped(new HashSet<>(), compare);
@@ -126,7 +128,7 @@ record ArchiveReplay(
         }
     }
 
-    /** Applies the entries of a file. Returns false if the moment to restore is reached within the file. */
+    /** Applies the entries of a file. Returns false if the point in time to restore is reached within the file. */
     private boolean apply(CommittedEntries file, Store store, Skipped skipped) {
         long index = file.getFirstIndex();
         for (CommittedEntry archived : file.getEntriesList()) {
@@ -185,7 +187,7 @@ record ArchiveReplay(
             if (!same && view.lastEntry().index() <= file.getStateIndex()) {
                 throw new ToolException("after entry " + file.getStateIndex()
                         + ", the replay differs from what the peer had. Its state machine may be"
-                        + " nondeterministic or not the one given, or a peer was set back to an older copy of"
+                        + " nondeterministic or not the one given, or a peer was rolled back to an older copy of"
                         + " its disk; begin with another backup. To accept the difference, restore with"
                         + " --skip-hash-check");
             }
@@ -194,7 +196,7 @@ record ArchiveReplay(
 
     /**
      * Deletes compacted history. Otherwise the store would accumulate the whole history, which the cluster never held
-     * at once.
+     * at one time.
      */
     private static void collectGarbage(Store store) {
         int examined;

@@ -20,7 +20,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Verifies backups: reads all files, opens a scratch copy, and compares its hash with that of the source peer. Thread-safe. */
+/**
+ * Verifies backups: reads all files, opens a scratch copy, and compares its hash with that of the source peer.
+ * Thread-safe.
+ */
 public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListener listener) {
     /** A verifier that runs no state machine. */
     public BackupVerifier(Staging staging, ToolListener listener) {
@@ -28,11 +31,12 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
     }
 
     /**
-     * Verifies a backup, replays the archive up to the next backup, and records the result beside the backup. Blocks.
+     * Verifies a backup, replays the archive up to the next backup, and records the result with the backup. Blocks.
      *
      * @param source one backup, a snapshot file, or a location of backups, which selects its newest backup
      * @throws ToolException if the backup is corrupt
-     * @throws IOException if the backup cannot be read, or the archive after it is damaged, has a gap, does not continue it, or needs code that may not run
+     * @throws IOException if the backup cannot be read, or the archive after it is corrupt, has a gap, does not
+     *     continue it, or needs code that may not run
      */
     public VerifiedBackup verify(String source) throws IOException {
         return verify(source, true);
@@ -71,7 +75,10 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         }
     }
 
-    /** Verifies a backup that was just saved. Its files were compared with their checksums as they arrived, so that is not repeated. */
+    /**
+     * Verifies a backup that was just saved. Its files were compared with their checksums as they arrived, so that is
+     * not repeated.
+     */
     public static VerifiedBackup verifySaved(Path backup) throws IOException {
         try (SavedBackup saved = SavedBackup.of(backup)) {
             return saved.verifyState();

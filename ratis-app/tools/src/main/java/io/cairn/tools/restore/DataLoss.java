@@ -12,7 +12,7 @@ import java.util.List;
 final class DataLoss {
     private DataLoss() {}
 
-    /** The loss due to missing directories. */
+    /** Describes the loss due to missing directories. */
     static String ofVoters(Survivors survivors) {
         List<String> lost = survivors.lostVoters();
         if (survivors.mostAdvanced().isEmpty()) {
@@ -25,7 +25,7 @@ final class DataLoss {
                 + " yet, if there is any: these disks do not record it";
     }
 
-    /** The loss due to choosing a directory other than the most advanced. */
+    /** Describes the loss due to choosing a directory other than the most advanced. */
     static String ofChoice(Survivors survivors, Survivor mostAdvanced, Survivor chosen) throws IOException {
         long common = survivors.common(mostAdvanced, chosen);
         CommandCounter counter = new CommandCounter(common);
@@ -48,7 +48,7 @@ final class DataLoss {
             this.after = after;
         }
 
-        /** Whether the Raft log still held every entry after the index. */
+        /** Returns whether the Raft log still held every entry after the index. */
         private boolean complete() {
             return first != 0 && first <= after + 1;
         }

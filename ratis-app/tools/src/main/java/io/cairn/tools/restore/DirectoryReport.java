@@ -8,7 +8,7 @@ import java.util.Locale;
 /**
  * What the data directory of a stopped peer holds.
  *
- * @param phase how far the peer has come in its cluster, such as {@code joining}, {@code started} or {@code removed}
+ * @param phase the peer's membership phase, such as {@code joining}, {@code started} or {@code removed}
  * @param term the last term that the peer persisted
  * @param unsettled the number of entries that may or may not have been acknowledged
  * @param lacks the number of entries that the most advanced directory has and this directory lacks

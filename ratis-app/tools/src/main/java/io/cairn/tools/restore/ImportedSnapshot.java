@@ -49,7 +49,7 @@ record ImportedSnapshot(Path file, Path files, HashResult.Hash hash, ScratchDire
     @Override
     public void verifyCopy(List<FileSum> copied, Path store) throws IOException {
         if (!hashOf(store).equals(hash)) {
-            throw new IOException("the copy in " + store + " is not what " + file + " holds; is the disk damaged?");
+            throw new IOException("the copy in " + store + " differs from " + file + "; check the disk for faults");
         }
     }
 

@@ -38,10 +38,10 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
 
     /**
      * Writes the keys with a prefix to a file in ascending order, as length-delimited etcd KeyValue messages. Needs
-     * space for a copy of the backup beside the file.
+     * space for a copy of the backup next to the file.
      *
      * @param source one backup, a snapshot file, or a location of backups
-     * @param moment the moment to read; empty for the newest state
+     * @param moment the point in time to read; empty for the newest state
      */
     public void write(String source, Optional<PointInTime> moment, String prefix, Path file) throws IOException {
         KeyRange range = KeyRange.prefix(Bytes.utf8(prefix));
@@ -53,7 +53,10 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
         listener.info(state + " is revision " + revision + " of the backup");
     }
 
-    /** Reads the history of a later backup if that has the moment, and otherwise replays the archive onto an earlier one. */
+    /**
+     * Reads the history of a later backup if that has the point in time, and otherwise replays the archive onto an
+     * earlier one.
+     */
     private long writeMoment(String source, BackupAddress address, PointInTime moment, KeyRange range, Path file)
             throws IOException {
         try (BackupStore store = BackupStore.open(address.location())) {
@@ -118,7 +121,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
 
     private static long revisionAt(PointInTime moment, View view) {
         if (moment instanceof PointInTime.Position) {
-            throw ToolException.badArguments("a position names a moment only in a location with an archive");
+            throw ToolException.badArguments("LOG@POSITION works only with a backup location that has an archive");
         }
         return moment instanceof PointInTime.Time time
                 ? revisionAt(time.instant(), view, Instant.ofEpochMilli(view.timeMillis()))

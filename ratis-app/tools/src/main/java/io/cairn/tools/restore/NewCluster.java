@@ -76,7 +76,9 @@ public record NewCluster(
         return new NewCluster(addresses, directories, token, bumpRevision, mark);
     }
 
-    /** Whether the cluster continues the revisions and history of its source, as the target of a migration must. */
+    /**
+     * Returns whether the cluster continues the revisions and history of its source, as the target of a migration must.
+     */
     boolean continuesHistory() {
         return bumpRevision.equals(OptionalLong.of(0)) && !markCompacted;
     }
@@ -97,7 +99,7 @@ public record NewCluster(
         return addresses;
     }
 
-    /** The HOST:PORT of a peer URL. */
+    /** Returns the HOST:PORT of a peer URL. */
     public static String hostPort(String url) {
         String address = url.replaceFirst("^https?://", "").replaceFirst("/$", "");
         if (!address.matches("(\\[[0-9a-fA-F:.]+\\]|[A-Za-z0-9._-]+):\\d{1,5}")) {

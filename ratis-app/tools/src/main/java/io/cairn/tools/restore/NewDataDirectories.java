@@ -36,7 +36,7 @@ final class NewDataDirectories implements AutoCloseable {
     private final ToolListener listener;
     private final Map<String, RestoreTarget> targets = new LinkedHashMap<>();
 
-    /** The disk writes the copies while the first one is verified. */
+    /** Syncs the other copies in the background while the first copy is verified. */
     private final TaskGroup syncs = TaskGroup.onOwnThread("cairn-sync");
 
     private NewDataDirectories(NewCluster cluster, ToolListener listener) {
@@ -73,7 +73,7 @@ final class NewDataDirectories implements AutoCloseable {
         }
     }
 
-    /** An unused path inside a data directory, beside which temporary files may be created. */
+    /** Returns an unused path inside a data directory, next to which temporary files may be created. */
     Path workspace() {
         return targets.values().iterator().next().store();
     }
@@ -81,7 +81,8 @@ final class NewDataDirectories implements AutoCloseable {
     /**
      * Copies the source into each directory.
      *
-     * @param highestRevision the highest revision of the backups beside the source; 0 if there are none
+     * @param highestRevision the highest revision of the backups in the same location as the source; 0 if there are
+     *     none
      * @param runsKeptCode see {@link ReplayMachine#runsKeptCode}
      */
     List<RestoredMember> fill(StoreFiles source, long highestRevision, boolean runsKeptCode) throws IOException {
@@ -114,7 +115,10 @@ final class NewDataDirectories implements AutoCloseable {
                 .toList();
     }
 
-    /** The identities come last, so that a restore that is killed can be repeated, unless it had all but finished. */
+    /**
+     * Writes the metadata of each directory. The identity files are written last, so that a restore that is killed
+     * before that step can be repeated.
+     */
     private void finish(RestoredData data, List<FileSum> copied) throws IOException {
         for (RestoreTarget target : targets.values()) {
             target.describe(data, copied);
@@ -169,12 +173,11 @@ final class NewDataDirectories implements AutoCloseable {
 
     private void warnOfUserData(View view) {
         if (view.usage().logs() > 0) {
-            listener.warn(
-                    "logs go on from the restored state: later positions are given out again, but no sequence number"
-                            + " is. Followers fail, and consumers must acquire their cursors again");
+            listener.warn("logs continue from the restored state: later positions are reused, but sequence numbers are"
+                    + " not. Subscribers fail, and consumers must acquire their cursors again");
         }
         if (view.usage().timers() > 0) {
-            listener.warn("timers go on from the restored state: timers that fired later fire again");
+            listener.warn("timers continue from the restored state: timers that fired later fire again");
         }
         Overdue overdue = view.logs().overdue(Math.max(view.timeMillis(), System.currentTimeMillis()));
         if (overdue.records() > 0 || overdue.timers() > 0) {
@@ -186,7 +189,7 @@ final class NewDataDirectories implements AutoCloseable {
                                     overdue.timers(),
                                     overdue.names())
                             .describe()
-                    + ". The new cluster holds them back until `cairn backup overdue --release`");
+                    + ". The new cluster pauses them until you run `cairn backup overdue --release`");
         } else if (view.usage().timers() > 0 || view.usage().logs() > 0) {
             listener.info(
                     "no record or timer is overdue; if one is when the peers start, `cairn backup overdue` shows it");

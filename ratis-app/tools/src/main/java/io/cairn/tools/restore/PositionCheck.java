@@ -15,15 +15,18 @@ import java.util.function.Consumer;
 import java.util.stream.Collectors;
 
 /**
- * Makes sure that {@code LOG@POSITION} means one record. A log that is deleted and written again has the same positions twice. Backups do
- * not list their logs, so this takes a replay of the newest archive, and of all archives if the log was deleted within them. Use an instance only once.
+ * Checks that {@code LOG@POSITION} identifies exactly one record. A log that is deleted and written again has the same
+ * positions twice. Backups do not list their logs, so this takes a replay of the newest archive, and of all archives if
+ * the log was deleted within them. Use an instance only once.
  */
 final class PositionCheck {
     private final PointInTime.Position position;
     private final Replayer replayer;
     private final Path scratch;
 
-    /** The logs of that name that have had the position, by their ID, with the time of that append if an archive has it. */
+    /**
+     * The logs of that name that have had the position, by their ID, with the time of that append if an archive has it.
+     */
     private final SortedMap<Long, Optional<Instant>> candidates = new TreeMap<>();
 
     private long newestLog;
@@ -37,7 +40,8 @@ final class PositionCheck {
 
     /**
      * @param plans one for each backup, newest first
-     * @throws ToolException with the choices, if the position may mean a record of a log that another one of the same name has replaced
+     * @throws ToolException if the position may refer to a log that was replaced by a log with the same name. The
+     *     message lists the choices
      */
     void requireUnambiguous(List<RestorePlan> plans) throws IOException {
         try {
@@ -68,7 +72,10 @@ final class PositionCheck {
         }
     }
 
-    /** Collects the candidates of one plan, and returns the sequence number of the log's last deletion at its end; 0 if there was none. */
+    /**
+     * Collects the candidates of one plan, and returns the sequence number of the log's last deletion at its end; 0 if
+     * there was none.
+     */
     private long survey(RestorePlan plan) throws IOException {
         Survey survey = new Survey();
         replayer.observe(plan, scratch, survey);

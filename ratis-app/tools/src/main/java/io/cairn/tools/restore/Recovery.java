@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Recovers from the data directories of stopped peers after a majority is permanently lost. Each method blocks, reads
- * the directories in full, and keeps peers from starting on them meanwhile. Refusals are thrown as
+ * the directories in full, and keeps peers from starting on them meanwhile. A rejected request throws
  * {@link ToolException}. Thread-safe.
  */
 public record Recovery(ToolListener listener) {
@@ -29,7 +29,7 @@ public record Recovery(ToolListener listener) {
      *     enough
      */
     public record Plan(DirectoryReport from, String lost, boolean majority) {
-        /** The number of Raft entries that the recovery applies to the stored state. */
+        /** Returns the number of Raft entries that the recovery applies to the stored state. */
         public long replayed() {
             return from.extent().lastIndex() - from.extent().appliedIndex();
         }
@@ -79,7 +79,10 @@ public record Recovery(ToolListener listener) {
         }
     }
 
-    /** The kept code may run: a peer's own directory is as trustworthy as the peer. */
+    /**
+     * Replays the Raft log. The state machine code stored in the directory may run, because a peer's own directory is
+     * as trustworthy as the peer.
+     */
     private ReplayedState replay(Survivors survivors, Survivor from, @Nullable MachineFile machine, Path scratch)
             throws IOException {
         try (SurvivingHistory history = SurvivingHistory.open(survivors.all(), from, listener);
@@ -89,7 +92,7 @@ public record Recovery(ToolListener listener) {
     }
 
     /**
-     * Moves the files of a stopped peer aside, so that it fetches the data from the others at its next start. Deletes
+     * Moves the files of a stopped peer aside, so that it fetches the data from the others at its next startup. Deletes
      * nothing.
      *
      * @param clusterId the id of a cluster that the caller has found to have a majority without this peer

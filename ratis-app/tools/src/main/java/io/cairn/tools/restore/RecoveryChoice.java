@@ -4,7 +4,7 @@ import io.cairn.tools.ToolException;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** Chooses the directory to recover from, and refuses a choice that loses more than the operator has agreed to. */
+/** Chooses the directory to recover from, and rejects a choice that loses more than the operator has agreed to. */
 record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
     Recovery.Plan plan() throws IOException {
         requireTargetsOutside();
@@ -63,7 +63,7 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
             throw new ToolException("these directories contradict each other: entry " + survivors.committedIndex()
                     + " was applied, but the most advanced Raft log ends at "
                     + chosen.end().index()
-                    + ". Give only directories that were never copied or restored by hand");
+                    + ". Specify only directories that were never copied or restored manually");
         }
     }
 }

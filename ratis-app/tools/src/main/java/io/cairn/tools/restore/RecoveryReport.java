@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param mostAdvanced the directory to recover from; empty if none can be used
  * @param settledIndex the index up to which entries are known to be committed
- * @param lostVoters the names of the voters whose directories were not given, or are damaged
+ * @param lostVoters the names of the voters whose directories were not given, or are corrupt
  * @param majority whether the remaining voters are a majority, so that starting their peers is enough
  * @param lost what a recovery from the most advanced directory would lose, in one line
  */

@@ -8,8 +8,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which code may run the state machine's commands in a replay, and in the new cluster. Whoever can write a backup can
- * put code into it, so a restore runs that code only if it is told to.
+ * Selects the code that may run the state machine's commands in a replay, and in the new cluster. Whoever can write a
+ * backup can put code into it, so a restore runs that code only if the operator allows it.
  *
  * @param file the operator's own copy of the state machine. It is enough for a replay if the cluster ran only that
  *     file, or an embedded state machine

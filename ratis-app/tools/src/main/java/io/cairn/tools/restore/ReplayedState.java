@@ -117,7 +117,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         }
     }
 
-    /** The old cluster's revision at the end of the replay. */
+    /** Returns the old cluster's revision at the end of the replay. */
     long revision() {
         return snapshot.manifest().info().revision();
     }

@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Builds the state of a moment from a backup and the archive after it. Thread-safe. */
+/** Builds the state of a point in time from a backup and the archive after it. Thread-safe. */
 record Replayer(
         BackupStore store, BackupAddress address, Staging staging, RestoreOptions options, ToolListener listener) {
     /** Uses a replayed state, which is deleted afterwards. */
@@ -25,9 +25,10 @@ record Replayer(
     }
 
     /**
-     * Replays the first of the plans that passes through the moment.
+     * Replays the first of the plans that passes through the point in time.
      *
-     * @param plans one, unless the moment is a position: backups do not tell where their logs end until they are opened
+     * @param plans one, unless the point in time is a position: the end of a backup's logs is unknown until the backup
+     *     is opened
      * @param scratch a working directory that does not exist yet
      */
     <T> T replay(List<RestorePlan> plans, Path scratch, Use<T> use) throws IOException {
@@ -54,7 +55,7 @@ record Replayer(
                 + " has the append of that record");
     }
 
-    /** Replays a whole plan, only to show each of its states to the observer. */
+    /** Replays a whole plan, only to pass each of its states to the observer. */
     void observe(RestorePlan plan, Path scratch, Consumer<Store> observer) throws IOException {
         try {
             replay(

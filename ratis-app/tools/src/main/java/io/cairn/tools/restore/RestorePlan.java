@@ -26,7 +26,7 @@ record RestorePlan(StoredBackup backup, List<ArchiveFile> files) {
         return new RestorePlan(backup, files.subList(0, count));
     }
 
-    /** Tells an operator how to restore up to the end of this plan. */
+    /** Returns advice on how to restore up to the end of this plan. */
     String advice() {
         Point end = end();
         return "--at=" + end.time() + " restores up to revision " + end.revision();

@@ -31,11 +31,11 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Finds the backup and the archive that lead to a moment. Like {@link BackupChoice}, it refuses to guess: each
- * {@link IOException} tells the operator what can be restored instead.
+ * Finds the backup and the archive that lead to a point in time. Like {@link BackupChoice}, it never guesses. Each
+ * {@link IOException} lists what can be restored instead.
  */
 final class RestorePlanner {
-    /** How many files at the end of an archive are tried, in case the last ones are damaged. */
+    /** How many files at the end of an archive are tried, in case the last ones are corrupt. */
     private static final int LAST_FILES_MAX = 16;
 
     private final BackupStore store;
@@ -93,8 +93,8 @@ final class RestorePlanner {
     }
 
     /**
-     * The highest archived revision of any cluster; 0 if no archive follows a newest backup. Revisions after a gap
-     * count too, because clients may have seen them.
+     * Returns the highest archived revision of any cluster; 0 if no archive follows a newest backup. Revisions after a
+     * gap count too, because clients may have seen them.
      */
     long highestArchivedRevision() {
         return archiveEnds.values().stream().mapToLong(Point::revision).max().orElse(0);
@@ -106,8 +106,9 @@ final class RestorePlanner {
                 withArchive(new BackupChoice(address.location(), backups).newest(archiveEnds), file -> false);
         Point end = archiveEnds.get(plan.clusterId());
         if (end != null && end.index() > plan.end().index()) {
-            throw new IOException("the archive goes on to " + describe(end) + ", but its file with entry "
-                    + (plan.end().index() + 1) + " is missing or damaged. To do without the rest: " + plan.advice());
+            throw new IOException("the archive continues to " + describe(end) + ", but its file with entry "
+                    + (plan.end().index() + 1) + " is missing or corrupt. To restore without the later entries: "
+                    + plan.advice());
         }
         return plan;
     }
@@ -129,8 +130,8 @@ final class RestorePlanner {
     }
 
     /**
-     * Plans a restore to a moment, starting from the backup that the address names, or else from the last backup before the
-     * moment. For a position, it returns a plan from each backup up to the next, newest first.
+     * Plans a restore to a point in time, starting from the backup that the address names, or else from the last backup
+     * before the point in time. For a position, it returns a plan from each backup up to the next, newest first.
      */
     List<RestorePlan> to(PointInTime moment) throws IOException {
         return moment instanceof PointInTime.Position ? eachBackup(moment) : List.of(at(moment));
@@ -189,7 +190,10 @@ final class RestorePlanner {
         throw outsideRanges(moment, backups.stream().filter(this::isNamed).toList());
     }
 
-    /** Fails if the cluster's time stood still at this moment. Only later files know of it if a clock was ahead. */
+    /**
+     * Fails if the cluster's time was stalled at this point in time. If a clock was ahead, only later archive files
+     * record the stall, so the last file is read.
+     */
     void requireMovingTime(StoredBackup backup, PointInTime moment) throws IOException {
         if (!(moment instanceof PointInTime.Time given)) {
             return;
@@ -209,7 +213,7 @@ final class RestorePlanner {
         }
     }
 
-    /** Fails if a backup already has the revision, and logs went on while the revision stayed the same. */
+    /** Fails if a backup already has the revision, and logs changed while the revision stayed the same. */
     private void requireOneState(StoredBackup backup, PointInTime revision) throws IOException {
         long sequence = backups.stream()
                 .filter(other -> other.manifest().isPresent()
@@ -250,7 +254,7 @@ final class RestorePlanner {
             try {
                 return archive.read(file);
             } catch (Archive.DamagedArchiveException ignored) {
-                // A restore that needs this file reports the damage.
+                // A restore that needs this file reports the corruption.
             }
         }
         return CommittedEntries.getDefaultInstance();
@@ -271,8 +275,8 @@ final class RestorePlanner {
     }
 
     /**
-     * The last backup from which a replay can reach the moment. A backup at exactly the requested revision does not
-     * qualify: it may include later commands that created no revision, such as appends.
+     * Returns the last backup from which a replay can reach the point in time. A backup at exactly the requested
+     * revision does not qualify: it may include later commands that created no revision, such as appends.
      */
     private static Optional<StoredBackup> base(List<StoredBackup> oldestFirst, PointInTime moment) {
         return oldestFirst.stream()
@@ -281,8 +285,8 @@ final class RestorePlanner {
     }
 
     /**
-     * Plans the replay of a backup's archive up to the moment. Several files may end in the same millisecond as the
-     * moment. The file after them is left out, because it is not needed and may be damaged.
+     * Plans the replay of a backup's archive up to the point in time. Several files may end in the same millisecond as
+     * the point in time. The file after them is left out, because it is not needed and may be corrupt.
      */
     private RestorePlan upTo(StoredBackup base, PointInTime moment) throws IOException {
         if (moment instanceof PointInTime.Revision) {
@@ -299,7 +303,8 @@ final class RestorePlanner {
     }
 
     /**
-     * Fails if the moment may refer to another cluster, even if the moment falls into a gap in that cluster's archive.
+     * Fails if the point in time may refer to another cluster, even if it falls into a gap in that
+     * cluster's archive.
      */
     private void requireOneLineage(RestorePlan plan, Map<Long, List<StoredBackup>> clusters, PointInTime moment)
             throws IOException {
@@ -349,13 +354,14 @@ final class RestorePlanner {
     private String reason(PointInTime moment, List<RestorableRange> ranges) {
         boolean afterAll = ranges.stream().allMatch(range -> compare(range.to(), moment) < 0);
         if (afterAll && archiveEnds.values().stream().anyMatch(end -> compare(end, moment) >= 0)) {
-            return "a file of the archive before it is missing or damaged. These can:";
+            return "a file of the archive before it is missing or corrupt. These ranges can be restored:";
         }
         if (ranges.stream().allMatch(range -> range.from().equals(range.to()))) {
-            return "no archive follows a backup, so only the backups' own moments can:";
+            return "no archive follows a backup, so only the backups themselves can be restored:";
         }
         if (ranges.stream().allMatch(range -> compare(range.from(), moment) > 0)) {
-            return "it is before " + (address.backup().isPresent() ? "that" : "the first") + " backup. These can:";
+            return "it is before " + (address.backup().isPresent() ? "that" : "the first")
+                    + " backup. These ranges can be restored:";
         }
         if (afterAll) {
             return "it is after the last write in these ranges; for the latest state, leave out --at:";
@@ -364,8 +370,8 @@ final class RestorePlanner {
     }
 
     /**
-     * Returns a negative number if the point is before the moment. Times are compared in milliseconds, the precision of
-     * the Raft log.
+     * Returns a negative number if {@code point} is before {@code moment}. Times are compared in milliseconds, the
+     * precision of the Raft log.
      */
     private static int compare(Point point, PointInTime moment) {
         return moment instanceof PointInTime.Time time

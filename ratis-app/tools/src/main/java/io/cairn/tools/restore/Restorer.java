@@ -42,13 +42,15 @@ public final class Restorer {
      *     etcd, or the data directory of a stopped etcd
      * @throws ToolException if a directory is not empty, the source is corrupt, or the replay needs another state
      *     machine
-     * @throws IOException if the source cannot be read or does not cover the moment, or a directory cannot be written
+     * @throws IOException if the source cannot be read or does not cover the point in time, or a directory cannot be
+     *     written
      */
     public Result restore(String source, NewCluster cluster, RestoreOptions options) throws IOException {
         Optional<BackupAddress> address = BackupAddress.parse(source);
         if (address.isEmpty()) {
             if (options.at().isPresent()) {
-                throw ToolException.badArguments("--at needs a location with backups, and " + source + " is none");
+                throw ToolException.badArguments(
+                        "--at needs a location with backups, and " + source + " is not such a location");
             }
             return new Run(cluster, options, 0).copy(source);
         }

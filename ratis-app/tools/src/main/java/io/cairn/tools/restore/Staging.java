@@ -76,8 +76,8 @@ public record Staging(Path directory) {
     }
 
     /**
-     * Calls the reader and records any damage that it finds, so that later listings, restores and scheduled backups
-     * know of the damage.
+     * Calls the reader and records any corruption that it finds, so that later listings, restores and scheduled backups
+     * know of the corruption.
      */
     private static <T> T recordingDamage(BackupStore store, RestoreSource found, Reader<T> reader) throws IOException {
         try {

@@ -7,10 +7,10 @@ import java.util.List;
 
 /** The files of a closed store, from which every member of a new cluster can start. */
 interface StoreFiles {
-    /** The database directory. */
+    /** Returns the database directory. */
     Path files();
 
-    /** The ID of the cluster that wrote the files; 0 if unknown. */
+    /** Returns the ID of the cluster that wrote the files; 0 if unknown. */
     long clusterId();
 
     /**

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** What the journals of the surviving directories say about the state machine's calls. */
+/** The history of the state machine's calls, as recorded in the journals of the surviving directories. */
 record SurvivingHistory(
         List<Survivor> survivors, List<MachineJournal> journals, MachineJournal chosen, ToolListener listener)
         implements ReplayDriver.History, AutoCloseable {

@@ -43,7 +43,10 @@ record Survivor(
         return directory.identity().id();
     }
 
-    /** The base state. Without a base, the state of an empty store, onto which a complete Raft log can be replayed. */
+    /**
+     * Returns the base state. Without a base, the state of an empty store, onto which a complete Raft log can be
+     * replayed.
+     */
     StoredState state() {
         return base == null
                 ? new StoredState(EntryId.START, 1, -1)
@@ -54,7 +57,7 @@ record Survivor(
         return directory.raftLog().read(state().lastEntry().index(), consumer);
     }
 
-    /** Whether there is no gap between the state and the start of the Raft log. */
+    /** Returns whether there is no gap between the state and the start of the Raft log. */
     boolean isContiguous() {
         return raftLog.first() > 0 && raftLog.first() <= state().lastEntry().index() + 1;
     }
@@ -69,18 +72,18 @@ record Survivor(
         return end().index() > 0;
     }
 
-    /** Whether every entry the peer ever acknowledged is recoverable. */
+    /** Returns whether every entry the peer ever acknowledged is recoverable. */
     boolean isIntact() {
         return isUsable() && problems.isEmpty();
     }
 
-    /** Whether the peer may have acknowledged entries that its Raft log no longer has. */
+    /** Returns whether the peer may have acknowledged entries that its Raft log no longer has. */
     boolean hasLostRaftLog() {
         RaftLogCorruption damage = raftLog.damage();
         return damage != null && !damage.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);
     }
 
-    /** The last configuration known to the peer. */
+    /** Returns the last configuration known to the peer. */
     Configuration configuration() {
         if (logged != null && isContiguous()) {
             return logged;

@@ -69,7 +69,7 @@ final class SurvivorReader {
         return new Survivor(directory, survivor.term(), raftLog, base, snapshotIndex, survivor.logged(), problems);
     }
 
-    /** Whether the peer may have acknowledged something that was recorded only in its Raft log. */
+    /** Returns whether the peer may have acknowledged something that was recorded only in its Raft log. */
     private boolean mayHaveAcknowledged() {
         Identity.Phase phase = directory.identity().phase();
         return phase == Identity.Phase.STARTED || phase == Identity.Phase.LISTED;
@@ -112,7 +112,7 @@ final class SurvivorReader {
     }
 
     /**
-     * Lists the snapshots, including a snapshot that was received but not yet adopted. Excludes incomplete and
+     * Lists the snapshots, including a snapshot that was received but not yet installed. Excludes incomplete and
      * quarantined snapshots.
      */
     private List<Path> snapshots() throws IOException {

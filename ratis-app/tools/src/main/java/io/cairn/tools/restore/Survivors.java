@@ -52,7 +52,7 @@ final class Survivors implements AutoCloseable {
         open.add(directory);
         if (directory.identity().phase() == Identity.Phase.SEEDED) {
             throw new ToolException(
-                    path + " was restored and has not founded its cluster yet: start its peer with the others");
+                    path + " was restored and has not bootstrapped its cluster yet: start its peer with the others");
         }
         if (directory.identity().clusterId() == 0) {
             throw new ToolException(
@@ -66,13 +66,14 @@ final class Survivors implements AutoCloseable {
     private static void requireSameCluster(SurvivingDirectory one, SurvivingDirectory other) {
         long cluster = one.identity().clusterId();
         if (other.identity().clusterId() != cluster) {
-            throw new ToolException(one.path() + " is of cluster " + Long.toHexString(cluster) + ", " + other.path()
-                    + " of cluster " + Long.toHexString(other.identity().clusterId())
-                    + ": give directories of one cluster only");
+            throw new ToolException(
+                    one.path() + " belongs to cluster " + Long.toHexString(cluster) + ", " + other.path()
+                            + " to cluster " + Long.toHexString(other.identity().clusterId())
+                            + ": specify directories of one cluster only");
         }
         if (other.identity().id() == one.identity().id()) {
-            throw new ToolException(one.path() + " and " + other.path() + " are of the same peer, '"
-                    + one.identity().name() + "': give only the one it ran on last");
+            throw new ToolException(one.path() + " and " + other.path() + " belong to the same peer, '"
+                    + one.identity().name() + "': specify only the directory that it used last");
         }
     }
 
@@ -80,12 +81,12 @@ final class Survivors implements AutoCloseable {
         return all;
     }
 
-    /** The most advanced survivor; the first wins a tie. */
+    /** Returns the most advanced survivor; the first wins a tie. */
     Optional<Survivor> mostAdvanced() {
         return all.stream().filter(Survivor::isUsable).reduce((best, one) -> best.isBehind(one) ? one : best);
     }
 
-    /** The survivor for the given directory. */
+    /** Returns the survivor for the given directory. */
     Survivor in(Path directory) {
         Path path = directory.toAbsolutePath().normalize();
         return all.stream()
@@ -99,7 +100,7 @@ final class Survivors implements AutoCloseable {
         return all.stream().mapToLong(s -> s.state().lastEntry().index()).max().orElse(0);
     }
 
-    /** The last index up to which both survivors have the same entries. */
+    /** Returns the last index up to which both survivors have the same entries. */
     long common(Survivor one, Survivor other) {
         long both = Math.min(
                 one.state().lastEntry().index(), other.state().lastEntry().index());
@@ -110,12 +111,12 @@ final class Survivors implements AutoCloseable {
         return index;
     }
 
-    /** How many of the most advanced survivor's entries the given one lacks. */
+    /** Returns how many of the most advanced survivor's entries the given one lacks. */
     long missingEntries(Survivor one) {
         return mostAdvanced().map(b -> b.end().index() - common(b, one)).orElse(0L);
     }
 
-    /** Names of the voters in the most advanced survivor's configuration whose directory is missing or damaged. */
+    /** Names of the voters in the most advanced survivor's configuration whose directory is missing or corrupt. */
     List<String> lostVoters() {
         return voters().stream().filter(v -> !isIntact(v)).map(this::label).toList();
     }
@@ -139,12 +140,12 @@ final class Survivors implements AutoCloseable {
                 .orElse(Long.toHexString(voter.id()) + " at " + voter.address());
     }
 
-    /** Whether the intact directories form a quorum, so that restarting their peers is enough. */
+    /** Returns whether the intact directories form a quorum, so that restarting their peers is enough. */
     boolean isMajority() {
         return Majority.isReached(voters().size() - lostVoters().size(), voters().size());
     }
 
-    /** Whether the lost voters could have acknowledged a write on their own. */
+    /** Returns whether the lost voters could have acknowledged a write on their own. */
     boolean mayLackAcknowledged() {
         boolean joint = mostAdvanced().map(b -> !b.configuration().isStable()).orElse(false);
         return joint ? !lostVoters().isEmpty() : Majority.isReached(lostVoters().size(), voters().size());

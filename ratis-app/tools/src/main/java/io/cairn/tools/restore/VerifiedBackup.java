@@ -12,7 +12,7 @@ import java.util.HexFormat;
  */
 public record VerifiedBackup(
         String path, long revision, int hash, boolean compared, int files, long bytes, Instant time) {
-    /** The hash as the command line prints it. */
+    /** Returns the hash as the command line prints it. */
     public String hexHash() {
         return HexFormat.of().toHexDigits(hash);
     }

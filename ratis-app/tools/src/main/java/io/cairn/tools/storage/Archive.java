@@ -21,15 +21,16 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The archive of one cluster's Raft log; see docs/reference/backup-format.md. Files are never changed or merged. They may overlap
- * if two archivers ran at once. Files whose names do not follow the archive's format are ignored. Thread-safe.
+ * The archive of one cluster's Raft log; see docs/reference/backup-format.md. Files are never changed or merged. They
+ * may overlap if two archivers ran at once. Files whose names do not follow the archive's format are ignored.
+ * Thread-safe.
  */
 public record Archive(long clusterId, BackupStore store) {
     /** The directory with the archives of all clusters. */
     public static final String ROOT = "log";
 
     /**
-     * The suffix of an empty marker file that marks an archive file as damaged. It replaces that file's suffix, so the
+     * The suffix of an empty marker file that marks an archive file as corrupt. It replaces that file's suffix, so the
      * marker sorts just before the file.
      */
     private static final String DAMAGED = ".damaged";
@@ -101,7 +102,7 @@ public record Archive(long clusterId, BackupStore store) {
     /**
      * Reads a file and verifies it.
      *
-     * @throws DamagedArchiveException if the file is missing, unreadable, truncated or damaged
+     * @throws DamagedArchiveException if the file is missing, unreadable, truncated or corrupt
      */
     public CommittedEntries read(ArchiveFile file) throws IOException {
         Optional<byte[]> content;
@@ -122,16 +123,16 @@ public record Archive(long clusterId, BackupStore store) {
                 "the archive is corrupt: " + locate(file) + ": " + cause.getMessage(), cause);
     }
 
-    /** Marks a file as damaged, so that it counts as a gap. The file is kept as evidence. */
+    /** Marks a file as corrupt, so that it counts as a gap. The file is kept as evidence. */
     public void markDamaged(ArchiveFile file) throws IOException {
         store.write(directory() + mark(file), new byte[0]);
     }
 
     /**
-     * Reads the files with entries after one index and up to another, and records which are damaged.
+     * Reads the files with entries after one index and up to another, and records which are corrupt.
      *
      * @param stop checked before each file; true ends the verification
-     * @param problems receives a line for each damaged file
+     * @param problems receives a line for each corrupt file
      * @return the number of files that were read
      */
     public long verify(long after, long upTo, BooleanSupplier stop, Consumer<String> problems) throws IOException {
@@ -243,7 +244,7 @@ public record Archive(long clusterId, BackupStore store) {
         }
     }
 
-    /** The path of a cluster's archive below the location of the backups. */
+    /** Returns the path of a cluster's archive below the location of the backups. */
     public static String directory(long clusterId) {
         return ROOT + "/" + HexFormat.of().toHexDigits(clusterId) + "/";
     }

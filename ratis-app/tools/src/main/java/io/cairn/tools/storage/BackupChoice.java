@@ -28,7 +28,7 @@ public final class BackupChoice {
      * Returns the backup with the highest revision, provided that its cluster has replaced all other clusters in the
      * location.
      *
-     * @throws IOException if there is no backup, the newest is damaged, or another cluster's backup may be meant
+     * @throws IOException if there is no backup, the newest is corrupt, or another cluster's backup may be meant
      */
     StoredBackup newest() throws IOException {
         return newest(Map.of());
@@ -57,7 +57,7 @@ public final class BackupChoice {
     }
 
     /**
-     * Returns the oldest intact backup whose history may reach back to the moment.
+     * Returns the oldest intact backup whose history may reach back to the point in time.
      *
      * @throws IOException if there is no such backup, or if another cluster's backup may be meant
      */
@@ -134,8 +134,8 @@ public final class BackupChoice {
     }
 
     /**
-     * The time of a backup. Prefers the time in its name, because the manifest of an idle cluster may be older than the
-     * backup.
+     * Returns the time of a backup. Prefers the time in its name, because the manifest of an idle cluster may be older
+     * than the backup.
      */
     private static Instant time(StoredBackup backup) {
         return BackupName.parse(backup.name())

@@ -37,7 +37,7 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
                 .toList();
     }
 
-    /** The good backup with the highest Raft index. */
+    /** Returns the good backup with the highest Raft index. */
     public Optional<StoredBackup> newest() {
         return own().stream().filter(StoredBackup::isGood).max(Comparator.comparingLong(StoredBackup::index));
     }
@@ -61,9 +61,9 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
     }
 
     /**
-     * The backups to delete, oldest first. A backup that is not good never displaces a good backup. It is kept as long
-     * as it would be if it were good, because it may be repaired, and for at least a day, because its verification may
-     * be in progress.
+     * Returns the backups to delete, oldest first. A backup that is not good never displaces a good backup. It is kept
+     * as long as it would be if it were good, because it may be repaired, and for at least a day, because its
+     * verification may be in progress.
      *
      * @param rule selects the backups that are not to be kept
      */

@@ -9,9 +9,9 @@ import java.util.Set;
 import java.util.function.Consumer;
 
 /**
- * A directory or a bucket that holds the backups and archives of any number of clusters. See docs/reference/backup-format.md.
- * Only the methods for single files, which take a path below the location, are thread-safe. Every failure is an
- * {@link IOException} with a one-line message for the operator.
+ * A directory or a bucket that holds the backups and archives of any number of clusters. See
+ * docs/reference/backup-format.md. Only the methods for single files, which take a path below the location, are
+ * thread-safe. Every failure is an {@link IOException} with a one-line message for the operator.
  */
 public interface BackupStore extends AutoCloseable {
     /** Longer than any backup takes, so older leftovers come from a killed process. */
@@ -28,19 +28,19 @@ public interface BackupStore extends AutoCloseable {
         return backups.stream().filter(backup -> backup.name().equals(name)).findFirst();
     }
 
-    /** The path or URL of this store, as shown to an operator. */
+    /** Returns the path or URL of this store, as shown to an operator. */
     String location();
 
-    /** Lists all backups, including damaged backups, sorted by name. Reads no data files. */
+    /** Lists all backups, including corrupt backups, sorted by name. Reads no data files. */
     List<StoredBackup> list() throws IOException;
 
-    /** The archive of a cluster, which may be empty. */
+    /** Returns the archive of a cluster, which may be empty. */
     default Archive archive(long clusterId) {
         return new Archive(clusterId, this);
     }
 
     /**
-     * The local directory in which to save and verify a backup before {@link #add}. The first call creates it.
+     * Returns the local directory in which to save and verify a backup before {@link #add}. The first call creates it.
      *
      * @param staging the parent in which a remote store creates the directory; the store locks the directory until the
      *     store is closed
@@ -48,7 +48,7 @@ public interface BackupStore extends AutoCloseable {
     Path stage(Path staging) throws IOException;
 
     /**
-     * Adds a verified backup from the directory of {@link #stage}, and repairs the damaged files that it shares.
+     * Adds a verified backup from the directory of {@link #stage}, and repairs the corrupt files that it shares.
      *
      * @param steps receives a line for each repair
      */

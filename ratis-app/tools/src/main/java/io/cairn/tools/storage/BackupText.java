@@ -48,7 +48,7 @@ public record BackupText(List<String> lines) {
         return CheckedText.encode(lines);
     }
 
-    /** The values of all lines with this key, in order. */
+    /** Returns the values of all lines with this key, in order. */
     public List<String> values(String key) {
         return lines.stream()
                 .filter(line -> line.startsWith(key + " "))
@@ -56,7 +56,7 @@ public record BackupText(List<String> lines) {
                 .toList();
     }
 
-    /** The value of the first line with this key. */
+    /** Returns the value of the first line with this key. */
     public Optional<String> value(String key) {
         return values(key).stream().findFirst();
     }
@@ -71,12 +71,15 @@ public record BackupText(List<String> lines) {
         return number(key).map(Instant::ofEpochMilli);
     }
 
-    /** Whether this is the state of a backup that is labelled as stale. */
+    /** Returns whether this is the state of a backup that is labelled as stale. */
     boolean isStale() {
         return value("stale").isPresent();
     }
 
-    /** Labels the backup in this directory as stale, unless it is. A peer of Cairn 1.0 does not do so itself. */
+    /**
+     * Labels the backup in this directory as stale, unless it already has the label. Peers that run Cairn 1.0 do not
+     * write the label.
+     */
     public static void labelStale(Path backup) throws IOException {
         Path file = backup.resolve(STATE);
         Optional<BackupText> state = decode(Files.readAllBytes(file)).filter(text -> !text.isStale());

@@ -61,14 +61,14 @@ public final class BucketBackups implements BackupStore {
                     isDamaged(name) ? objects.readManifest(name, BucketObjects.INTENT) : Optional.empty();
             if (intent.isPresent()) {
                 objects.writeText(name, BackupText.MANIFEST, intent.get());
-                steps.accept("repaired " + objects.url(objects.key(name, BackupText.MANIFEST)) + ", which was damaged");
+                steps.accept("repaired " + objects.url(objects.key(name, BackupText.MANIFEST)) + ", which was corrupt");
             }
         }
     }
 
     /**
-     * Whether a backup's manifest is damaged. False if it is missing, because another process is then deleting the
-     * backup.
+     * Returns whether a backup's manifest is corrupt. False if it is missing, because another process is then deleting
+     * the backup.
      */
     private boolean isDamaged(String name) throws IOException {
         try {
@@ -80,7 +80,7 @@ public final class BucketBackups implements BackupStore {
         }
     }
 
-    /** The sorted names of all backups that have a manifest. */
+    /** Returns the sorted names of all backups that have a manifest. */
     List<String> names() throws IOException {
         return objects.listTexts().entrySet().stream()
                 .filter(backup -> backup.getValue().containsKey(BackupText.MANIFEST))
@@ -97,7 +97,7 @@ public final class BucketBackups implements BackupStore {
             backups.add(StoredBackup.read(name, new BucketParts(objects, name, sizes)));
         }
         if (backups.stream().anyMatch(backup -> backup.problem().isPresent())) {
-            // A backup that was deleted during the listing looks damaged, so leave it out.
+            // A backup that was deleted during the listing looks corrupt, so leave it out.
             List<String> still = names();
             backups.removeIf(backup -> !still.contains(backup.name()));
         }
@@ -176,7 +176,7 @@ public final class BucketBackups implements BackupStore {
     }
 
     /**
-     * Rewrites the backup's intent from its manifest if the intent is damaged. Returns false if neither is intact; the
+     * Rewrites the backup's intent from its manifest if the intent is corrupt. Returns false if neither is intact; the
      * backup's data files are then unknown, and are not deleted.
      */
     private boolean ensureIntent(String name) throws IOException {
@@ -199,7 +199,7 @@ public final class BucketBackups implements BackupStore {
 
     /**
      * Downloads a backup. Does not verify it against its manifest. Leaves out the {@code verified} file: a restore does
-     * not need it, and would reject a damaged one.
+     * not need it, and would reject a corrupt one.
      *
      * @param into the parent directory for the download
      * @return the backup's directory, in the local layout

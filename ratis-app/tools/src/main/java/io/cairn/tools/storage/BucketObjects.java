@@ -13,8 +13,8 @@ import java.util.TreeMap;
 import java.util.regex.Pattern;
 
 /**
- * The objects of a backup location in a bucket; see docs/reference/backup-format.md. Objects whose keys do not follow that format
- * are ignored. Many stores do not check what they receive, so everything that is written is read back.
+ * The objects of a backup location in a bucket; see docs/reference/backup-format.md. Objects whose keys do not follow
+ * that format are ignored. Many stores do not check what they receive, so everything that is written is read back.
  */
 record BucketObjects(S3Address address, Bucket bucket) {
     /**
@@ -27,17 +27,17 @@ record BucketObjects(S3Address address, Bucket bucket) {
     private static final Pattern DATA_KEY = Pattern.compile("[0-9a-f]{8}-\\d+-[^/]+");
 
     /**
-     * The maximum number of uploads of one object. Damage in transit is rare, so a store that damages an object this
-     * often is broken.
+     * The maximum number of uploads of one object. Corruption in transit is rare, so a store that corrupts an object
+     * this often is broken.
      */
     private static final int WRITES_MAX = 3;
 
-    /** The key prefix of the text files. */
+    /** Returns the key prefix of the text files. */
     private String texts() {
         return address.prefix() + "backups/";
     }
 
-    /** The key prefix of the data files. */
+    /** Returns the key prefix of the data files. */
     private String data() {
         return address.prefix() + DataFile.DIRECTORY + "/";
     }
@@ -67,7 +67,7 @@ record BucketObjects(S3Address address, Bucket bucket) {
         return backups;
     }
 
-    /** The size of each data file, by key. */
+    /** Returns the size of each data file, by key. */
     Map<String, Long> listData() throws IOException {
         Map<String, Long> sizes = new HashMap<>();
         bucket.list(data(), DATA_KEY.asMatchPredicate()).forEach(object -> sizes.put(object.key(), object.size()));

@@ -31,7 +31,7 @@ final class BucketSweep {
     /**
      * @param deleted backups whose manifest this process has deleted
      * @param clusterIds the clusters whose uploads count as abandoned after {@link BackupStore#ABANDONED_AFTER}
-     * @return false if it had to stop
+     * @return false if the sweep stopped because another backup's manifest is unreadable
      */
     boolean run(Set<String> deleted, Set<Long> clusterIds) throws IOException {
         findRemains(deleted, clusterIds);

@@ -52,7 +52,7 @@ final class BucketUpload {
         Optional<String> problem = objects.check(file);
         if (problem.isPresent()) {
             upload(file);
-            steps.accept("repaired " + objects.url(objects.key(file)) + ", which was damaged: " + problem.get());
+            steps.accept("repaired " + objects.url(objects.key(file)) + ", which was corrupt: " + problem.get());
         }
     }
 

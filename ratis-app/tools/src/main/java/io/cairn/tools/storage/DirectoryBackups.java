@@ -56,8 +56,8 @@ public record DirectoryBackups(Path root) implements BackupStore {
     }
 
     /**
-     * Whether a directory entry is a backup. Files named {@code manifest} or {@code state} are common, so a renamed
-     * backup is recognized only if it has all its parts.
+     * Returns whether a directory entry is a backup. Files named {@code manifest} or {@code state} are common, so a
+     * renamed backup is recognized only if it has all its parts.
      */
     private static boolean isBackup(Path entry) {
         long parts = Stream.of(BackupText.MANIFEST, BackupText.STATE, DataFile.DIRECTORY)
@@ -170,9 +170,9 @@ public record DirectoryBackups(Path root) implements BackupStore {
     }
 
     /**
-     * Repairs damaged copies of a file in other backups. A new backup links to the copy in the newest other backup,
-     * unless that copy is damaged. In that case the peer has sent the file again, and all backups that share the
-     * damaged copy are linked to the new copy.
+     * Repairs corrupt copies of a file in other backups. A new backup links to the copy in the newest other backup,
+     * unless that copy is corrupt. In that case the peer has sent the file again, and all backups that share the
+     * corrupt copy are linked to the new copy.
      *
      * @param sharing the other backups that list the file, newest first
      */
@@ -187,7 +187,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
                     && (damaged.contains(copy) || suspect && check(other, file).isPresent())) {
                 damaged.add(copy);
                 relink(other, file, added);
-                steps.accept("repaired " + file.in(root.resolve(other.name())) + ", which was damaged");
+                steps.accept("repaired " + file.in(root.resolve(other.name())) + ", which was corrupt");
             }
         }
     }
@@ -291,8 +291,8 @@ public record DirectoryBackups(Path root) implements BackupStore {
     }
 
     /**
-     * Whether the entry is a directory older than the limit. Files are excluded, because a temporary hard link has the
-     * modification time of the file that it links to.
+     * Returns whether the entry is a directory older than the limit. Files are excluded, because a temporary hard link
+     * has the modification time of the file that it links to.
      */
     private static boolean isOlder(Path entry, Instant limit) {
         return attributes(entry)

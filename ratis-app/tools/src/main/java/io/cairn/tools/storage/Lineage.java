@@ -36,12 +36,12 @@ public record Lineage(long clusterId, List<Restore> restores) {
                 backup.state().values("restore").stream().map(Restore::parse).toList());
     }
 
-    /** The restore with which the cluster began. */
+    /** Returns the restore with which the cluster began. */
     public Optional<Restore> last() {
         return restores.stream().findFirst();
     }
 
-    /** Whether one cluster descends from the other, or both from a third. */
+    /** Returns whether one cluster descends from the other, or both from a third. */
     public boolean isRelatedTo(Lineage other) {
         Set<Long> common = clusters();
         common.retainAll(other.clusters());

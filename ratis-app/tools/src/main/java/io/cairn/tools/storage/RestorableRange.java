@@ -14,8 +14,8 @@ import java.util.function.Consumer;
 import java.util.stream.Stream;
 
 /**
- * A range of one cluster's history in which every moment can be restored: a backup, and the archive that follows it
- * without a gap. A backup that no archive follows is a range of a single moment.
+ * A range of one cluster's history in which every point in time can be restored: a backup, and the archive that follows
+ * it without a gap. A backup that no archive follows is a range of a single point in time.
  *
  * @param backups the backups in the range, oldest first; at least one
  */
@@ -55,7 +55,7 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
      * Returns the ranges of all clusters, sorted by first revision. Lists the archive files without reading them.
      *
      * @param backups the backups of the store; those that are known to be corrupt do not count
-     * @param damaged receives the location of each archive file that is left out because it is known to be damaged
+     * @param damaged receives the location of each archive file that is left out because it is known to be corrupt
      */
     public static List<RestorableRange> of(BackupStore store, List<StoredBackup> backups, Consumer<String> damaged)
             throws IOException {
@@ -92,7 +92,7 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
         return ranges;
     }
 
-    /** Whether the range extends beyond the moment of its first backup. */
+    /** Returns whether the range extends beyond the point in time of its first backup. */
     public boolean hasArchive() {
         return to.index() > from.index();
     }

@@ -15,7 +15,7 @@ public record S3Address(String bucket, String prefix, Optional<BackupName> backu
     private static final String SCHEME = "s3://";
     private static final Pattern FORM = Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(/.*)?");
 
-    /** Whether the target names an object store rather than a local path. */
+    /** Returns whether the target names an object store rather than a local path. */
     public static boolean is(String target) {
         return target.startsWith(SCHEME);
     }
@@ -37,7 +37,7 @@ public record S3Address(String bucket, String prefix, Optional<BackupName> backu
         return new S3Address(parts.group(1), path.isEmpty() ? "" : path + "/", backup);
     }
 
-    /** The location, without the backup name. */
+    /** Returns the location, without the backup name. */
     @Override
     public String toString() {
         return SCHEME + bucket + "/" + prefix;

@@ -80,7 +80,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         S3ClientBuilder builder = S3Client.builder()
                 .credentialsProvider(credentials(address))
                 .region(region())
-                // Callers check the content against the manifest, which lets them name the damaged file.
+                // Callers check the content against the manifest, which lets them name the corrupt file.
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .httpClientBuilder(http);
         S3Client client = builder.build();
@@ -231,7 +231,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
 
     /**
      * A stream that fails if the download ends early. Java 17 reports a connection that was closed too early as a
-     * normal end of stream, which would look like a damaged object.
+     * normal end of stream, which would look like a corrupt object.
      */
     private static final class Download extends InputStream {
         private final InputStream content;
@@ -321,7 +321,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
                 .orElse(address.toString());
     }
 
-    /** The S3 error code; empty for a response without a body. */
+    /** Returns the S3 error code; empty for a response without a body. */
     private static String code(S3Exception e) {
         return e.awsErrorDetails() == null
                 ? ""

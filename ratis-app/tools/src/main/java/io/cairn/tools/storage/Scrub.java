@@ -51,7 +51,7 @@ public final class Scrub {
         examine(store, name, Scrub::trust);
     }
 
-    /** Reads a backup that turned out to be corrupt, and records which files are damaged, if the store is writable. */
+    /** Reads a backup that turned out to be corrupt, and records which files are corrupt, if the store is writable. */
     public static void recordDamage(BackupStore store, String name) {
         examine(store, name, Scrub::diagnose);
     }
@@ -82,7 +82,7 @@ public final class Scrub {
         opened.put(backup.name(), true);
     }
 
-    /** Checks the files of a corrupt backup. If no file explains the corruption, the whole backup counts as damaged. */
+    /** Checks the files of a corrupt backup. If no file explains the corruption, the whole backup counts as corrupt. */
     private void diagnose(StoredBackup backup) throws IOException {
         check(backup);
         if (backup.problem().isEmpty() && scrubRecord(backup).damage().isEmpty()) {
@@ -115,15 +115,15 @@ public final class Scrub {
     }
 
     /**
-     * When a backup was last checked. A time in the future comes from a wrong clock, and must not exempt the backup
-     * from checks.
+     * Returns when a backup was last checked. A time in the future comes from a wrong clock, and must not exempt the
+     * backup from checks.
      */
     private Instant lastChecked(StoredBackup backup) {
         return backup.scrubRecord().checked().filter(time -> !time.isAfter(now)).orElse(Instant.EPOCH);
     }
 
     /**
-     * Rereads the files recorded as damaged: they may have been repaired since, or a read may have failed transiently.
+     * Rereads the files recorded as corrupt: they may have been repaired since, or a read may have failed transiently.
      */
     private void recheckDamaged(long limit) throws IOException {
         for (StoredBackup backup : backups) {

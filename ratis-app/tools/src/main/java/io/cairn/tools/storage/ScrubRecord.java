@@ -8,19 +8,22 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What reading a backup's data files has shown: the content of its {@code verified} file.
+ * The result of checking a backup's data files, as stored in its {@code verified} file.
  *
  * @param verified when all files were last found intact; empty if never
  * @param checked when all files were last read, intact or not; empty if the backup was never verified
- * @param damage what is wrong with each damaged file, by name
+ * @param damage what is wrong with each corrupt file, by name
  */
 record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<String, String> damage) {
     static final ScrubRecord NONE = new ScrubRecord(Optional.empty(), Optional.empty(), Map.of());
 
-    /** The record used when the {@code verified} file is itself damaged. It makes the backup the next to be checked. */
+    /** The record used when the {@code verified} file is itself corrupt. It makes the backup the next to be checked. */
     static final ScrubRecord LOST = new ScrubRecord(Optional.empty(), Optional.of(Instant.EPOCH), Map.of());
 
-    /** The key for damage that cannot be attributed to a single file. Only opening the backup clears such damage. */
+    /**
+     * The key for corruption that cannot be attributed to a single file. Only opening the backup clears such
+     * corruption.
+     */
     static final String ALL_FILES = DataFile.DIRECTORY;
 
     /** This limit and {@link #REASON_MAX} keep the file below the 4 KiB that every build accepts in a restore. */

@@ -11,9 +11,9 @@ import java.util.Optional;
  * A backup in a directory or a bucket, as its text files and the sizes of its data files describe it.
  *
  * @param name a {@link BackupName}, unless its directory was renamed
- * @param manifest the backup's manifest; empty if the manifest is damaged
- * @param state the lines of the backup's {@code state} file; empty if that file is damaged
- * @param problem why the backup cannot be restored; empty if no damage is known
+ * @param manifest the backup's manifest; empty if the manifest is corrupt
+ * @param state the lines of the backup's {@code state} file; empty if that file is corrupt
+ * @param problem why the backup cannot be restored; empty if no corruption is known
  */
 public record StoredBackup(
         String name,
@@ -76,38 +76,42 @@ public record StoredBackup(
         return new StoredBackup(name, manifest, state, scrubRecord, problem.or(() -> other));
     }
 
-    /** The ID of the backup's cluster; empty if the manifest is damaged. */
+    /** The ID of the backup's cluster; empty if the manifest is corrupt. */
     public Optional<Long> clusterId() {
         return manifest.map(BackupManifest::clusterId);
     }
 
-    /** The Raft index up to which the backup has all entries; it may have a few more. 0 if the manifest is damaged. */
+    /**
+     * Returns the Raft index up to which the backup has all entries; it may have a few more. 0 if the manifest is
+     * corrupt.
+     */
     public long index() {
         return manifest.map(BackupManifest::index).orElse(0L);
     }
 
-    /** The backup's data files; empty if the manifest is damaged. */
+    /** The backup's data files; empty if the manifest is corrupt. */
     List<DataFile> files() {
         return manifest.map(BackupManifest::files).orElse(List.of());
     }
 
-    /** When all its files were last read and found intact; empty if never. */
+    /** Returns when all its files were last read and found intact; empty if never. */
     public Optional<Instant> verified() {
         return scrubRecord.verified();
     }
 
-    /** Whether the backup was saved from a peer that could not confirm that it had all acknowledged writes. */
+    /** Returns whether the backup was saved from a peer that could not confirm that it had all acknowledged writes. */
     public boolean isStale() {
         return state.isStale();
     }
 
-    /** Whether the backup was verified, is not stale, and no damage is known. */
+    /** Returns whether the backup was verified, is not stale, and no corruption is known. */
     public boolean isGood() {
         return verified().isPresent() && problem.isEmpty() && !isStale();
     }
 
     /**
-     * Whether the manifest proves that the backup belongs to the given cluster, and the backup has not been renamed.
+     * Returns whether the manifest proves that the backup belongs to the given cluster, and the backup has not been
+     * renamed.
      */
     public boolean belongsTo(long cluster) {
         return clusterId().equals(Optional.of(cluster))

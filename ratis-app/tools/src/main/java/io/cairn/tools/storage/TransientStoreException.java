@@ -3,7 +3,7 @@ package io.cairn.tools.storage;
 import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
-/** A failure that may resolve by itself, such as a timeout or an overloaded store. */
+/** A failure after which a retry may succeed, such as a timeout or an overloaded store. */
 public final class TransientStoreException extends IOException {
     private static final long serialVersionUID = 1L;
 

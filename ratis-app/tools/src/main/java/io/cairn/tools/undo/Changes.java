@@ -6,10 +6,10 @@ import java.util.Optional;
 
 /** The changes that a {@link Revert} undoes. */
 public sealed interface Changes {
-    /** The command-line arguments that select these changes, in a form that keeps its meaning over time. */
+    /** Returns the command-line arguments that select these changes, in a form that keeps its meaning over time. */
     String arguments();
 
-    /** Whether to revert keys that have changed more than once. */
+    /** Returns whether to revert keys that have changed more than once. */
     boolean overwrites();
 
     /** @param revision the revision to undo; at least 2, which is the first revision with a change */
@@ -32,9 +32,9 @@ public sealed interface Changes {
     }
 
     /**
-     * All changes after a moment.
+     * All changes after a point in time.
      *
-     * @param to the moment to revert to; empty for the state of the backup
+     * @param to the point in time to revert to; empty for the state of the backup
      * @param until the last change to undo; empty for the present
      * @param backup the source of the old state if the cluster has compacted it: one backup, a snapshot file, or a
      *     location of backups

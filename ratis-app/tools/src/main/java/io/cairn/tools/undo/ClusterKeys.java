@@ -11,7 +11,10 @@ import io.cairn.tools.ToolException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The keys of a range at one revision of the cluster. Most keys of a comparison are unchanged, so values are read on demand. */
+/**
+ * The keys of a range at one revision of the cluster. Most keys of a comparison are unchanged, so values are read on
+ * demand.
+ */
 final class ClusterKeys implements SortedKeys {
     /** The page size for keys. It is large because etcd counts the whole rest of the range for each page. */
     private static final int KEYS_PER_PAGE = 5000;

@@ -28,7 +28,7 @@ public record KeyDiff(KeyValue before, KeyValue after) {
         return kv.modRevision() != 0;
     }
 
-    /** Whether two states of a key are the same apart from their revisions, which clients cannot set. */
+    /** Returns whether two states of a key are the same apart from their revisions, which clients cannot set. */
     static boolean isSame(KeyValue one, KeyValue other) {
         return exists(one) == exists(other) && one.value().equals(other.value()) && one.lease() == other.lease();
     }
@@ -41,7 +41,10 @@ public record KeyDiff(KeyValue before, KeyValue after) {
         return before.lease() != 0 || after.lease() != 0;
     }
 
-    /** Whether the key changed more than once between the two states. Always false for a key that ends up deleted. */
+    /**
+     * Returns whether the key changed more than once between the two states. Always false for a key that ends up
+     * deleted.
+     */
     boolean changedTwice() {
         boolean recreated = exists(before) && before.createRevision() != after.createRevision();
         return exists(after) && (recreated || after.version() > before.version() + 1);

@@ -16,16 +16,16 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * The keys under a prefix, at any moment that a cluster has not compacted. Calls block, and are retried through an
- * outage. Refusals are thrown as {@link ToolException}. Not thread-safe.
+ * The keys under a prefix, at any point in time that a cluster has not compacted. Calls block, and are retried through
+ * an outage. A rejected request throws {@link ToolException}. Not thread-safe.
  *
  * @param prefix the key prefix; empty for all keys
  */
 public record PrefixHistory(CairnClient client, String prefix, UndoListener listener) {
     /**
-     * Sends the keys that differ between two moments to the sink.
+     * Sends the keys that differ between two points in time to the sink.
      *
-     * @param to the moment to compare with; empty for the present
+     * @param to the point in time to compare with; empty for the present
      */
     public void diff(PointInTime from, Optional<PointInTime> to, KeyDiff.Sink sink)
             throws IOException, InterruptedException {
@@ -65,7 +65,7 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
         }
     }
 
-    /** @param moment the moment to resolve; empty for the present */
+    /** @param moment the point in time to resolve; empty for the present */
     long revisionAt(Optional<PointInTime> moment, Header present) {
         if (moment.orElse(null) instanceof PointInTime.Revision given && given.revision() > present.revision()) {
             throw new ToolException("revision " + given + " is in the future; the cluster is at " + present.revision());

@@ -25,7 +25,7 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging, Repla
 
     /**
      * The maximum age of a saved plan that is resumed. After this long, the same arguments probably refer to a new
-     * mistake.
+     * incident.
      */
     private static final Duration PLAN_AGE_MAX = Duration.ofDays(1);
 

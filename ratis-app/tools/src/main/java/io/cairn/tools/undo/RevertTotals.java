@@ -13,7 +13,7 @@ public record RevertTotals(Map<RevertResult, Long> keys, long transactions) {
         return keys.getOrDefault(result, 0L);
     }
 
-    /** Whether any key without a lease was not reverted. */
+    /** Returns whether any key without a lease was not reverted. */
     public boolean keptAny() {
         return count(RevertResult.CHANGED_TWICE) + count(RevertResult.CHANGED_MEANWHILE) + count(RevertResult.TOO_LARGE)
                 > 0;

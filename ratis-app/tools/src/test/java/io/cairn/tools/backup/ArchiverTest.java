@@ -262,7 +262,7 @@ class ArchiverTest implements Clock {
         archiver.audit(store);
 
         assertTrue(archiver.needsBackup());
-        assertEquals(1, lines(loss.equals("backup") ? "no backup is left" : "is missing or damaged"), steps.toString());
+        assertEquals(1, lines(loss.equals("backup") ? "no backup is left" : "is missing or corrupt"), steps.toString());
         assertTrue(age.orElseThrow().toSeconds() >= 59, "its metric shows the gap");
         backUp();
         run(3, 1);
@@ -328,7 +328,7 @@ class ArchiverTest implements Clock {
         last = 2;
         run(30, 5);
         assertEquals(40, files().get(files().size() - 1).lastIndex());
-        assertEquals(1, lines("has started again without its data"), steps.toString());
+        assertEquals(1, lines("has restarted without its data"), steps.toString());
         assertThrows(IOException.class, archiver::requireSameCluster);
     }
 

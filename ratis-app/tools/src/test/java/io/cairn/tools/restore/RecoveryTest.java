@@ -294,8 +294,8 @@ class RecoveryTest {
     void shouldRejectInconsistentDirectories() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         Path other = new SampleSurvivors(folder.resolve("other"), "another").make("n2", 5, 9, 1);
-        assertTrue(refusal(request(n1, other)).contains("give directories of one cluster only"));
-        assertTrue(refusal(request(n1, n1)).contains("are of the same peer, 'n1'"));
+        assertTrue(refusal(request(n1, other)).contains("specify directories of one cluster only"));
+        assertTrue(refusal(request(n1, n1)).contains("belong to the same peer, 'n1'"));
         assertTrue(refusal(request(folder)).contains("is not the data directory of a peer"));
         assertTrue(refusal(request(n1).from(other, 0)).contains("is not among the given directories"));
         assertTrue(refusal(request()).contains("no directory is given"));

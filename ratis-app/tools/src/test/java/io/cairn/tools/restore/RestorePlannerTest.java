@@ -173,7 +173,7 @@ class RestorePlannerTest {
 
         assertPlan(planner().at(time(10)), first);
         assertPlan(planner().latest(), second);
-        assertRefused(() -> planner().at(revision(15)), "only the backups' own moments", "revision 20 at");
+        assertRefused(() -> planner().at(revision(15)), "only the backups themselves", "revision 20 at");
     }
 
     @Test
@@ -183,7 +183,7 @@ class RestorePlannerTest {
         archive(31, 40);
 
         assertRefused(() -> planner().latest(), "goes on to revision 40", "entry 21", "--at=" + second(20));
-        assertRefused(() -> planner().at(time(35)), "missing or damaged");
+        assertRefused(() -> planner().at(time(35)), "missing or corrupt");
         assertPlan(planner().at(time(20)), backup, 20);
     }
 
@@ -288,7 +288,7 @@ class RestorePlannerTest {
 
         assertTrue(failure.getMessage().contains(cut + ": "), failure.getMessage());
         assertTrue(failure.getMessage().endsWith("--at=" + second(20) + " restores up to revision 20"));
-        assertRefused(() -> planner().latest(), "entry 21 is missing or damaged");
+        assertRefused(() -> planner().latest(), "entry 21 is missing or corrupt");
         assertPlan(planner().at(time(20)), backup, 20);
     }
 

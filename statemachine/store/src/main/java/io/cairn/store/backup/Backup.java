@@ -88,7 +88,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
     public void checkState(Path copy) throws IOException {
         try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
                 View view = store.view()) {
-            // The hash reads only the keys, and a table may have been damaged before its checksum was taken.
+            // The hash reads only the keys, and a table may have been corrupted before its checksum was taken.
             store.verify();
             compare((HashResult.Hash) view.hash(0));
         } catch (FaultException e) {

@@ -28,7 +28,7 @@ public record BackupState(
         long timeMillis,
         long sequence,
         boolean stale) {
-    /** Name of the file beside the manifest. */
+    /** Name of the file next to the manifest. */
     public static final String NAME = "state";
 
     private static final String[] LINES = {"cairn backup ", "peer ", "revision ", "compacted ", "hash "};

@@ -12,8 +12,10 @@ public final class ClusterVersion {
     public static final int OLDEST = 6;
 
     /**
-     * The version of Cairn 1.1. It adds spares, keeps failed timers, reports sequence numbers, identifies writes with an idempotency key by
-     * their SHA-256, remembers the time of removed records, lets a cursor be committed during a NOSPACE alarm, gives each user a share of the cursors, the leases, the sessions and the entry limit, names backup schedules, and lets a peer write record files.
+     * The version of Cairn 1.1. It adds spares, named backup schedules and record files. The store keeps failed timers,
+     * reports sequence numbers, and remembers the time of removed records. Writes with an idempotency key are
+     * identified by their SHA-256. A cursor can be committed during a NOSPACE alarm. Each user gets a share of the
+     * cursors, the leases, the sessions and the entry limit.
      */
     public static final int V1_1 = 7;
 
@@ -28,12 +30,12 @@ public final class ClusterVersion {
         }
     }
 
-    /** The highest version that this build can run at. */
+    /** Returns the highest version that this build can run at. */
     public static int latest() {
         return V1_1;
     }
 
-    /** The version from which a command may enter the Raft log. */
+    /** Returns the version from which a command may enter the Raft log. */
     public static int requiredBy(Command command) {
         if (command instanceof Command.UserCommand user) {
             return requiredBy(user.command());

@@ -67,8 +67,8 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     }
 
     /**
-     * Reads the last entry from the files of a checkpoint, and checks that they include the entry that its snapshot is to
-     * be named after. The Raft log is purged up to that entry, so the files become its only copy.
+     * Reads the last entry from the files of a checkpoint, and checks that they include the entry that its snapshot is
+     * to be named after. The Raft log is purged up to that entry, so the files become its only copy.
      *
      * @throws IOException if the files end earlier or cannot be read
      * @throws FaultException if the files are corrupt
@@ -110,7 +110,10 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         }
     }
 
-    /** Does the rest of what {@link #verify} does once every file has passed {@link #verifyFile}, which reads only a few bytes of each. */
+    /**
+     * Runs the remaining checks of {@link #verify} after every file has passed {@link #verifyFile}. These checks read
+     * only a few bytes of each file.
+     */
     public static void verifyStructure(Path files) throws IOException {
         scrub(files, (rocks, records, catalog) -> {
             TableScrub.verifyStructure(rocks, records);

@@ -80,7 +80,10 @@ public final class StoreImport implements AutoCloseable {
         return new StoreImport(files, Database.open(files, StoreOptions.DEFAULTS, true));
     }
 
-    /** Marks the data as etcd's own. No older build of Cairn has run on it, so the new cluster need not stay compatible with one. */
+    /**
+     * Marks the data as etcd's own. No older build of Cairn has run on it, so the new cluster need not stay compatible
+     * with one.
+     */
     public void useLatestVersion() {
         metadata = metadata.with(new Versions(ClusterVersion.latest(), null));
     }

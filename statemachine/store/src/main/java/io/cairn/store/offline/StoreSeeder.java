@@ -65,7 +65,7 @@ public final class StoreSeeder {
         return FileCopy.copy(files, databases, listener);
     }
 
-    /** Creates one temporary store in this way. */
+    /** Creates one temporary store by copying a database's files. Syncs nothing. */
     public static List<FileSum> copy(Path files, Path directory) throws IOException {
         return copy(files, List.of(directory), FileCopy.Listener.NONE);
     }
@@ -89,9 +89,10 @@ public final class StoreSeeder {
     }
 
     /**
-     * Converts the store for a new cluster: keeps keys, leases, logs and users, skips sequence numbers, holds what is overdue, and resets members, invitations, alarms and
-     * batch deduplication state. The index is kept and the term is reset to 1, so the new Raft log must start after
-     * that index: a peer without this state cannot rebuild it from the Raft log and needs a snapshot.
+     * Converts the store for a new cluster: keeps keys, leases, logs and users, skips sequence numbers, pauses overdue
+     * timers and retention, and resets members, invitations, alarms and batch deduplication state. The index is kept
+     * and the term is reset to 1, so the new Raft log must start after that index: a peer without this state cannot
+     * rebuild it from the Raft log and needs a snapshot.
      *
      * @return the new last entry ID and revisions
      */

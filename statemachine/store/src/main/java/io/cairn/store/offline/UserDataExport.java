@@ -71,7 +71,10 @@ public final class UserDataExport implements AutoCloseable {
         return item;
     }
 
-    /** Every restore leaves sequence numbers, which mean nothing without logs. */
+    /**
+     * Returns whether there is data to export. Every restore writes sequence number rows, which are meaningless without
+     * logs and therefore do not count.
+     */
     private boolean hasData() {
         Bytes afterSequences = Objects.requireNonNull(
                 UserDataRows.LOG_SEQUENCE.range(KeyRange.all()).end());

@@ -37,8 +37,7 @@ final class OutcomeCodec {
     private static final int RESULT_WITH_SEQUENCE = 21;
 
     // Only unreleased builds wrote these tags. Version 1.0.0 restores their backups without rewriting the sessions, and
-    // a
-    // session stays until its slot is reused, so any cluster with such an origin can still hold them.
+    // a session stays until its slot is reused, so any cluster with such an origin can still hold them.
     private static final int OLD_TRIMMED = 6;
     private static final int OLD_REJECTED = 9;
     private static final int OLD_FAILED = 10;

@@ -17,9 +17,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.zip.CRC32C;
 
-/** Copies a directory's files to several directories at once, so that each byte is read only once, and checksums them on the way. */
+/**
+ * Copies a directory's files to several directories in one pass, so that each byte is read only once, and checksums
+ * them on the way.
+ */
 public final class FileCopy {
-    /** Follows a copy, on the thread that copies. */
+    /** Receives the progress of a copy, on the copying thread. */
     public interface Listener {
         Listener NONE = new Listener() {};
 
@@ -44,7 +47,8 @@ public final class FileCopy {
     }
 
     /**
-     * Copies the files without syncing them. The copies share nothing on disk, so that damage to one cannot affect the others.
+     * Copies the files without syncing them. The copies share nothing on disk, so that corruption of one copy cannot
+     * affect the others.
      *
      * @param targets existing directories that have none of the files
      * @return the size and the checksum of what was copied, for each file

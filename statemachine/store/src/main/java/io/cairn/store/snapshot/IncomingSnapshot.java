@@ -52,7 +52,10 @@ public final class IncomingSnapshot implements AutoCloseable {
         return earlier == null ? null : EntryId.lastOf(earlier.info());
     }
 
-    /** Deletes a partial or finished snapshot. The manifest goes first, so that a crash cannot leave a snapshot without its files. */
+    /**
+     * Deletes a partial or finished snapshot. The manifest goes first, so that a crash cannot leave a snapshot without
+     * its files.
+     */
     public static void discard(Path directory) throws IOException {
         DurableFiles.delete(directory.resolve(Manifest.NAME));
         DurableFiles.sync(directory);
@@ -91,7 +94,10 @@ public final class IncomingSnapshot implements AutoCloseable {
         CrashPoint.INSTALL_PART_WRITTEN.reached();
     }
 
-    /** Bytes that no longer need fetching; decreases when a file turns out to be corrupt. */
+    /**
+     * Returns the number of bytes that no longer need fetching. The number decreases when a file turns out to be
+     * corrupt.
+     */
     public long bytesReceived() {
         return incoming.bytesReceived();
     }
@@ -100,7 +106,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         return manifest.bytes();
     }
 
-    /** Bytes of the files that are verified and durable. Thread-safe. */
+    /** Returns the total size of the files that are verified and durable. Thread-safe. */
     public long bytesVerified() {
         return incoming.bytesVerified();
     }
@@ -111,7 +117,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     /**
-     * Turns the directory into a snapshot that can be installed in the store or passed to {@link SnapshotStore#adopt}, and returns it.
+     * Turns the directory into a snapshot that can be installed in the store or passed to {@link SnapshotStore#adopt},
+     * and returns it.
      *
      * @throws CorruptSnapshotException as {@link #awaitVerified} does
      * @throws IllegalStateException if a file is incomplete or not verified yet
@@ -146,8 +153,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     /**
-     * Whether the directory holds a transfer of the same snapshot. A finished transfer is also resumed, and must then
-     * be verified again.
+     * Returns whether the directory holds a transfer of the same snapshot. A finished transfer is also resumed, and
+     * must then be verified again.
      */
     private boolean resumes() throws IOException {
         Path unverified = directory.resolve(UNVERIFIED);
@@ -188,7 +195,7 @@ public final class IncomingSnapshot implements AutoCloseable {
         CrashPoint.INSTALL_BEGUN.reached();
     }
 
-    /** The manifest of the previous transfer; null if unknown. */
+    /** Returns the manifest of the previous transfer; null if unknown. */
     private static @Nullable Manifest earlier(Path directory) throws IOException {
         for (String name : List.of(UNVERIFIED, Manifest.NAME)) {
             try {

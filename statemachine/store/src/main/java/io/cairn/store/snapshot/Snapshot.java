@@ -16,12 +16,14 @@ public record Snapshot(Path directory, Manifest manifest) {
         return EntryId.lastOf(manifest.info());
     }
 
-    /** The store's files. Never write here; open a copy instead. */
+    /** Returns the store's files. Never write here; open a copy instead. */
     public Path files() {
         return directory.resolve(Manifest.FILES);
     }
 
-    /** The sum of the files' sizes. The space used on disk is smaller where files are shared through hard links. */
+    /**
+     * Returns the sum of the files' sizes. The space used on disk is smaller where files are shared through hard links.
+     */
     public long bytes() {
         return manifest.bytes();
     }

@@ -163,7 +163,7 @@ final class SnapshotDirectory {
         }
     }
 
-    /** The directories of the quarantined snapshots, oldest first. */
+    /** Returns the directories of the quarantined snapshots, oldest first. */
     List<Path> quarantined() throws IOException {
         return DurableFiles.list(dir).stream()
                 .filter(entry -> entry.toString().endsWith(CORRUPT))

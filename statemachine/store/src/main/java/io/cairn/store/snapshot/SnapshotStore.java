@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * One peer's snapshots, in a dedicated directory. Snapshots appear atomically and durably.
  *
  * <p>{@link #list}, {@link #newest}, {@link #pin}, {@link #read} and {@link #verify} are thread-safe; only the
- * snapshotter thread may modify the directory. Creating and adopting a snapshot thus never overlap, and both reject a
+ * snapshotter thread may modify the directory. Creating and installing a snapshot thus never overlap, and both reject a
  * snapshot older than the newest, so a snapshot begun before an install cannot supersede the installed snapshot.
  */
 public final class SnapshotStore {
@@ -61,12 +61,12 @@ public final class SnapshotStore {
         return new SnapshotStore(dir, keep);
     }
 
-    /** The errors of the snapshots quarantined on open, if any. */
+    /** Returns the errors of the snapshots quarantined on open, if any. */
     public List<CorruptSnapshotException> problems() {
         return problems;
     }
 
-    /** An immutable list of all snapshots, newest first. */
+    /** Returns an immutable list of all snapshots, newest first. */
     public List<Snapshot> list() {
         return snapshotIndex.list();
     }
@@ -96,9 +96,11 @@ public final class SnapshotStore {
     }
 
     /**
-     * Like {@link #create(SnapshotInfo, SnapshotSource, BooleanSupplier)}, for a source that knows the checksums of some of its files.
+     * Like {@link #create(SnapshotInfo, SnapshotSource, BooleanSupplier)}, for a source that knows the checksums of
+     * some of its files.
      *
-     * @param known supplies the CRC-32C of files by name, after the source has written them. Those that are immutable are neither synced nor read
+     * @param known supplies the CRC-32C of files by name, after the source has written them. Immutable files with a
+     *     known checksum are neither synced nor read
      */
     public @Nullable Snapshot create(
             SnapshotInfo info, SnapshotSource source, Supplier<Map<String, Integer>> known, BooleanSupplier abort)
@@ -115,8 +117,8 @@ public final class SnapshotStore {
     }
 
     /**
-     * Adopts a received and verified snapshot ({@link IncomingSnapshot#finish}). Its directory, which must be on
-     * the same file system, is renamed, or deleted if the newest snapshot has the same last entry.
+     * Installs a received and verified snapshot ({@link IncomingSnapshot#finish}). Its directory, which must be on the
+     * same file system, is renamed, or deleted if the newest snapshot has the same last entry.
      *
      * @throws IllegalArgumentException if the newest snapshot has a later last entry; the directory stays where it is
      * @throws CorruptSnapshotException if the transfer was not finished; the directory stays where it is

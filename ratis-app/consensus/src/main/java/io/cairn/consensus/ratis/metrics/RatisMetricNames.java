@@ -22,7 +22,7 @@ final class RatisMetricNames {
 
     private RatisMetricNames() {}
 
-    /** The id of the peer that a registry belongs to. */
+    /** Returns the id of the peer that a registry belongs to. */
     static String peer(MetricRegistryInfo info) {
         return info.getPrefix().replaceFirst("@.*", "");
     }
@@ -31,7 +31,7 @@ final class RatisMetricNames {
         return of(info, name, "_seconds");
     }
 
-    /** What etcd calls a WAL fsync. */
+    /** Returns whether the timer measures syncs of the Raft log, which etcd calls WAL fsyncs. */
     static boolean isLogSync(MetricRegistryInfo info, String name) {
         return info.getMetricsComponentName().equals("log_worker") && name.equals("syncTime");
     }

@@ -30,7 +30,7 @@ public final class RatisRegistries extends MetricRegistries {
 
     /**
      * Puts the metrics that Ratis creates for a peer into a registry, until the result is closed. Does nothing if the
-     * program has given Ratis another implementation.
+     * application has given Ratis another implementation.
      */
     public static AutoCloseable export(long peerId, MetricRegistry target) {
         String peer = RaftIds.peerId(peerId).toString();
