@@ -122,7 +122,7 @@ public final class RecoverCommand extends CommandGroup {
                 return "UNUSABLE";
             }
             String rank = report.isMostAdvanced(one) ? "most advanced" : one.lacks() == 0 ? "as advanced" : "behind";
-            return one.problems().isEmpty() ? rank : rank + ", DAMAGED";
+            return one.problems().isEmpty() ? rank : rank + ", CORRUPT";
         }
 
         private static Json json(RecoveryReport report) {

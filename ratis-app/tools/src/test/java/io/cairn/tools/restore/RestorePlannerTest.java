@@ -182,7 +182,7 @@ class RestorePlannerTest {
         archive(11, 20);
         archive(31, 40);
 
-        assertRefused(() -> planner().latest(), "goes on to revision 40", "entry 21", "--at=" + second(20));
+        assertRefused(() -> planner().latest(), "continues to revision 40", "entry 21", "--at=" + second(20));
         assertRefused(() -> planner().at(time(35)), "missing or corrupt");
         assertPlan(planner().at(time(20)), backup, 20);
     }
