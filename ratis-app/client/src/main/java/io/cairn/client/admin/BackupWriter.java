@@ -4,7 +4,7 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.client.admin.Backups.BackupSaved;
-import io.cairn.client.admin.ReusableFiles.DamagedFilesException;
+import io.cairn.client.admin.ReusableFiles.CorruptFilesException;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.PrivateFiles;
 import io.cairn.common.concurrent.TaskGroup;
@@ -67,7 +67,7 @@ final class BackupWriter implements AutoCloseable {
         }
     }
 
-    void take(SaveBackupResponse part) throws IOException, DamagedFilesException {
+    void take(SaveBackupResponse part) throws IOException, CorruptFilesException {
         switch (part.getPartCase()) {
             case HEAD -> begin(part.getHead());
             case DATA -> write(part.getData());
@@ -76,7 +76,7 @@ final class BackupWriter implements AutoCloseable {
         }
     }
 
-    private void begin(BackupHead head) throws IOException, DamagedFilesException {
+    private void begin(BackupHead head) throws IOException, CorruptFilesException {
         if (transfer != null) {
             throw new BrokenStreamException("the peer sent a second header");
         }
@@ -98,13 +98,13 @@ final class BackupWriter implements AutoCloseable {
         }
     }
 
-    private void linkIfOffered(IncomingFiles incoming, FileSum file) throws IOException, DamagedFilesException {
+    private void linkIfOffered(IncomingFiles incoming, FileSum file) throws IOException, CorruptFilesException {
         Path from = earlier.directoryOf(file);
         if (from == null) {
             return;
         }
         if (!incoming.link(from, file)) {
-            throw new DamagedFilesException(List.of(file));
+            throw new CorruptFilesException(List.of(file));
         }
         linked.put(file.name(), file);
         linkedBytes += file.size();
@@ -132,7 +132,7 @@ final class BackupWriter implements AutoCloseable {
                 begun.incoming().bytesReceived() - linkedBytes, begun.manifest().bytes() - linkedBytes);
     }
 
-    BackupSaved finish() throws IOException, DamagedFilesException {
+    BackupSaved finish() throws IOException, CorruptFilesException {
         Transfer begun = transfer;
         ByteString proof = state;
         if (begun == null || proof == null || begun.incoming().nextMissing(0, 1) != null) {
@@ -157,7 +157,7 @@ final class BackupWriter implements AutoCloseable {
     }
 
     /** Linked files are verified too, so that corruption does not spread from backup to backup. */
-    private void awaitVerified(IncomingFiles incoming) throws IOException, DamagedFilesException {
+    private void awaitVerified(IncomingFiles incoming) throws IOException, CorruptFilesException {
         verifications.finish();
         List<FileSum> corruptLinks = new ArrayList<>();
         for (CorruptSnapshotException corrupt : incoming.takeCorrupt()) {
@@ -168,7 +168,7 @@ final class BackupWriter implements AutoCloseable {
             corruptLinks.add(link);
         }
         if (!corruptLinks.isEmpty()) {
-            throw new DamagedFilesException(corruptLinks);
+            throw new CorruptFilesException(corruptLinks);
         }
     }
 

@@ -136,7 +136,7 @@ public final class Backups {
                             Endpoint.parse(endpoint).text());
                 }
                 reauthenticated = true;
-            } catch (ReusableFiles.DamagedFilesException damaged) {
+            } catch (ReusableFiles.CorruptFilesException damaged) {
                 // Each retry offers fewer files, so the loop terminates.
                 damaged.files().forEach(earlier::forget);
             }
@@ -368,7 +368,7 @@ public final class Backups {
 
     private BackupSaved save(
             Endpoint endpoint, BackupRoot root, ReusableFiles earlier, long deadline, Progress progress, boolean stale)
-            throws IOException, ReusableFiles.DamagedFilesException {
+            throws IOException, ReusableFiles.CorruptFilesException {
         SaveBackupRequest request = SaveBackupRequest.newBuilder()
                 .addAllHave(earlier.offer())
                 .setStale(stale)

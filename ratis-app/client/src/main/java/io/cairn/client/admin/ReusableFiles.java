@@ -26,11 +26,11 @@ final class ReusableFiles {
     private ReusableFiles() {}
 
     /** Signals that files of earlier backups no longer match their manifests, or are gone. */
-    static final class DamagedFilesException extends Exception {
+    static final class CorruptFilesException extends Exception {
         private static final long serialVersionUID = 1L;
         private final transient List<FileSum> files;
 
-        DamagedFilesException(List<FileSum> files) {
+        CorruptFilesException(List<FileSum> files) {
             super(files.get(0).name());
             this.files = files;
         }

@@ -79,7 +79,7 @@ class BackupWriterIT {
                 .build();
     }
 
-    private BackupSaved save(SaveBackupResponse... parts) throws IOException, ReusableFiles.DamagedFilesException {
+    private BackupSaved save(SaveBackupResponse... parts) throws IOException, ReusableFiles.CorruptFilesException {
         BackupRoot root = BackupRoot.open(folder);
         try (BackupWriter writer = new BackupWriter(root, ReusableFiles.in(root.path()), (done, all) -> {})) {
             for (SaveBackupResponse part : parts) {
@@ -123,8 +123,8 @@ class BackupWriterIT {
         FileSum table = file("000007.sst", "good");
         BackupSaved first = save(head(5, table), data("good"), proof());
         Files.write(first.directory().resolve("files/000007.sst"), bytes("goot"));
-        ReusableFiles.DamagedFilesException damaged =
-                assertThrows(ReusableFiles.DamagedFilesException.class, () -> save(head(6, table), proof()));
+        ReusableFiles.CorruptFilesException damaged =
+                assertThrows(ReusableFiles.CorruptFilesException.class, () -> save(head(6, table), proof()));
         assertEquals(List.of(table), damaged.files());
         assertEquals(1, names().size(), "nothing half-made is left");
     }
@@ -138,7 +138,7 @@ class BackupWriterIT {
                 new BackupWriter(BackupRoot.open(folder), ReusableFiles.in(folder), (done, all) -> {})) {
             writer.take(head(6, table));
             writer.take(proof());
-            assertThrows(ReusableFiles.DamagedFilesException.class, writer::finish);
+            assertThrows(ReusableFiles.CorruptFilesException.class, writer::finish);
         }
     }
 
@@ -149,7 +149,7 @@ class BackupWriterIT {
         try (BackupWriter writer =
                 new BackupWriter(BackupRoot.open(folder), ReusableFiles.in(folder), (done, all) -> {})) {
             Backups.delete(first.directory());
-            assertThrows(ReusableFiles.DamagedFilesException.class, () -> writer.take(head(6, table)));
+            assertThrows(ReusableFiles.CorruptFilesException.class, () -> writer.take(head(6, table)));
         }
     }
 
@@ -157,7 +157,7 @@ class BackupWriterIT {
     static final class Interrupted {
         private Interrupted() {}
 
-        public static void main(String[] args) throws IOException, ReusableFiles.DamagedFilesException {
+        public static void main(String[] args) throws IOException, ReusableFiles.CorruptFilesException {
             BackupRoot root = BackupRoot.open(Path.of(args[0]));
             BackupWriter writer = new BackupWriter(root, ReusableFiles.in(root.path()), (done, all) -> {});
             writer.take(head(5, file("000007.sst", "good"), file("000008.sst", "more")));
@@ -216,7 +216,7 @@ class BackupWriterIT {
         Path earlier = save(head(5, table), data("good"), proof()).directory().resolve("files/000007.sst");
         Files.write(earlier, bytes("go"));
 
-        assertThrows(ReusableFiles.DamagedFilesException.class, () -> save(head(6, table), data("od"), proof()));
+        assertThrows(ReusableFiles.CorruptFilesException.class, () -> save(head(6, table), data("od"), proof()));
         assertEquals("go", Files.readString(earlier));
     }
 

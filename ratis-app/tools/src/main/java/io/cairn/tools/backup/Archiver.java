@@ -54,7 +54,7 @@ final class Archiver implements BackupLoop.Archiving {
     record Progress(long index, Optional<Duration> age) {}
 
     /** An index in the Raft log of a cluster. */
-    private record Place(long clusterId, long index) {}
+    private record RaftPosition(long clusterId, long index) {}
 
     private final Source source;
     private final BackupStore store;
@@ -62,16 +62,16 @@ final class Archiver implements BackupLoop.Archiving {
     private final Consumer<String> steps;
 
     /** The Raft log is archived without a gap after this entry. */
-    private volatile Place runStart = new Place(0, 0);
+    private volatile RaftPosition runStart = new RaftPosition(0, 0);
 
     /** The Raft index of the newest good backup. */
-    private volatile Place backedUp = new Place(0, 0);
+    private volatile RaftPosition backedUp = new RaftPosition(0, 0);
 
     /** The last entry that was stored in the archive. */
-    private volatile Place archived = new Place(0, 0);
+    private volatile RaftPosition archived = new RaftPosition(0, 0);
 
     /** The entry at which the archive ended when an audit found that it could no longer be restored in full. */
-    private volatile Place lost = new Place(0, 0);
+    private volatile RaftPosition lost = new RaftPosition(0, 0);
 
     /** The content of the next archive file. */
     private CommittedEntries.Builder pending = CommittedEntries.newBuilder();
@@ -112,7 +112,7 @@ final class Archiver implements BackupLoop.Archiving {
 
     @Override
     public void backedUp(long clusterId, long index) {
-        backedUp = new Place(clusterId, index);
+        backedUp = new RaftPosition(clusterId, index);
     }
 
     @Override
@@ -120,14 +120,14 @@ final class Archiver implements BackupLoop.Archiving {
         return isAfterBackup(runStart) || isAfterBackup(lost);
     }
 
-    private boolean isAfterBackup(Place place) {
-        Place backup = backedUp;
-        return place.clusterId() == backup.clusterId() && place.index() > backup.index();
+    private boolean isAfterBackup(RaftPosition position) {
+        RaftPosition backup = backedUp;
+        return position.clusterId() == backup.clusterId() && position.index() > backup.index();
     }
 
     @Override
     public void audit(BackupStore backups) throws IOException {
-        Place end = archived;
+        RaftPosition end = archived;
         if (end.clusterId() != backedUp.clusterId() || needsBackup()) {
             return;
         }
@@ -200,9 +200,9 @@ final class Archiver implements BackupLoop.Archiving {
             resume(page.getClusterId());
             return true;
         }
-        refuseStranger(page);
+        requireSameOrigin(page);
         if (!checkedSource.equals(OptionalLong.of(page.getSource()))) {
-            refuseOtherHistory(page.getSource());
+            requireSameHistory(page.getSource());
         }
         if (page.getFirstIndex() > nextIndex()) {
             skipTo(page.getFirstIndex());
@@ -249,8 +249,8 @@ final class Archiver implements BackupLoop.Archiving {
         replaced = false;
         readNanos = OptionalLong.empty();
         archivedNanos = OptionalLong.empty();
-        runStart = new Place(clusterId, backup);
-        archived = new Place(clusterId, end.index());
+        runStart = new RaftPosition(clusterId, backup);
+        archived = new RaftPosition(clusterId, end.index());
         steps.accept("archiving the Raft log of cluster " + Long.toHexString(clusterId) + " from entry " + nextIndex());
     }
 
@@ -258,7 +258,7 @@ final class Archiver implements BackupLoop.Archiving {
      * Fails if the entries come from a different cluster with the same ID. Peers that lost all their data start such a
      * cluster, and its entries must never be appended to the old archive.
      */
-    private void refuseStranger(CommittedEntries page) throws IOException {
+    private void requireSameOrigin(CommittedEntries page) throws IOException {
         replaced |= page.getRevision() < revision || page.getStateIndex() < nextIndex() - 1;
         requireSameCluster();
         revision = page.getRevision();
@@ -269,7 +269,7 @@ final class Archiver implements BackupLoop.Archiving {
      * entries at the same indexes, possibly in the same term, and may be past the end of the archive by the time it is
      * queried.
      */
-    private void refuseOtherHistory(long peer) throws IOException {
+    private void requireSameHistory(long peer) throws IOException {
         if (lastEntry != null) {
             CommittedEntries page = source.read(pending.getClusterId(), nextIndex() - 1, progress());
             if (page.getFirstIndex() == nextIndex() - 1 && page.getEntriesCount() > 0) {
@@ -294,14 +294,14 @@ final class Archiver implements BackupLoop.Archiving {
         pending.setFirstIndex(index);
         lastEntry = null;
         readNanos = OptionalLong.empty();
-        runStart = new Place(pending.getClusterId(), index - 1);
+        runStart = new RaftPosition(pending.getClusterId(), index - 1);
     }
 
     private void write() throws IOException {
         if (pending.getEntriesCount() > 0) {
             long began = clock.nanoTime();
             store.archive(pending.getClusterId()).add(pending.build());
-            archived = new Place(pending.getClusterId(), nextIndex() - 1);
+            archived = new RaftPosition(pending.getClusterId(), nextIndex() - 1);
             pending.setFirstIndex(nextIndex()).clearEntries();
             pendingBytes = 0;
             writtenNanos = began;
@@ -313,7 +313,7 @@ final class Archiver implements BackupLoop.Archiving {
      * Records that everything read so far can be restored, provided that the archive continues a backup without a gap.
      */
     private void caughtUp() {
-        Place backup = backedUp;
+        RaftPosition backup = backedUp;
         if (readNanos.isPresent()
                 && backup.clusterId() == pending.getClusterId()
                 && backup.index() > 0

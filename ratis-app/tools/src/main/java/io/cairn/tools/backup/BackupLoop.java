@@ -256,7 +256,7 @@ final class BackupLoop {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));
         Set<BackupName> inKeptPeriods = schedule.keep().inKeptPeriods(backups.good());
         List<StoredBackup> recent = backups.goodSince(now().minus(RANGE_KEPT_FOR));
-        List<StoredBackup> firsts = RestorableRange.of(target, backups.goodSince(Instant.MIN), damaged -> {}).stream()
+        List<StoredBackup> firsts = RestorableRange.of(target, backups.goodSince(Instant.MIN), corrupt -> {}).stream()
                 .filter(RestorableRange::hasArchive)
                 .filter(range -> inKeptPeriods.contains(
                                 BackupInventory.name(range.backups().get(0)))

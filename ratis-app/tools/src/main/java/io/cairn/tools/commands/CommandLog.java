@@ -121,15 +121,16 @@ public final class CommandLog {
      * Reads the commands in the data directory of a stopped peer, and changes nothing. The last ones may never have
      * been committed.
      *
-     * @param damaged receives a line if the Raft log is corrupt, in which case the result ends there
+     * @param problems receives a line if the Raft log is corrupt, in which case the result ends there
      */
-    public static List<LoggedCommand> ofDirectory(Path path, int limit, Consumer<String> damaged) throws IOException {
+    public static List<LoggedCommand> ofDirectory(Path path, int limit, Consumer<String> problems) throws IOException {
         CommandLog log = new CommandLog(limit);
         try (SurvivingDirectory directory = SurvivingDirectory.open(path)) {
-            RaftLogContents.RaftLogCorruption damage =
+            RaftLogContents.RaftLogCorruption corruption =
                     directory.raftLog().read(0, log.new Collector()).damage();
-            if (damage != null && !damage.torn()) {
-                damaged.accept("the Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);
+            if (corruption != null && !corruption.torn()) {
+                problems.accept(
+                        "the Raft log can be read only up to entry " + (corruption.index() - 1) + ": " + corruption);
             }
         } catch (StartRefusedException | FaultException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);

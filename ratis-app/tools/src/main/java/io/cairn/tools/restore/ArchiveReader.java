@@ -56,10 +56,10 @@ final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
     }
 
     private ToolException failure(Throwable cause, int number) {
-        if (cause instanceof Archive.DamagedArchiveException damage) {
+        if (cause instanceof Archive.CorruptArchiveException corruption) {
             mark(plan.files().get(number));
             return new ToolException(
-                    damage.getMessage() + ". Nothing was restored; "
+                    corruption.getMessage() + ". Nothing was restored; "
                             + plan.limit(number).advice(),
                     cause);
         }

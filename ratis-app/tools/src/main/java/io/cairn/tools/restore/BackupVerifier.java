@@ -110,7 +110,7 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
     /** @param next the index of the next backup, after which a gap does not concern this one */
     private static void requireNoGap(Archive archive, RestorePlan plan, long next) throws IOException {
         long missing = plan.end().index() + 1;
-        archive.scan(missing, (file, damaged) -> {
+        archive.scan(missing, (file, corrupt) -> {
             if (file.firstIndex() > missing && file.firstIndex() <= next) {
                 throw new IOException("the archive lacks entries " + missing + " to " + (file.firstIndex() - 1)
                         + ", so its later files cannot be replayed; the backup itself is intact, and " + plan.advice());

@@ -71,7 +71,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
                 RestorePlanner.of(store, address).requireMovingTime(later, moment);
                 return writeBackup(address.of(later), Optional.of(moment), range, file);
             } catch (IOException | ToolException notInBackup) {
-                if (RestorableRange.of(store, store.list(), damaged -> {}).stream()
+                if (RestorableRange.of(store, store.list(), corrupt -> {}).stream()
                         .noneMatch(RestorableRange::hasArchive)) {
                     throw notInBackup;
                 }

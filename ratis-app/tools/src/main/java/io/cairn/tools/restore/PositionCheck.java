@@ -45,7 +45,7 @@ final class PositionCheck {
      */
     void requireUnambiguous(List<RestorePlan> plans) throws IOException {
         try {
-            survey(plans);
+            scan(plans);
         } catch (IOException | ToolException unreadable) {
             // What comes after the position must not keep an operator from restoring it.
             String problem = "cannot check whether " + position.log() + " was deleted and written again: "
@@ -62,12 +62,12 @@ final class PositionCheck {
         }
     }
 
-    private void survey(List<RestorePlan> plans) throws IOException {
-        long lastDeletion = survey(plans.get(0));
+    private void scan(List<RestorePlan> plans) throws IOException {
+        long lastDeletion = scan(plans.get(0));
         if (lastDeletion != 0
-                && lastDeletion != survey(plans.get(plans.size() - 1).limit(0))) {
+                && lastDeletion != scan(plans.get(plans.size() - 1).limit(0))) {
             for (RestorePlan older : plans.subList(1, plans.size())) {
-                survey(older);
+                scan(older);
             }
         }
     }
@@ -76,13 +76,13 @@ final class PositionCheck {
      * Collects the candidates of one plan, and returns the sequence number of the log's last deletion at its end; 0 if
      * there was none.
      */
-    private long survey(RestorePlan plan) throws IOException {
-        Survey survey = new Survey();
-        replayer.observe(plan, scratch, survey);
-        return survey.lastDeletion;
+    private long scan(RestorePlan plan) throws IOException {
+        LogScan scan = new LogScan();
+        replayer.observe(plan, scratch, scan);
+        return scan.lastDeletion;
     }
 
-    private final class Survey implements Consumer<Store> {
+    private final class LogScan implements Consumer<Store> {
 
         private boolean begun;
         private long lastLog = -1;

@@ -40,7 +40,7 @@ record Replayer(
                         files -> new ArchiveReplay(
                                 files,
                                 plan.files().size(),
-                                milestone(),
+                                replayTarget(),
                                 lastMillis(),
                                 options.checkHash(),
                                 state -> {}),
@@ -85,7 +85,7 @@ record Replayer(
         });
     }
 
-    private ReplayTarget milestone() {
+    private ReplayTarget replayTarget() {
         PointInTime moment = options.at().orElse(null);
         if (moment instanceof PointInTime.Position record) {
             return new ReplayTarget.Position(record.log(), record.position());

@@ -71,7 +71,7 @@ final class RestorePlanner {
     private void findArchiveEnds() throws IOException {
         for (Map.Entry<Long, List<StoredBackup>> cluster :
                 byCluster(backup -> true).entrySet()) {
-            store.archive(cluster.getKey()).scan(last(cluster.getValue()).index() + 1, (file, damaged) -> {
+            store.archive(cluster.getKey()).scan(last(cluster.getValue()).index() + 1, (file, corrupt) -> {
                 archiveEnds.merge(cluster.getKey(), Point.after(file), Point::max);
                 return true;
             });
@@ -241,8 +241,8 @@ final class RestorePlanner {
     private CommittedEntries lastFile(StoredBackup backup, Predicate<ArchiveFile> filter) throws IOException {
         Archive archive = store.archive(backup.clusterId().orElseThrow());
         Deque<ArchiveFile> files = new ArrayDeque<>();
-        archive.scan(backup.index() + 1, (file, damaged) -> {
-            if (!damaged && filter.test(file)) {
+        archive.scan(backup.index() + 1, (file, corrupt) -> {
+            if (!corrupt && filter.test(file)) {
                 files.push(file);
             }
             if (files.size() > LAST_FILES_MAX) {
@@ -253,7 +253,7 @@ final class RestorePlanner {
         for (ArchiveFile file : files) {
             try {
                 return archive.read(file);
-            } catch (Archive.DamagedArchiveException ignored) {
+            } catch (Archive.CorruptArchiveException ignored) {
                 // A restore that needs this file reports the corruption.
             }
         }
@@ -343,7 +343,7 @@ final class RestorePlanner {
     }
 
     private IOException outsideRanges(PointInTime moment, List<StoredBackup> considered) throws IOException {
-        List<RestorableRange> ranges = RestorableRange.of(store, considered, damaged -> {});
+        List<RestorableRange> ranges = RestorableRange.of(store, considered, corrupt -> {});
         if (ranges.isEmpty()) {
             return noIntactBackup();
         }

@@ -61,14 +61,14 @@ public record Staging(Path directory) {
         }
         RestoreSource found = RestoreSource.local(Path.of(source));
         Path parent = found.path().toAbsolutePath().normalize().getParent();
-        return parent == null ? reader.read(found) : recordingDamage(new DirectoryBackups(parent), found, reader);
+        return parent == null ? reader.read(found) : recordingCorruption(new DirectoryBackups(parent), found, reader);
     }
 
     private <T> T fetched(S3Address address, Reader<T> reader) throws IOException {
         try (BucketBackups store = BucketBackups.open(address);
                 StagingDirectory fetched = StagingDirectory.toFetch(directory, address)) {
             try {
-                return recordingDamage(store, RestoreSource.fetch(store, address, fetched.path()), reader);
+                return recordingCorruption(store, RestoreSource.fetch(store, address, fetched.path()), reader);
             } finally {
                 fetched.clear();
             }
@@ -79,11 +79,12 @@ public record Staging(Path directory) {
      * Calls the reader and records any corruption that it finds, so that later listings, restores and scheduled backups
      * know of the corruption.
      */
-    private static <T> T recordingDamage(BackupStore store, RestoreSource found, Reader<T> reader) throws IOException {
+    private static <T> T recordingCorruption(BackupStore store, RestoreSource found, Reader<T> reader)
+            throws IOException {
         try {
             return reader.read(found);
         } catch (CorruptSnapshotException e) {
-            Scrub.recordDamage(store, DirectoryBackups.name(found.path()));
+            Scrub.recordCorruption(store, DirectoryBackups.name(found.path()));
             throw new ToolException(
                     "the backup is corrupt: " + e.getMessage() + "; `cairn backup list " + store.location()
                             + "` shows the others there",

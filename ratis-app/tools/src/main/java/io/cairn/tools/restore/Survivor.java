@@ -79,8 +79,8 @@ record Survivor(
 
     /** Returns whether the peer may have acknowledged entries that its Raft log no longer has. */
     boolean hasLostRaftLog() {
-        RaftLogCorruption damage = raftLog.damage();
-        return damage != null && !damage.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);
+        RaftLogCorruption corruption = raftLog.damage();
+        return corruption != null && !corruption.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);
     }
 
     /** Returns the last configuration known to the peer. */

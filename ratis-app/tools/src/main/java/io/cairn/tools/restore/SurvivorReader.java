@@ -55,7 +55,7 @@ final class SurvivorReader {
         }
         LastConfiguration last = new LastConfiguration();
         RaftLogContents raftLog = files.read(base == null ? 0 : base.lastEntry().index(), last);
-        damage(raftLog.damage());
+        corruption(raftLog.damage());
         if (!logged && mayHaveAcknowledged()) {
             problems.add(RAFT_LOG_GONE);
         }
@@ -128,9 +128,9 @@ final class SurvivorReader {
         return found;
     }
 
-    private void damage(@Nullable RaftLogCorruption damage) {
-        if (damage != null && !damage.torn()) {
-            problems.add("its Raft log can be read only up to entry " + (damage.index() - 1) + ": " + damage);
+    private void corruption(@Nullable RaftLogCorruption corruption) {
+        if (corruption != null && !corruption.torn()) {
+            problems.add("its Raft log can be read only up to entry " + (corruption.index() - 1) + ": " + corruption);
         }
     }
 

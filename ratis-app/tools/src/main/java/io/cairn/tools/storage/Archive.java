@@ -33,7 +33,7 @@ public record Archive(long clusterId, BackupStore store) {
      * The suffix of an empty marker file that marks an archive file as corrupt. It replaces that file's suffix, so the
      * marker sorts just before the file.
      */
-    private static final String DAMAGED = ".damaged";
+    private static final String CORRUPT_SUFFIX = ".damaged";
 
     /**
      * The name of an empty marker file, which records when the archive up to an index expired. The marker sorts after
@@ -47,14 +47,14 @@ public record Archive(long clusterId, BackupStore store) {
     /** Visits archive files in the order of their last index. */
     public interface Visitor {
         /** Returns whether to continue the scan. */
-        boolean visit(ArchiveFile file, boolean knownDamaged) throws IOException;
+        boolean visit(ArchiveFile file, boolean knownCorrupt) throws IOException;
     }
 
     /** Visits the files that contain the given index or later entries, without reading them or keeping their names. */
     public void scan(long index, Visitor visitor) throws IOException {
         Set<String> marks = new HashSet<>();
         store.scan(directory(), ArchiveFile.namePrefix(index), name -> {
-            if (name.endsWith(DAMAGED)) {
+            if (name.endsWith(CORRUPT_SUFFIX)) {
                 marks.add(name);
             }
             Optional<ArchiveFile> file = ArchiveFile.parse(clusterId, name);
@@ -70,9 +70,9 @@ public record Archive(long clusterId, BackupStore store) {
      */
     public List<ArchiveFile> after(long index, Predicate<ArchiveFile> isLast) throws IOException {
         List<ArchiveFile> files = new ArrayList<>();
-        scan(index + 1, (file, damaged) -> {
+        scan(index + 1, (file, corrupt) -> {
             long end = files.isEmpty() ? index : files.get(files.size() - 1).lastIndex();
-            if (damaged || file.firstIndex() > end + 1 || file.lastIndex() <= end) {
+            if (corrupt || file.firstIndex() > end + 1 || file.lastIndex() <= end) {
                 return true;
             }
             files.add(file);
@@ -86,7 +86,7 @@ public record Archive(long clusterId, BackupStore store) {
         for (ArchiveFile file : after(index - 1, first -> true)) {
             try {
                 return Optional.of(read(file).getEntries((int) (index - file.firstIndex())));
-            } catch (DamagedArchiveException e) {
+            } catch (CorruptArchiveException e) {
                 return Optional.empty();
             }
         }
@@ -102,24 +102,24 @@ public record Archive(long clusterId, BackupStore store) {
     /**
      * Reads a file and verifies it.
      *
-     * @throws DamagedArchiveException if the file is missing, unreadable, truncated or corrupt
+     * @throws CorruptArchiveException if the file is missing, unreadable, truncated or corrupt
      */
     public CommittedEntries read(ArchiveFile file) throws IOException {
         Optional<byte[]> content;
         try {
             content = store.read(directory() + file.name(), ArchiveFile.BYTES_MAX);
         } catch (UnreadableFileException e) {
-            throw damaged(file, e);
+            throw corrupt(file, e);
         }
         try {
             return file.decode(content.orElseThrow(() -> new IOException(DataFile.MISSING)));
         } catch (IOException e) {
-            throw damaged(file, e);
+            throw corrupt(file, e);
         }
     }
 
-    private DamagedArchiveException damaged(ArchiveFile file, IOException cause) {
-        return new DamagedArchiveException(
+    private CorruptArchiveException corrupt(ArchiveFile file, IOException cause) {
+        return new CorruptArchiveException(
                 "the archive is corrupt: " + locate(file) + ": " + cause.getMessage(), cause);
     }
 
@@ -137,14 +137,14 @@ public record Archive(long clusterId, BackupStore store) {
      */
     public long verify(long after, long upTo, BooleanSupplier stop, Consumer<String> problems) throws IOException {
         AtomicLong count = new AtomicLong();
-        scan(after + 1, (file, knownDamaged) -> {
+        scan(after + 1, (file, knownCorrupt) -> {
             if (file.firstIndex() > upTo || stop.getAsBoolean()) {
                 return false;
             }
             count.incrementAndGet();
             Optional<String> problem = check(file);
             problem.ifPresent(problems);
-            if (problem.isPresent() != knownDamaged) {
+            if (problem.isPresent() != knownCorrupt) {
                 record(file, problem.isPresent());
             }
             return true;
@@ -156,14 +156,14 @@ public record Archive(long clusterId, BackupStore store) {
         try {
             read(file);
             return Optional.empty();
-        } catch (DamagedArchiveException e) {
+        } catch (CorruptArchiveException e) {
             return Optional.ofNullable(e.getMessage());
         }
     }
 
-    private void record(ArchiveFile file, boolean damaged) {
+    private void record(ArchiveFile file, boolean corrupt) {
         try {
-            if (damaged) {
+            if (corrupt) {
                 markDamaged(file);
             } else {
                 store.deleteFile(directory() + mark(file));
@@ -227,19 +227,19 @@ public record Archive(long clusterId, BackupStore store) {
     }
 
     private boolean isMark(String name) {
-        return ArchiveFile.parse(clusterId, name.replace(DAMAGED, ArchiveFile.SUFFIX))
+        return ArchiveFile.parse(clusterId, name.replace(CORRUPT_SUFFIX, ArchiveFile.SUFFIX))
                 .isPresent();
     }
 
     private static String mark(ArchiveFile file) {
-        return file.name().replace(ArchiveFile.SUFFIX, DAMAGED);
+        return file.name().replace(ArchiveFile.SUFFIX, CORRUPT_SUFFIX);
     }
 
     /** One file of the archive cannot be used; the store as a whole works. */
-    public static final class DamagedArchiveException extends IOException {
+    public static final class CorruptArchiveException extends IOException {
         private static final long serialVersionUID = 1L;
 
-        private DamagedArchiveException(String message, IOException cause) {
+        private CorruptArchiveException(String message, IOException cause) {
             super(message, cause);
         }
     }

@@ -58,7 +58,7 @@ public final class BucketBackups implements BackupStore {
     private void repairManifests(Consumer<String> steps) throws IOException {
         for (String name : names()) {
             Optional<byte[]> intent =
-                    isDamaged(name) ? objects.readManifest(name, BucketObjects.INTENT) : Optional.empty();
+                    isCorrupt(name) ? objects.readManifest(name, BucketObjects.INTENT) : Optional.empty();
             if (intent.isPresent()) {
                 objects.writeText(name, BackupText.MANIFEST, intent.get());
                 steps.accept("repaired " + objects.url(objects.key(name, BackupText.MANIFEST)) + ", which was corrupt");
@@ -70,7 +70,7 @@ public final class BucketBackups implements BackupStore {
      * Returns whether a backup's manifest is corrupt. False if it is missing, because another process is then deleting
      * the backup.
      */
-    private boolean isDamaged(String name) throws IOException {
+    private boolean isCorrupt(String name) throws IOException {
         try {
             return objects.readText(name, BackupText.MANIFEST)
                     .filter(bytes -> BackupText.decode(bytes).isEmpty())

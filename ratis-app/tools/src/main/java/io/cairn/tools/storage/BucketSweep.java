@@ -76,7 +76,7 @@ final class BucketSweep {
             if (!stored.contains(objects.key(file)) || needed.contains(file)) {
                 continue;
             }
-            if (!learnWhatIsNeeded()) {
+            if (!collectNeededFiles()) {
                 return false;
             }
             if (!needed.contains(file)) {
@@ -95,7 +95,7 @@ final class BucketSweep {
      * Collects the files that other backups need. Called before each deletion, because an upload that has begun
      * meanwhile may reuse any file. Returns false if the files of some backup cannot be determined.
      */
-    private boolean learnWhatIsNeeded() throws IOException {
+    private boolean collectNeededFiles() throws IOException {
         for (Map.Entry<String, Map<String, Instant>> backup :
                 objects.listTexts().entrySet()) {
             String name = backup.getKey();

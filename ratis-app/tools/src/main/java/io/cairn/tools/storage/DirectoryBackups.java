@@ -178,14 +178,14 @@ public record DirectoryBackups(Path root) implements BackupStore {
      */
     private void repair(List<StoredBackup> sharing, DataFile file, StoredBackup added, Consumer<String> steps)
             throws IOException {
-        Set<Object> damaged = new HashSet<>();
+        Set<Object> corrupt = new HashSet<>();
         Object intact = copyOf(added, file);
         for (StoredBackup other : sharing) {
             Object copy = copyOf(other, file);
             boolean suspect = other.equals(sharing.get(0)) || other.problem().isPresent();
             if (!copy.equals(intact)
-                    && (damaged.contains(copy) || suspect && check(other, file).isPresent())) {
-                damaged.add(copy);
+                    && (corrupt.contains(copy) || suspect && check(other, file).isPresent())) {
+                corrupt.add(copy);
                 relink(other, file, added);
                 steps.accept("repaired " + file.in(root.resolve(other.name())) + ", which was corrupt");
             }

@@ -55,9 +55,9 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
      * Returns the ranges of all clusters, sorted by first revision. Lists the archive files without reading them.
      *
      * @param backups the backups of the store; those that are known to be corrupt do not count
-     * @param damaged receives the location of each archive file that is left out because it is known to be corrupt
+     * @param corrupt receives the location of each archive file that is left out because it is known to be corrupt
      */
-    public static List<RestorableRange> of(BackupStore store, List<StoredBackup> backups, Consumer<String> damaged)
+    public static List<RestorableRange> of(BackupStore store, List<StoredBackup> backups, Consumer<String> corrupt)
             throws IOException {
         Map<Long, List<StoredBackup>> byCluster = new TreeMap<>();
         backups.stream()
@@ -68,15 +68,15 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
                         .add(backup));
         List<RestorableRange> ranges = new ArrayList<>();
         for (Map.Entry<Long, List<StoredBackup>> cluster : byCluster.entrySet()) {
-            ranges.addAll(of(store.archive(cluster.getKey()), cluster.getValue(), damaged));
+            ranges.addAll(of(store.archive(cluster.getKey()), cluster.getValue(), corrupt));
         }
         ranges.sort(Comparator.comparingLong(range -> range.from().revision()));
         return ranges;
     }
 
-    private static Deque<RestorableRange> of(Archive archive, List<StoredBackup> oldestFirst, Consumer<String> damaged)
+    private static Deque<RestorableRange> of(Archive archive, List<StoredBackup> oldestFirst, Consumer<String> corrupt)
             throws IOException {
-        Deque<Run> runs = runs(archive, Point.of(oldestFirst.get(0)).index() + 1, damaged);
+        Deque<Run> runs = runs(archive, Point.of(oldestFirst.get(0)).index() + 1, corrupt);
         Deque<RestorableRange> ranges = new ArrayDeque<>();
         for (StoredBackup backup : oldestFirst) {
             Point from = Point.of(backup);
@@ -103,11 +103,11 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
         return new RestorableRange(clusterId, all, from, to.max(next.to));
     }
 
-    private static Deque<Run> runs(Archive archive, long index, Consumer<String> damaged) throws IOException {
+    private static Deque<Run> runs(Archive archive, long index, Consumer<String> corrupt) throws IOException {
         Deque<Run> runs = new ArrayDeque<>();
-        archive.scan(index, (file, knownDamaged) -> {
-            if (knownDamaged) {
-                damaged.accept(archive.locate(file));
+        archive.scan(index, (file, knownCorrupt) -> {
+            if (knownCorrupt) {
+                corrupt.accept(archive.locate(file));
             } else {
                 Run run = new Run(file.firstIndex(), Point.after(file));
                 while (!runs.isEmpty() && runs.getLast().end().index() + 1 >= run.firstIndex()) {

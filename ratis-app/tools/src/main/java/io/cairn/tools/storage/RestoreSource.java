@@ -21,11 +21,11 @@ public record RestoreSource(Path path, long highestRevision) {
             return new RestoreSource(path, 0);
         }
         if (address.get().backup().isPresent()) {
-            return new RestoreSource(path, highestBeside(path));
+            return new RestoreSource(path, highestSiblingRevision(path));
         }
         StoredBackup newest = new BackupChoice(path.toString(), new DirectoryBackups(path).list()).newest();
         Path backup = path.resolve(newest.name());
-        return new RestoreSource(backup, highestBeside(backup));
+        return new RestoreSource(backup, highestSiblingRevision(backup));
     }
 
     /** Downloads the backup that the address names, or the newest. */
@@ -39,7 +39,7 @@ public record RestoreSource(Path path, long highestRevision) {
         return new RestoreSource(store.fetch(name, into), highest(store.names().stream()));
     }
 
-    private static long highestBeside(Path backup) throws IOException {
+    private static long highestSiblingRevision(Path backup) throws IOException {
         try {
             return highest(DurableFiles.names(backup.resolve("..")).stream());
         } catch (AccessDeniedException e) {

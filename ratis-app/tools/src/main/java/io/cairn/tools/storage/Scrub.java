@@ -52,7 +52,7 @@ public final class Scrub {
     }
 
     /** Reads a backup that turned out to be corrupt, and records which files are corrupt, if the store is writable. */
-    public static void recordDamage(BackupStore store, String name) {
+    public static void recordCorruption(BackupStore store, String name) {
         examine(store, name, Scrub::diagnose);
     }
 
@@ -85,7 +85,7 @@ public final class Scrub {
     /** Checks the files of a corrupt backup. If no file explains the corruption, the whole backup counts as corrupt. */
     private void diagnose(StoredBackup backup) throws IOException {
         check(backup);
-        if (backup.problem().isEmpty() && scrubRecord(backup).damage().isEmpty()) {
+        if (backup.problem().isEmpty() && scrubRecord(backup).problems().isEmpty()) {
             opened.put(backup.name(), false);
         }
     }
@@ -111,7 +111,7 @@ public final class Scrub {
                 bytesRead += archive.verify(backup) * ARCHIVE_FILE_BYTES;
             }
         }
-        recheckDamaged(bytesRead + bytes);
+        recheckCorrupt(bytesRead + bytes);
     }
 
     /**
@@ -125,10 +125,10 @@ public final class Scrub {
     /**
      * Rereads the files recorded as corrupt: they may have been repaired since, or a read may have failed transiently.
      */
-    private void recheckDamaged(long limit) throws IOException {
+    private void recheckCorrupt(long limit) throws IOException {
         for (StoredBackup backup : backups) {
             for (DataFile file : backup.files()) {
-                if (bytesRead < limit && backup.scrubRecord().damage().containsKey(file.name())) {
+                if (bytesRead < limit && backup.scrubRecord().problems().containsKey(file.name())) {
                     check(backup, file);
                 }
             }
@@ -166,23 +166,23 @@ public final class Scrub {
 
     private ScrubRecord scrubRecord(StoredBackup backup) {
         ScrubRecord before = backup.scrubRecord();
-        Map<String, String> damage = new TreeMap<>(before.damage());
+        Map<String, String> problems = new TreeMap<>(before.problems());
         for (DataFile file : backup.files()) {
             Optional<String> result = results.get(store.copyOf(backup, file));
             if (result != null) {
-                damage.compute(file.name(), (name, known) -> result.orElse(null));
+                problems.compute(file.name(), (name, known) -> result.orElse(null));
             }
         }
         Boolean good = opened.get(backup.name());
         if (good != null) {
-            damage.compute(
+            problems.compute(
                     ScrubRecord.ALL_FILES, (name, known) -> good ? null : "did not open to the state that was saved");
         }
         if (!checked.contains(backup.name())) {
-            return new ScrubRecord(before.verified(), before.checked(), damage);
+            return new ScrubRecord(before.verified(), before.checked(), problems);
         }
-        return damage.isEmpty()
+        return problems.isEmpty()
                 ? ScrubRecord.intactAt(now)
-                : new ScrubRecord(before.verified(), Optional.of(now), damage);
+                : new ScrubRecord(before.verified(), Optional.of(now), problems);
     }
 }

@@ -12,9 +12,9 @@ import java.util.TreeMap;
  *
  * @param verified when all files were last found intact; empty if never
  * @param checked when all files were last read, intact or not; empty if the backup was never verified
- * @param damage what is wrong with each corrupt file, by name
+ * @param problems what is wrong with each corrupt file, by name
  */
-record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<String, String> damage) {
+record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<String, String> problems) {
     static final ScrubRecord NONE = new ScrubRecord(Optional.empty(), Optional.empty(), Map.of());
 
     /** The record used when the {@code verified} file is itself corrupt. It makes the backup the next to be checked. */
@@ -27,7 +27,7 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
     static final String ALL_FILES = DataFile.DIRECTORY;
 
     /** This limit and {@link #REASON_MAX} keep the file below the 4 KiB that every build accepts in a restore. */
-    private static final int DAMAGE_MAX = 16;
+    private static final int CORRUPT_FILES_MAX = 16;
 
     private static final int REASON_MAX = 160;
 
@@ -36,14 +36,14 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
     }
 
     static ScrubRecord of(BackupText text) {
-        Map<String, String> damage = new TreeMap<>();
+        Map<String, String> problems = new TreeMap<>();
         for (String line : text.values("damaged")) {
             String[] parts = line.split(" ", 2);
-            damage.put(parts[0], parts[parts.length - 1]);
+            problems.put(parts[0], parts[parts.length - 1]);
         }
         Optional<Instant> verified = text.time("verified");
         return new ScrubRecord(
-                verified.filter(Instant.EPOCH::isBefore), text.time("checked").or(() -> verified), damage);
+                verified.filter(Instant.EPOCH::isBefore), text.time("checked").or(() -> verified), problems);
     }
 
     byte[] encode() {
@@ -52,11 +52,11 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
         if (!checked.equals(verified)) {
             lines.add("checked " + checked.orElse(Instant.EPOCH).toEpochMilli());
         }
-        damage.entrySet().stream()
-                .limit(DAMAGE_MAX)
+        problems.entrySet().stream()
+                .limit(CORRUPT_FILES_MAX)
                 .forEach(file -> lines.add("damaged " + file.getKey() + " " + oneLine(file.getValue())));
-        if (damage.size() > DAMAGE_MAX) {
-            lines.add("damaged " + ALL_FILES + " more than " + DAMAGE_MAX + " were damaged");
+        if (problems.size() > CORRUPT_FILES_MAX) {
+            lines.add("damaged " + ALL_FILES + " more than " + CORRUPT_FILES_MAX + " were damaged");
         }
         return new BackupText(lines).encode();
     }

@@ -50,7 +50,7 @@ public record StoredBackup(
         for (DataFile file : manifest.map(BackupManifest::files).orElse(List.of())) {
             file.sizeProblem(parts.size(file)).ifPresent(problem -> problems.putIfAbsent(file.name(), problem));
         }
-        scrubRecord.damage().forEach(problems::putIfAbsent);
+        scrubRecord.problems().forEach(problems::putIfAbsent);
         Optional<String> problem =
                 problems.entrySet().stream().findFirst().map(file -> file.getKey() + ": " + file.getValue());
         return new StoredBackup(name, manifest, state, scrubRecord, problem);

@@ -105,7 +105,7 @@ class ArchiveTest {
         }
         Files.delete(path);
         assertEquals(List.of("10-20"), SampleArchive.ranges(store));
-        assertThrows(Archive.DamagedArchiveException.class, () -> archive.read(file));
+        assertThrows(Archive.CorruptArchiveException.class, () -> archive.read(file));
     }
 
     @Test
@@ -114,7 +114,7 @@ class ArchiveTest {
         Files.move(folder, directory.resolve("log/00000000000000cd"));
         Archive other = store.archive(0xcd);
         ArchiveFile file = other.after(0, last -> true).get(0);
-        assertThrows(Archive.DamagedArchiveException.class, () -> other.read(file));
+        assertThrows(Archive.CorruptArchiveException.class, () -> other.read(file));
     }
 
     @Test

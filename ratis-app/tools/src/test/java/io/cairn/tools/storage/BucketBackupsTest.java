@@ -368,7 +368,7 @@ class BucketBackupsTest {
     void shouldNotCallABackupGoodThatFailedToOpenAlthoughItsChecksumsMatch() throws IOException {
         upload(1, "a");
 
-        Scrub.recordDamage(backups, name(1).text());
+        Scrub.recordCorruption(backups, name(1).text());
         assertFalse(stored(1).isGood());
         Scrub scrub = new Scrub(backups, backups.list(), bucket.now);
         scrub.rotate(backups.list(), Scrub.BYTES_MIN, backup -> 0);
@@ -384,7 +384,7 @@ class BucketBackupsTest {
         String[] files = IntStream.range(10, 30).mapToObj(i -> i + ".sst").toArray(String[]::new);
         upload(1, files);
         Stream.of(files).forEach(file -> bucket.corrupt(key(file)));
-        Scrub.recordDamage(backups, name(1).text());
+        Scrub.recordCorruption(backups, name(1).text());
 
         upload(2, Arrays.copyOf(files, 16));
         Scrub scrub = new Scrub(backups, backups.list(), bucket.now);

@@ -103,13 +103,13 @@ class ScrubTest {
 
     @Test
     void shouldKeepTheRecordSmallEnoughForARestore() {
-        Map<String, String> damage = new TreeMap<>();
+        Map<String, String> problems = new TreeMap<>();
         for (int i = 0; i < 1000; i++) {
-            damage.put("%064d".formatted(i), "cannot\nbe read: ü".repeat(100));
+            problems.put("%064d".formatted(i), "cannot\nbe read: ü".repeat(100));
         }
-        byte[] text = new ScrubRecord(Optional.of(START), Optional.of(START.plusSeconds(1)), damage).encode();
+        byte[] text = new ScrubRecord(Optional.of(START), Optional.of(START.plusSeconds(1)), problems).encode();
         assertTrue(text.length <= 4096, text.length + " bytes");
         assertFalse(
-                ScrubRecord.of(BackupText.decode(text).orElseThrow()).damage().isEmpty());
+                ScrubRecord.of(BackupText.decode(text).orElseThrow()).problems().isEmpty());
     }
 }
