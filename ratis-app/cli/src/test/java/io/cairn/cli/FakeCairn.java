@@ -275,7 +275,7 @@ final class FakeCairn implements AutoCloseable {
             boolean leader = led && FIRST_ID + peer == LEADER;
             boolean current = !stalled || peer != 2;
             return new HealthRules(new MetricRegistry())
-                    .judge(PeerStatusResponse.newBuilder()
+                    .evaluate(PeerStatusResponse.newBuilder()
                             .setName(name(peer))
                             .setId(FIRST_ID + peer)
                             .setRole(leader ? Role.LEADER : Role.FOLLOWER)

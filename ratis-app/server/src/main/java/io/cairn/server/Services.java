@@ -207,7 +207,7 @@ final class Services {
                 registry, context.peer(), context.reads(), backend.checks().interval());
         registry.<Gauge<?>>register(
                 MetricFamily.STORE_DAMAGED.series(),
-                () -> backend.checks().damage().isEmpty() ? 0L : 1L);
+                () -> backend.checks().corruption().isEmpty() ? 0L : 1L);
         ProcessGauges.register(registry);
         WatchPump watches = backend.watches();
         registry.<Gauge<?>>register(

@@ -128,7 +128,7 @@ class StateMachineTest {
                 new Throwable("neither an exception nor an error"),
                 new AssertionError("an assertion"),
                 new NoClassDefFoundError("a library"),
-                FaultException.damage("not the store's own", null))) {
+                FaultException.corruption("not the store's own", null))) {
             assertEquals(new Outcome.Failed(2, thrown), run((command, keys) -> {
                 keys.shared().put(A, B);
                 return raise(thrown);
@@ -191,12 +191,12 @@ class StateMachineTest {
 
     @Test
     void shouldStopThePeerWhenTheMachineCatchesAFaultOfTheStore() {
-        FaultException damage = FaultException.damage("a block is corrupt", null);
+        FaultException corruption = FaultException.corruption("a block is corrupt", null);
         State damaged = (State) Proxy.newProxyInstance(
                 State.class.getClassLoader(),
                 new Class<?>[] {State.class},
                 (proxy, method, args) -> switch (method.getName()) {
-                    case "get", "cursor" -> throw damage;
+                    case "get", "cursor" -> throw corruption;
                     case "revision", "compactedRevision" -> 1L;
                     case "meta", "userData" ->
                         Proxy.newProxyInstance(
@@ -218,7 +218,7 @@ class StateMachineTest {
             Batch batch = fixture.batch(new MachineCommand(A));
             EntryAttempt<?> attempt = new EntryAttempt<>(
                     self -> new Execution(new Overlay(damaged), entry, self).execute(batch), () -> {});
-            assertSame(damage, assertThrows(FaultException.class, attempt::run));
+            assertSame(corruption, assertThrows(FaultException.class, attempt::run));
         }
     }
 

@@ -63,7 +63,7 @@ class BackupListingTest {
         assertEquals(
                 "", CommandLineRun.of("backup", "list", directory.toString()).err());
 
-        archive.markDamaged(file);
+        archive.markCorrupt(file);
 
         String warning =
                 CommandLineRun.of("backup", "list", directory.toString()).err();

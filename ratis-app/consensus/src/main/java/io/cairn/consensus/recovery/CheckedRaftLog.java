@@ -31,11 +31,11 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
             files.completePurge(covered);
         }
         RaftLogContents contents = files.read(covered, null);
-        RaftLogCorruption damage = contents.damage();
+        RaftLogCorruption corruption = contents.corruption();
         long start = files.exists() ? files.firstIndex() : 0;
         long end = Math.max(contents.last().index(), start - 1);
-        if (damage != null) {
-            cutTornTail(directory, files, damage, covered);
+        if (corruption != null) {
+            cutTornTail(directory, files, corruption, covered);
         }
         if (files.exists()) {
             files.sync(end, contents.last().term());
@@ -44,15 +44,16 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         return new CheckedRaftLog(contents, end);
     }
 
-    private static void cutTornTail(DataDirectory directory, RaftLogFiles files, RaftLogCorruption damage, long covered)
+    private static void cutTornTail(
+            DataDirectory directory, RaftLogFiles files, RaftLogCorruption corruption, long covered)
             throws IOException, StartRefusedException {
         // A committed entry was synced, so corruption in it cannot be a torn write.
-        if (!damage.torn() || damage.index() <= Math.max(covered, files.commitIndex())) {
-            throw new StartRefusedException("the Raft log is corrupt where it may have been acknowledged: " + damage
+        if (!corruption.torn() || corruption.index() <= Math.max(covered, files.commitIndex())) {
+            throw new StartRefusedException("the Raft log is corrupt where it may have been acknowledged: " + corruption
                     + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
         }
-        LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", damage);
-        files.cut(damage);
+        LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", corruption);
+        files.cut(corruption);
     }
 
     /**

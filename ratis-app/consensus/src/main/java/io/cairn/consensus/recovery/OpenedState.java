@@ -36,7 +36,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
         try {
             directory.discardInterruptedBootstrap();
             SnapshotStore snapshots = SnapshotStore.open(directory.snapshots(), keepSnapshots);
-            Snapshot received = snapshots.adoptIfFinished(directory.incoming());
+            Snapshot received = snapshots.installIfFinished(directory.incoming());
             if (received != null) {
 
                 LOG.warn(

@@ -32,7 +32,7 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
      * Installs the snapshot that a running peer has received, and returns the entry that the Raft log continues from.
      */
     public EntryId ofReceived() throws IOException {
-        Snapshot received = snapshots.adoptIfFinished(directory.incoming());
+        Snapshot received = snapshots.installIfFinished(directory.incoming());
         CrashPoint.INSTALL_ADOPTED.reached();
         return of(received);
     }

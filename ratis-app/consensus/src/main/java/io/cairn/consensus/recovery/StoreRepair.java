@@ -215,7 +215,7 @@ public record StoreRepair(
         }
         // Bad snapshots are set aside only after the fetch, which reuses their intact files.
         quarantine(bad);
-        Snapshot fetched = snapshots.adoptIfFinished(directory.incoming());
+        Snapshot fetched = snapshots.installIfFinished(directory.incoming());
         if (fetched == null) {
             throw new IOException("the fetched snapshot is older than the local one");
         }

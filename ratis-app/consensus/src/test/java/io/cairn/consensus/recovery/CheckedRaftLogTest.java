@@ -51,7 +51,7 @@ class CheckedRaftLogTest {
     void shouldEndThePurgeWhenItsStateReachesOverTheGap() throws Exception {
         assertEquals(END, CheckedRaftLog.check(directory, files, GOES_ON_AT - 1).end());
         assertEquals(GOES_ON_AT, files.firstIndex());
-        assertNull(files.read(0, null).damage());
+        assertNull(files.read(0, null).corruption());
     }
 
     @Test

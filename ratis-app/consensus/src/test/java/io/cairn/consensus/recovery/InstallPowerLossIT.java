@@ -131,7 +131,7 @@ class InstallPowerLossIT {
             assertEquals(ENTRIES, after.lastEntry().index());
         }
         SnapshotStore snapshots = SnapshotStore.open(on("snapshots"), 2);
-        Snapshot adopted = snapshots.adoptIfFinished(on("incoming"));
+        Snapshot adopted = snapshots.installIfFinished(on("incoming"));
         assertNotNull(adopted);
         snapshots.verify(adopted);
     }

@@ -201,7 +201,7 @@ class SnapshotTransferTest {
         assertThrows(ExecutionException.class, () -> fetch(3));
         assertEquals(List.of(name), unsent.corruptFiles());
         assertEquals(bad.bytes(), fetcher.fetchedBytes(), "nothing was sent twice");
-        assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
+        assertNull(peer.snapshots.installIfFinished(peer.incoming));
         takeSnapshot();
         assertEquals(new EntryId(1, 4), fetch(3));
     }
@@ -210,7 +210,7 @@ class SnapshotTransferTest {
     void shouldResumeAnInterruptedTransfer() throws Exception {
         failAfter = 4;
         assertThrows(ExecutionException.class, () -> fetch(3));
-        assertNull(peer.snapshots.adoptIfFinished(peer.incoming), "half a snapshot is none");
+        assertNull(peer.snapshots.installIfFinished(peer.incoming), "half a snapshot is none");
         List<String> before = requests.stream()
                 .filter(PeerRequest::hasChunk)
                 .limit(failAfter - 1)
@@ -248,7 +248,7 @@ class SnapshotTransferTest {
     void shouldRejectAndRefetchCorruptChunks() throws Exception {
         corrupt = true;
         assertThrows(ExecutionException.class, () -> fetch(3));
-        assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
+        assertNull(peer.snapshots.installIfFinished(peer.incoming));
         corrupt = false;
         assertEquals(new EntryId(1, 4), fetch(3));
     }
@@ -377,7 +377,7 @@ class SnapshotTransferTest {
                 () -> false);
         String refusal = assertThrows(ExecutionException.class, () -> fetch(3)).getMessage();
         assertTrue(refusal.contains("the data of n2 is corrupt"), refusal);
-        assertNull(peer.snapshots.adoptIfFinished(peer.incoming));
+        assertNull(peer.snapshots.installIfFinished(peer.incoming));
 
         long fetchedOnce = fetcher.fetchedBytes();
         assertThrows(ExecutionException.class, () -> fetch(3));

@@ -155,7 +155,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
         if (peer.isDiskStalled()) {
             // Respond on this thread, without reading the store, because every worker may be blocked on the disk.
-            call.onNext(health.judge(withoutStore().build()));
+            call.onNext(health.evaluate(withoutStore().build()));
             call.onCompleted();
         } else {
             replies.respond(call, this::status);
@@ -403,7 +403,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         if (!peer.isDiskStalled()) {
             addStore(response);
         }
-        return health.judge(response.build());
+        return health.evaluate(response.build());
     }
 
     private PeerStatusResponse.Builder withoutStore() {
@@ -432,7 +432,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                     .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
                     .setIntervalMs(checks.interval().toMillis())
                     .setIncomplete(view.checks().incomplete())
-                    .setDamage(checks.damage()));
+                    .setDamage(checks.corruption()));
         } catch (UnavailableException e) {
             response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
         }

@@ -120,7 +120,7 @@ public final class HealthRules {
     }
 
     /** Returns the status with its findings added. */
-    public PeerStatusResponse judge(PeerStatusResponse status) {
+    public PeerStatusResponse evaluate(PeerStatusResponse status) {
         List<Finding> findings = Stream.of(
                         stalledDisk(status),
                         slowDisk(status),

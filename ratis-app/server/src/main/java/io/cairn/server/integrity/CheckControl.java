@@ -24,5 +24,5 @@ public interface CheckControl {
      * Returns a description of the known corruption in this peer's store if the peer is the only member and therefore
      * cannot repair it. Returns an empty string otherwise.
      */
-    String damage();
+    String corruption();
 }

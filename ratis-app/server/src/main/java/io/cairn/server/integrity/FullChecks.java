@@ -239,7 +239,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     }
 
     @Override
-    public String damage() {
+    public String corruption() {
         return corruption.description();
     }
 

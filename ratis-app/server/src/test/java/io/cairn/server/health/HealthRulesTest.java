@@ -25,7 +25,7 @@ class HealthRulesTest {
     private final PeerStatusResponse.Builder status = PeerStatusResponse.newBuilder();
 
     private List<String> problems() {
-        return rules.judge(status.build()).getFindingsList().stream()
+        return rules.evaluate(status.build()).getFindingsList().stream()
                 .map(Finding::getProblem)
                 .toList();
     }
@@ -100,7 +100,7 @@ class HealthRulesTest {
 
     @Test
     void shouldExportEachFindingAsAMetric() {
-        rules.register(() -> rules.judge(status.setReady(true).setLag(1001).build()));
+        rules.register(() -> rules.evaluate(status.setReady(true).setLag(1001).build()));
 
         assertThat(metrics.getGauges(
                         (name, metric) -> ((Gauge<?>) metric).getValue().equals(1.0)))
@@ -109,7 +109,7 @@ class HealthRulesTest {
 
     @Test
     void shouldAbstainWhileItIsNotReadyAndKnowsOfNoSchedule() {
-        rules.register(() -> rules.judge(status.build()));
+        rules.register(() -> rules.evaluate(status.build()));
 
         assertThat(metrics.getGauges(
                         (name, metric) -> ((Gauge<?>) metric).getValue().equals(Double.NaN)))
@@ -123,7 +123,7 @@ class HealthRulesTest {
     void shouldJudgeAScheduleThatItKnowsEvenWhileItIsNotReady() {
         status.setBackupIntervalMs(1000).setBackupAgeMs(3000);
 
-        assertThat(rules.judge(status.build()).getAbstentionsList()).doesNotContain("backup_overdue");
+        assertThat(rules.evaluate(status.build()).getAbstentionsList()).doesNotContain("backup_overdue");
         assertThat(problems()).containsExactly("the last good backup is 3s old, and one is scheduled every 1s");
     }
 
@@ -146,7 +146,7 @@ class HealthRulesTest {
                 .setStalledIndex(7)
                 .setNondeterministicIndex(6)
                 .setDroppedTimerAgeMs(0);
-        assertThat(rules.judge(status.build()).getFindingsList())
+        assertThat(rules.evaluate(status.build()).getFindingsList())
                 .extracting(Finding::getRule)
                 .containsExactly("machine_suspended", "machine_stalled", "machine_nondeterministic", "timer_dropped");
     }

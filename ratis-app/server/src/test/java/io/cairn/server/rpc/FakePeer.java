@@ -394,7 +394,7 @@ public final class FakePeer
     }
 
     @Override
-    public String damage() {
+    public String corruption() {
         return "";
     }
 

@@ -124,8 +124,8 @@ final class ObservedRaftLog {
 
     /** Checks the Raft log files of a stopped peer, including the entries that its snapshots cover. */
     synchronized void checkFiles(String peer, RaftLogContents files, long applied) {
-        if (files.damage() != null) {
-            observations.violation("logs differ: the Raft log of " + peer + " is unreadable: " + files.damage());
+        if (files.corruption() != null) {
+            observations.violation("logs differ: the Raft log of " + peer + " is unreadable: " + files.corruption());
         }
         // An install or a purge may have deleted applied entries, but those that remain must be the committed ones.
         for (long index = files.first(); index <= Math.min(applied, files.last().index()); index++) {

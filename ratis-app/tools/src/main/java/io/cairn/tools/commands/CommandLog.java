@@ -127,7 +127,7 @@ public final class CommandLog {
         CommandLog log = new CommandLog(limit);
         try (SurvivingDirectory directory = SurvivingDirectory.open(path)) {
             RaftLogContents.RaftLogCorruption corruption =
-                    directory.raftLog().read(0, log.new Collector()).damage();
+                    directory.raftLog().read(0, log.new Collector()).corruption();
             if (corruption != null && !corruption.torn()) {
                 problems.accept(
                         "the Raft log can be read only up to entry " + (corruption.index() - 1) + ": " + corruption);

@@ -73,7 +73,7 @@ final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
      */
     private void mark(ArchiveFile file) {
         try {
-            archive.markDamaged(file);
+            archive.markCorrupt(file);
         } catch (IOException readOnly) {
             // A restore must work without permission to write.
         }

@@ -41,15 +41,15 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
      * space for a copy of the backup next to the file.
      *
      * @param source one backup, a snapshot file, or a location of backups
-     * @param moment the point in time to read; empty for the newest state
+     * @param point the point in time to read; empty for the newest state
      */
-    public void write(String source, Optional<PointInTime> moment, String prefix, Path file) throws IOException {
+    public void write(String source, Optional<PointInTime> point, String prefix, Path file) throws IOException {
         KeyRange range = KeyRange.prefix(Bytes.utf8(prefix));
         Optional<BackupAddress> address = BackupAddress.parse(source);
-        long revision = moment.isPresent() && address.isPresent()
-                ? writeMoment(source, address.get(), moment.get(), range, file)
-                : writeBackup(source, moment, range, file);
-        String state = moment.orElse(null) instanceof PointInTime.Time time ? time.describe() : "the old state";
+        long revision = point.isPresent() && address.isPresent()
+                ? writeMoment(source, address.get(), point.get(), range, file)
+                : writeBackup(source, point, range, file);
+        String state = point.orElse(null) instanceof PointInTime.Time time ? time.describe() : "the old state";
         listener.info(state + " is revision " + revision + " of the backup");
     }
 
@@ -57,75 +57,74 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
      * Reads the history of a later backup if that has the point in time, and otherwise replays the archive onto an
      * earlier one.
      */
-    private long writeMoment(String source, BackupAddress address, PointInTime moment, KeyRange range, Path file)
+    private long writeMoment(String source, BackupAddress address, PointInTime point, KeyRange range, Path file)
             throws IOException {
         try (BackupStore store = BackupStore.open(address.location())) {
-            if (moment instanceof PointInTime.Position) {
-                return replay(store, address, moment, range, file);
+            if (point instanceof PointInTime.Position) {
+                return replay(store, address, point, range, file);
             }
             try {
                 if (address.backup().isPresent()) {
-                    return writeBackup(source, Optional.of(moment), range, file);
+                    return writeBackup(source, Optional.of(point), range, file);
                 }
-                StoredBackup later = new BackupChoice(source, store.list()).firstAfter(moment);
-                RestorePlanner.of(store, address).requireMovingTime(later, moment);
-                return writeBackup(address.of(later), Optional.of(moment), range, file);
+                StoredBackup later = new BackupChoice(source, store.list()).firstAfter(point);
+                RestorePlanner.of(store, address).requireMovingTime(later, point);
+                return writeBackup(address.of(later), Optional.of(point), range, file);
             } catch (IOException | ToolException notInBackup) {
                 if (RestorableRange.of(store, store.list(), corrupt -> {}).stream()
                         .noneMatch(RestorableRange::hasArchive)) {
                     throw notInBackup;
                 }
                 listener.info(notInBackup.getMessage() + "; trying the archive");
-                return replay(store, address, moment, range, file);
+                return replay(store, address, point, range, file);
             }
         }
     }
 
-    private long replay(BackupStore store, BackupAddress address, PointInTime moment, KeyRange range, Path file)
+    private long replay(BackupStore store, BackupAddress address, PointInTime point, KeyRange range, Path file)
             throws IOException {
         Replayer replayer =
-                new Replayer(store, address, staging, new RestoreOptions(Optional.of(moment), machine, true), listener);
+                new Replayer(store, address, staging, new RestoreOptions(Optional.of(point), machine, true), listener);
         try (ScratchDirectory scratch = new ScratchDirectory(file)) {
             return replayer.replay(
-                    RestorePlanner.of(store, address).to(moment),
+                    RestorePlanner.of(store, address).to(point),
                     scratch.newPath("replay"),
                     (backup, state) -> write(state, Optional.empty(), range, file));
         }
     }
 
-    private long writeBackup(String source, Optional<PointInTime> moment, KeyRange range, Path file)
-            throws IOException {
+    private long writeBackup(String source, Optional<PointInTime> point, KeyRange range, Path file) throws IOException {
         return staging.local(source, found -> {
             listener.info("reading " + found.path().getFileName());
             try (RestoreInput input =
                     RestoreInput.open(found.path(), file, new SnapshotReader.Options(true, false), listener)) {
-                return write(input, moment, range, file);
+                return write(input, point, range, file);
             }
         });
     }
 
     /** Returns the revision that was read. */
-    private static long write(StoreFiles input, Optional<PointInTime> moment, KeyRange range, Path file)
+    private static long write(StoreFiles input, Optional<PointInTime> point, KeyRange range, Path file)
             throws IOException {
         try (ScratchDirectory scratch = new ScratchDirectory(file)) {
             Path copy = scratch.newPath("copy");
             input.verifyCopy(StoreSeeder.copy(input.files(), copy), copy);
             try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
                     View view = store.view()) {
-                long revision = moment.map(past -> revisionAt(past, view)).orElse(view.revision());
+                long revision = point.map(past -> revisionAt(past, view)).orElse(view.revision());
                 write(view, range, revision, file);
                 return revision;
             }
         }
     }
 
-    private static long revisionAt(PointInTime moment, View view) {
-        if (moment instanceof PointInTime.Position) {
+    private static long revisionAt(PointInTime point, View view) {
+        if (point instanceof PointInTime.Position) {
             throw ToolException.badArguments("LOG@POSITION works only with a backup location that has an archive");
         }
-        return moment instanceof PointInTime.Time time
+        return point instanceof PointInTime.Time time
                 ? revisionAt(time.instant(), view, Instant.ofEpochMilli(view.timeMillis()))
-                : checked(((PointInTime.Revision) moment).revision(), view);
+                : checked(((PointInTime.Revision) point).revision(), view);
     }
 
     private static long checked(long revision, View view) {

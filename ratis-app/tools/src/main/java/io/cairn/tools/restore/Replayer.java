@@ -86,11 +86,11 @@ record Replayer(
     }
 
     private ReplayTarget replayTarget() {
-        PointInTime moment = options.at().orElse(null);
-        if (moment instanceof PointInTime.Position record) {
+        PointInTime point = options.at().orElse(null);
+        if (point instanceof PointInTime.Position record) {
             return new ReplayTarget.Position(record.log(), record.position());
         }
-        return moment instanceof PointInTime.Revision last
+        return point instanceof PointInTime.Revision last
                 ? new ReplayTarget.Revision(last.revision())
                 : ReplayTarget.NONE;
     }

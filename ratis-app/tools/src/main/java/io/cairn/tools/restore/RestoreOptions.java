@@ -14,8 +14,8 @@ import java.util.Optional;
 public record RestoreOptions(Optional<PointInTime> at, ReplayMachine machine, boolean checkHash) {
     public static final RestoreOptions DEFAULTS = new RestoreOptions(Optional.empty(), ReplayMachine.NONE, true);
 
-    public RestoreOptions at(PointInTime moment) {
-        return new RestoreOptions(Optional.of(moment), machine, checkHash);
+    public RestoreOptions at(PointInTime point) {
+        return new RestoreOptions(Optional.of(point), machine, checkHash);
     }
 
     public RestoreOptions machine(ReplayMachine other) {

@@ -79,7 +79,7 @@ record Survivor(
 
     /** Returns whether the peer may have acknowledged entries that its Raft log no longer has. */
     boolean hasLostRaftLog() {
-        RaftLogCorruption corruption = raftLog.damage();
+        RaftLogCorruption corruption = raftLog.corruption();
         return corruption != null && !corruption.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);
     }
 

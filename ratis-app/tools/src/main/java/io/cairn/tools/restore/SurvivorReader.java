@@ -55,7 +55,7 @@ final class SurvivorReader {
         }
         LastConfiguration last = new LastConfiguration();
         RaftLogContents raftLog = files.read(base == null ? 0 : base.lastEntry().index(), last);
-        corruption(raftLog.damage());
+        corruption(raftLog.corruption());
         if (!logged && mayHaveAcknowledged()) {
             problems.add(RAFT_LOG_GONE);
         }

@@ -124,7 +124,7 @@ public record Archive(long clusterId, BackupStore store) {
     }
 
     /** Marks a file as corrupt, so that it counts as a gap. The file is kept as evidence. */
-    public void markDamaged(ArchiveFile file) throws IOException {
+    public void markCorrupt(ArchiveFile file) throws IOException {
         store.write(directory() + mark(file), new byte[0]);
     }
 
@@ -164,7 +164,7 @@ public record Archive(long clusterId, BackupStore store) {
     private void record(ArchiveFile file, boolean corrupt) {
         try {
             if (corrupt) {
-                markDamaged(file);
+                markCorrupt(file);
             } else {
                 store.deleteFile(directory() + mark(file));
             }

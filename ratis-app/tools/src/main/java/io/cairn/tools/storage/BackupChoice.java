@@ -61,12 +61,12 @@ public final class BackupChoice {
      *
      * @throws IOException if there is no such backup, or if another cluster's backup may be meant
      */
-    public StoredBackup firstAfter(PointInTime moment) throws IOException {
+    public StoredBackup firstAfter(PointInTime point) throws IOException {
         List<StoredBackup> later = backups.stream()
-                .filter(backup -> backup.problem().isEmpty() && isAtOrAfter(backup, moment))
+                .filter(backup -> backup.problem().isEmpty() && isAtOrAfter(backup, point))
                 .toList();
         if (later.isEmpty()) {
-            throw new IOException("there is no intact backup in " + location + " from " + moment + " or later");
+            throw new IOException("there is no intact backup in " + location + " from " + point + " or later");
         }
         StoredBackup first = later.get(0);
         if (!later.stream().allMatch(other -> supersedes(other, first, Map.of()))) {
@@ -75,10 +75,10 @@ public final class BackupChoice {
         return first;
     }
 
-    private static boolean isAtOrAfter(StoredBackup backup, PointInTime moment) {
-        return moment instanceof PointInTime.Time time
+    private static boolean isAtOrAfter(StoredBackup backup, PointInTime point) {
+        return point instanceof PointInTime.Time time
                 ? !time(backup).isBefore(time.instant())
-                : revision(backup) >= ((PointInTime.Revision) moment).revision();
+                : revision(backup) >= ((PointInTime.Revision) point).revision();
     }
 
     private IOException unrelated() {

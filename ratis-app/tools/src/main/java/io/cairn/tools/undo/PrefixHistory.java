@@ -65,12 +65,12 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
         }
     }
 
-    /** @param moment the point in time to resolve; empty for the present */
-    long revisionAt(Optional<PointInTime> moment, Header present) {
-        if (moment.orElse(null) instanceof PointInTime.Revision given && given.revision() > present.revision()) {
+    /** @param point the point in time to resolve; empty for the present */
+    long revisionAt(Optional<PointInTime> point, Header present) {
+        if (point.orElse(null) instanceof PointInTime.Revision given && given.revision() > present.revision()) {
             throw new ToolException("revision " + given + " is in the future; the cluster is at " + present.revision());
         }
-        return moment.map(past -> past.revisionIn(client, listener)).orElse(present.revision());
+        return point.map(past -> past.revisionIn(client, listener)).orElse(present.revision());
     }
 
     SortedKeys keysAt(long revision) {

@@ -114,11 +114,11 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging, Repla
         new KeyComparison(keys.keysAt(first), keys.keysAt(last), true).run(keys.listener(), sink);
     }
 
-    private void compareWithBackup(String backup, Optional<PointInTime> moment, long last, KeyDiff.Sink sink)
+    private void compareWithBackup(String backup, Optional<PointInTime> point, long last, KeyDiff.Sink sink)
             throws IOException, InterruptedException {
         Path file = SavedPlan.temporaryFile(SavedPlan.createDirectory(staging.directory()));
         try {
-            new KeyExport(staging, machine, keys.listener()).write(backup, moment, keys.prefix(), file);
+            new KeyExport(staging, machine, keys.listener()).write(backup, point, keys.prefix(), file);
             try (KeyFile before = new KeyFile(file)) {
                 new KeyComparison(before, keys.keysAt(last), false).run(keys.listener(), sink);
             }

@@ -253,7 +253,7 @@ class ArchiverTest implements Clock {
                 archive.store()
                         .deleteFile(Archive.directory(archive.clusterId())
                                 + files().get(1).name());
-            case "damaged" -> archive.markDamaged(files().get(1));
+            case "damaged" -> archive.markCorrupt(files().get(1));
             default -> store.delete(store.list().get(0), step -> {});
         }
 
@@ -275,7 +275,7 @@ class ArchiverTest implements Clock {
     @Test
     void shouldShipTheEntriesOfADamagedFileAgainAfterARestart() throws IOException {
         run(10, 1);
-        store.archive(clusterId).markDamaged(files().get(1));
+        store.archive(clusterId).markCorrupt(files().get(1));
         assertEquals(List.of("10-11"), SampleArchive.ranges(store));
 
         archiver = newArchiver();

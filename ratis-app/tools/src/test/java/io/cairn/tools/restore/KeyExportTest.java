@@ -33,10 +33,10 @@ class KeyExportTest {
         backup = SampleBackup.make(folder);
     }
 
-    private List<String> export(String prefix, Optional<PointInTime> moment) throws IOException {
+    private List<String> export(String prefix, Optional<PointInTime> point) throws IOException {
         Path out = folder.resolve("keys");
         new KeyExport(new Staging(folder.resolve("staging")), ReplayMachine.NONE, ToolListener.NONE)
-                .write(backup.toString(), moment, prefix, out);
+                .write(backup.toString(), point, prefix, out);
         List<String> keys = new ArrayList<>();
         try (InputStream in = Files.newInputStream(out)) {
             for (KeyValue kv = KeyValue.parseDelimitedFrom(in); kv != null; kv = KeyValue.parseDelimitedFrom(in)) {
@@ -59,10 +59,9 @@ class KeyExportTest {
                 "52 | revision 52 is not in the backup, which has 1 to 51",
                 "2026-12-24T12:00:00Z | in the backup, no revision is known for 2026-12-24T12:00:00Z"
             })
-    void shouldRefuseAMomentThatTheBackupLacks(String moment, String reason) {
+    void shouldRefuseAMomentThatTheBackupLacks(String point, String reason) {
         String message = assertThrows(
-                        ToolException.class,
-                        () -> export("", Optional.of(PointInTime.parse(moment, Clock.systemUTC()))))
+                        ToolException.class, () -> export("", Optional.of(PointInTime.parse(point, Clock.systemUTC()))))
                 .getMessage();
 
         assertTrue(message.startsWith(reason), message);

@@ -121,7 +121,7 @@ class ArchiveTest {
     void shouldDeleteOnlyItsOwnFilesAndADayLate() throws IOException {
         archive(1, 10, 11, 20, 21, 30, 31, 40);
         Path foreign = Files.writeString(folder.resolve("0000000000000000005_notes.log"), "mine");
-        archive.markDamaged(archive.after(0, last -> true).get(0));
+        archive.markCorrupt(archive.after(0, last -> true).get(0));
         assertEquals(0, archive.expire(25, NOW, () -> false));
         assertEquals(0, archive.expire(30, NOW.plus(Duration.ofHours(23)), () -> false));
         assertEquals(2, archive.expire(30, NOW.plus(Duration.ofHours(24)), () -> false));

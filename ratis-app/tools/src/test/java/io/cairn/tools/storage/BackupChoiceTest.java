@@ -94,9 +94,9 @@ class BackupChoiceTest {
         assertEquals(List.of(older), refusal("is corrupt (a.sst: is missing)"));
     }
 
-    private Path firstAfter(String moment) throws IOException {
+    private Path firstAfter(String point) throws IOException {
         BackupChoice choice = new BackupChoice(directory.toString(), new DirectoryBackups(directory).list());
-        return directory.resolve(choice.firstAfter(PointInTime.parse(moment, Clock.fixed(Instant.MAX, ZoneOffset.UTC)))
+        return directory.resolve(choice.firstAfter(PointInTime.parse(point, Clock.fixed(Instant.MAX, ZoneOffset.UTC)))
                 .name());
     }
 

@@ -26,7 +26,7 @@ public final class FaultException extends RuntimeException {
     }
 
     /** Creates a fault for store files that are corrupt or unreadable. */
-    public static FaultException damage(String message, @Nullable Throwable cause) {
+    public static FaultException corruption(String message, @Nullable Throwable cause) {
         return new FaultException(message, cause, true);
     }
 

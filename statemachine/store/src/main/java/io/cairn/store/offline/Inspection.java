@@ -104,7 +104,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
             TableScrub.verifyFile(file);
         } catch (RocksDBException e) {
             if (RocksFailures.isCorrupt(e)) {
-                throw FaultException.damage(file.getFileName() + " is corrupt: " + e.getMessage(), e);
+                throw FaultException.corruption(file.getFileName() + " is corrupt: " + e.getMessage(), e);
             }
             throw new IOException("cannot read " + file + ": " + e.getMessage(), e);
         }
@@ -133,7 +133,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         int records = names.indexOf(Bytes.unsafeWrap(Family.RECORDS.label()));
         int meta = names.indexOf(Bytes.unsafeWrap(Family.META.label()));
         if (meta < 0) {
-            throw FaultException.damage("store in " + files + " is corrupt: it has no metadata", null);
+            throw FaultException.corruption("store in " + files + " is corrupt: it has no metadata", null);
         }
         read(files, all, (rocks, families) -> {
             scrub.run(rocks, records < 0 ? null : families.get(records), new RecordCatalog(rocks, families.get(meta)));

@@ -37,7 +37,7 @@ public record MovedChunks(RocksDB rocks, ColumnFamilyHandle records) {
         try {
             byte[] chunk = rocks.get(records, key(CHUNK_PREFIX, pointer));
             if (chunk == null) {
-                throw FaultException.damage("the store is corrupt: it lacks the chunk at " + pointer, null);
+                throw FaultException.corruption("the store is corrupt: it lacks the chunk at " + pointer, null);
             }
             return chunk;
         } catch (RocksDBException e) {

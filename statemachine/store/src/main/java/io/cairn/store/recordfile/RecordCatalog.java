@@ -61,7 +61,7 @@ public record RecordCatalog(RocksDB rocks, ColumnFamilyHandle meta) {
             sizes.forEach((number, size) -> {
                 Path file = RecordFileFormat.path(directory, number);
                 if (file.toFile().length() < size) {
-                    throw FaultException.damage("the store is corrupt: " + file + " is missing or truncated", null);
+                    throw FaultException.corruption("the store is corrupt: " + file + " is missing or truncated", null);
                 }
             });
             return sizes;

@@ -137,6 +137,6 @@ public final class RecordFileFormat {
     }
 
     private static FaultException corrupt(Path file, long offset) {
-        return FaultException.damage(file + " is corrupt: checksum mismatch at offset " + offset, null);
+        return FaultException.corruption(file + " is corrupt: checksum mismatch at offset " + offset, null);
     }
 }

@@ -161,7 +161,7 @@ public final class RecordFiles {
             // The process is out of file descriptors, which does not mean that the store is corrupt.
             throw new UncheckedIOException(failure);
         }
-        throw FaultException.damage("cannot read the store: " + failure, failure);
+        throw FaultException.corruption("cannot read the store: " + failure, failure);
     }
 
     /** Keeps files from being deleted until {@link #endCheckpoint}. */

@@ -48,7 +48,7 @@ public final class Generations {
     private static Generations read(Path directory) throws IOException {
         Generations generations = new Generations(directory, readPointer(directory.resolve(POINTER)));
         if (!Files.isDirectory(generations.live())) {
-            throw FaultException.damage(
+            throw FaultException.corruption(
                     "store in " + directory + " is corrupt: " + generations.live() + " is missing", null);
         }
         return generations;
@@ -70,7 +70,7 @@ public final class Generations {
     private static void requireNoData(Path directory) throws IOException {
         for (Path entry : DurableFiles.list(directory)) {
             if (entry.getFileName().toString().startsWith(PREFIX) && hasTables(entry)) {
-                throw FaultException.damage(
+                throw FaultException.corruption(
                         "store in " + directory + " is corrupt: there is data, but no " + POINTER, null);
             }
         }
@@ -82,7 +82,7 @@ public final class Generations {
         try {
             return Long.parseLong(text);
         } catch (NumberFormatException e) {
-            throw FaultException.damage("store is corrupt: " + pointer + " does not contain a number", e);
+            throw FaultException.corruption("store is corrupt: " + pointer + " does not contain a number", e);
         }
     }
 

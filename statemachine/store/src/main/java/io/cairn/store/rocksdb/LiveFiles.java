@@ -29,7 +29,7 @@ public final class LiveFiles {
             Optional<String> corruption = findCorruption(file, live.manifestFileSize);
             // A compaction may have deleted the file meanwhile.
             if (corruption.isPresent() && rocks.getLiveFiles(false).files.contains(name)) {
-                throw FaultException.damage("the store's " + file.getFileName() + " " + corruption.get(), null);
+                throw FaultException.corruption("the store's " + file.getFileName() + " " + corruption.get(), null);
             }
         }
     }

@@ -20,7 +20,7 @@ public final class RocksFailures {
      */
     public static IOException opening(Path directory, RocksDBException e) {
         if (isCorrupt(e) || namesNoManifest(directory)) {
-            throw FaultException.damage("store in " + directory + " is corrupt: " + e.getMessage(), e);
+            throw FaultException.corruption("store in " + directory + " is corrupt: " + e.getMessage(), e);
         }
         return new IOException("cannot open the store in " + directory + ": " + e.getMessage(), e);
     }
@@ -64,7 +64,7 @@ public final class RocksFailures {
     }
 
     private static FaultException fault(String message, RocksDBException e, boolean corrupt) {
-        return corrupt ? FaultException.damage(message, e) : new FaultException(message, e);
+        return corrupt ? FaultException.corruption(message, e) : new FaultException(message, e);
     }
 
     public static boolean isCorrupt(RocksDBException e) {

@@ -37,7 +37,7 @@ public final class RocksManifest {
         try (InputStream in = Files.newInputStream(checkpoint.resolve(name))) {
             for (byte[] block = in.readNBytes(BLOCK_BYTES); block.length > 0; block = in.readNBytes(BLOCK_BYTES)) {
                 if (!isIntact(block)) {
-                    throw FaultException.damage("the store's " + name + " is corrupt", null);
+                    throw FaultException.corruption("the store's " + name + " is corrupt", null);
                 }
             }
         }

@@ -137,7 +137,7 @@ public final class SnapshotStore {
     }
 
     /** Like {@link #adopt} if the directory holds a finished snapshot newer than all local ones; otherwise null. */
-    public @Nullable Snapshot adoptIfFinished(Path directory) throws IOException {
+    public @Nullable Snapshot installIfFinished(Path directory) throws IOException {
         Path manifest = directory.resolve(Manifest.NAME);
         if (!Files.exists(manifest)) {
             return null;

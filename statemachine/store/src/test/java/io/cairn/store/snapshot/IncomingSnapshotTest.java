@@ -309,7 +309,7 @@ final class IncomingSnapshotTest {
     void shouldStopReceivingOnceAFileHasABadBlock() throws Exception {
         IncomingFiles.FileCheck damaged = file -> {
             if (file.endsWith("000012.sst")) {
-                throw FaultException.damage("a bad block", null);
+                throw FaultException.corruption("a bad block", null);
             }
         };
         try (IncomingSnapshot incoming =

@@ -15,14 +15,14 @@ import org.jspecify.annotations.Nullable;
  * @param terms maps the first index of each term to that term
  * @param openBytes the length of the open segment up to the end of its last entry, or 0 if there is no such segment or
  *     it is corrupt
- * @param damage the corruption that ended the read early, or null
+ * @param corruption the corruption that ended the read early, or null
  */
 public record RaftLogContents(
         long first,
         EntryId last,
         NavigableMap<Long, Long> terms,
         long openBytes,
-        @Nullable RaftLogCorruption damage) {
+        @Nullable RaftLogCorruption corruption) {
     public RaftLogContents {
         terms = new TreeMap<>(terms);
     }

@@ -48,10 +48,10 @@ class RaftLogReaderTest {
         return raftLog.files().read(0, null);
     }
 
-    private RaftLogCorruption damage(String what) throws IOException {
-        RaftLogCorruption damage = read().damage();
-        assertNotNull(damage, what);
-        return damage;
+    private RaftLogCorruption corruption(String what) throws IOException {
+        RaftLogCorruption corruption = read().corruption();
+        assertNotNull(corruption, what);
+        return corruption;
     }
 
     private static int lengthOfLast() {
@@ -90,7 +90,7 @@ class RaftLogReaderTest {
                         "(t:300, i:5) nothing",
                         "(t:300, i:6) batch 4"),
                 seen.entries);
-        assertNull(contents.damage());
+        assertNull(contents.corruption());
         assertEquals(1, contents.first());
         assertEquals(new EntryId(TERM, 6), contents.last());
         assertEquals(
@@ -111,12 +111,12 @@ class RaftLogReaderTest {
             Arrays.fill(zeroed, begin + kept, end, (byte) 0);
             for (byte[] torn : List.of(zeroed, Arrays.copyOf(whole, begin + kept))) {
                 Files.write(open, torn);
-                RaftLogCorruption tail = damage("kept " + kept);
+                RaftLogCorruption tail = corruption("kept " + kept);
                 assertTrue(tail.torn(), "kept " + kept + " of " + lengthOfLast() + ": " + tail);
                 assertEquals(6, tail.index());
                 assertEquals(begin, tail.offset());
                 raftLog.files().cut(tail);
-                assertNull(read().damage());
+                assertNull(read().corruption());
                 assertEquals(5, read().last().index());
             }
         }
@@ -133,45 +133,45 @@ class RaftLogReaderTest {
                     byte[] changed = whole.clone();
                     changed[at] ^= (byte) change;
                     Files.write(file, changed);
-                    RaftLogCorruption damage = damage(file.getFileName() + " byte " + at);
-                    assertFalse(damage.torn(), damage::toString);
+                    RaftLogCorruption corruption = corruption(file.getFileName() + " byte " + at);
+                    assertFalse(corruption.torn(), corruption::toString);
                     assertThrows(
                             IllegalArgumentException.class,
-                            () -> raftLog.files().cut(damage));
+                            () -> raftLog.files().cut(corruption));
                 }
             }
             Files.write(file, whole);
         }
-        assertNull(read().damage());
+        assertNull(read().corruption());
     }
 
     @Test
     void shouldDetectWhatRatisWouldDropSilently() throws IOException {
         byte[] bytes = Files.readAllBytes(closed);
         Files.write(closed, Arrays.copyOf(bytes, bytes.length - 1));
-        assertFalse(damage("a closed file that is cut short").torn());
+        assertFalse(corruption("a closed file that is cut short").torn());
         byte[] headless = bytes.clone();
         Arrays.fill(headless, 0, 8, (byte) 0);
         Files.write(closed, headless);
-        assertFalse(damage("a closed file without header").torn());
+        assertFalse(corruption("a closed file without header").torn());
         Files.write(closed, bytes);
         byte[] last = Files.readAllBytes(open);
         Arrays.fill(last, 0, 8, (byte) 0);
         Files.write(open, last);
-        assertFalse(damage("entries behind a header that is gone").torn());
+        assertFalse(corruption("entries behind a header that is gone").torn());
     }
 
     @Test
     void shouldNoticeAMissingFile() throws IOException {
         Files.move(closed, closed.resolveSibling("log_0-1"));
-        assertFalse(damage("an entry less than the name says").torn());
+        assertFalse(corruption("an entry less than the name says").torn());
         Files.delete(closed.resolveSibling("log_0-1"));
-        assertNull(read().damage(), "a log may begin later");
+        assertNull(read().corruption(), "a log may begin later");
         raftLog.put(TERM, 5, "e").put(TERM, 6, "f");
         Files.delete(open);
         raftLog.open(0);
         raftLog.from(1).put(1, 1, "a").close();
-        assertTrue(damage("a gap").reason().contains("continues at entry 7"), damage("a gap")::toString);
+        assertTrue(corruption("a gap").reason().contains("continues at entry 7"), corruption("a gap")::toString);
     }
 
     /** Ratis deletes the later closed segments before the open one. */
@@ -180,14 +180,14 @@ class RaftLogReaderTest {
         Files.delete(open);
         raftLog.from(7).other(TERM).close();
         raftLog.other(TERM).open(ZEROS);
-        assertFalse(damage("a lost file").torn());
+        assertFalse(corruption("a lost file").torn());
         raftLog.truncating(4);
-        assertFalse(damage("a lost file that the truncation keeps").torn());
+        assertFalse(corruption("a lost file that the truncation keeps").torn());
 
         raftLog.truncating(2);
-        raftLog.files().cut(damage("an interrupted truncation"));
+        raftLog.files().cut(corruption("an interrupted truncation"));
 
-        assertNull(read().damage());
+        assertNull(read().corruption());
         assertEquals(3, read().last().index());
     }
 
@@ -195,18 +195,18 @@ class RaftLogReaderTest {
     void shouldRenameAShortSegmentOnlyIfATruncationHasLeftIt() throws IOException {
         Files.delete(open);
         Path overstated = Files.move(closed, closed.resolveSibling("log_0-4"));
-        assertFalse(damage("lost entries").torn());
+        assertFalse(corruption("lost entries").torn());
         raftLog.truncating(4);
-        assertFalse(damage("lost entries that the truncation keeps").torn());
+        assertFalse(corruption("lost entries that the truncation keeps").torn());
         raftLog.truncating(2);
         byte[] bytes = Files.readAllBytes(overstated);
         Files.write(overstated, Arrays.copyOf(bytes, bytes.length - 1));
-        assertFalse(damage("a truncation never ends within an entry").torn());
+        assertFalse(corruption("a truncation never ends within an entry").torn());
         Files.write(overstated, bytes);
 
-        raftLog.files().cut(damage("an interrupted truncation"));
+        raftLog.files().cut(corruption("an interrupted truncation"));
 
-        assertNull(read().damage());
+        assertNull(read().corruption());
         assertEquals(3, read().last().index());
     }
 
@@ -215,7 +215,7 @@ class RaftLogReaderTest {
         Files.delete(open);
         for (byte[] begun : List.of(new byte[0], new byte[100], "Raft\0\0\0\0\0".getBytes())) {
             Files.write(open, begun);
-            assertNull(read().damage());
+            assertNull(read().corruption());
             assertEquals(3, read().last().index());
         }
     }

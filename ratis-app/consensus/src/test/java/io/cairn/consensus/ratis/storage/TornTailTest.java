@@ -91,8 +91,8 @@ class TornTailTest {
 
     private void assertAccepted(byte[] torn, String what) throws IOException {
         RaftLogContents contents = read(torn);
-        RaftLogCorruption damage = contents.damage();
-        assertTrue(damage == null || damage.torn(), what + ": " + damage);
+        RaftLogCorruption corruption = contents.corruption();
+        assertTrue(corruption == null || corruption.torn(), what + ": " + corruption);
         assertTrue(contents.last().index() >= 1, what);
     }
 
@@ -125,13 +125,13 @@ class TornTailTest {
     @Test
     void shouldCutTheIntactEntriesAfterAHoleToo() throws IOException {
         write(0, noise(40), noise(20_000), noise(40));
-        RaftLogCorruption damage = read(without(sector -> sector / 8 == 2)).damage();
-        assertNotNull(damage);
+        RaftLogCorruption corruption = read(without(sector -> sector / 8 == 2)).corruption();
+        assertNotNull(corruption);
 
-        raftLog.files().cut(damage);
+        raftLog.files().cut(corruption);
 
-        assertEquals(damage.offset(), Files.size(segment));
-        assertNull(raftLog.files().read(0, null).damage());
+        assertEquals(corruption.offset(), Files.size(segment));
+        assertNull(raftLog.files().read(0, null).corruption());
         assertEquals(2, raftLog.files().read(0, null).last().index());
     }
 
@@ -142,9 +142,9 @@ class TornTailTest {
         for (int subset = 1; subset < 1 << sectors(); subset++) {
             int lost = subset;
             RaftLogContents contents = read(without(sector -> (lost >> sector & 1) == 1));
-            RaftLogCorruption damage = contents.damage();
+            RaftLogCorruption corruption = contents.corruption();
             // A log that just ends early is refused when it is compared with the synced index.
-            assertTrue(damage == null ? contents.last().index() < 4 : !damage.torn(), "subset " + subset);
+            assertTrue(corruption == null ? contents.last().index() < 4 : !corruption.torn(), "subset " + subset);
         }
     }
 
@@ -179,8 +179,8 @@ class TornTailTest {
     }
 
     private void assertRefused(byte[] damaged, String what) throws IOException {
-        RaftLogCorruption damage = read(damaged).damage();
-        assertNotNull(damage, what);
-        assertFalse(damage.torn(), what);
+        RaftLogCorruption corruption = read(damaged).corruption();
+        assertNotNull(corruption, what);
+        assertFalse(corruption.torn(), what);
     }
 }

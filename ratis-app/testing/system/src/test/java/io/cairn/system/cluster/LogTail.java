@@ -27,7 +27,7 @@ record LogTail(Path file, RaftLogContents contents, long offset) {
         RaftLogContents contents = RatisLog.files(group.getParent(), cluster).read(0, null);
         Files.write(file, bytes);
         return new LogTail(
-                file, contents, Objects.requireNonNull(contents.damage()).offset());
+                file, contents, Objects.requireNonNull(contents.corruption()).offset());
     }
 
     byte[] nextEntry(String key) {
