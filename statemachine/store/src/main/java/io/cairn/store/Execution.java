@@ -224,7 +224,7 @@ final class Execution {
             rules.machine().idempotencyKeys().retain(retain.millis());
             return new Outcome.Published(state.revision());
         }
-        if (command instanceof Command.ReleasePause) {
+        if (command instanceof Command.ReleaseHold) {
             RestorePause.NONE.save(state.userData());
             return new Outcome.Published(state.revision());
         }

@@ -9,7 +9,7 @@
  *       and {@code MemberPublisher}. Tested by {@code LaterStartIT} and {@code InstallersTest}.
  *   <li>The advice for a corrupt directory deletes the last copy, or bootstraps an empty cluster. Guarded by
  *       {@code DirectoryReset} and {@code FirstStart}. Tested by {@code DirectoryResetIT}, {@code FirstStartIT} and
- *       {@code scripts/dev/test/outage.sh}.
+ *       {@code OutageAdviceIT}.
  *   <li>A copy and its source form a majority against the only correct peer. Guarded by {@code CopySources} and
  *       {@code IndependentMajority}. Tested by {@code DivergenceCheckTest} and {@code FullCheckIT}.
  * </ul>

@@ -324,7 +324,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void releaseOverdue(ReleaseOverdueRequest request, StreamObserver<ReleaseOverdueResponse> call) {
         Audit audit = Audit.ofCall();
-        replies.write(Caller.ofCall().propose(context.proposals(), new Command.ReleasePause()), call, outcome -> {
+        replies.write(Caller.ofCall().propose(context.proposals(), new Command.ReleaseHold()), call, outcome -> {
             audit.changed("the timers and retention that were paused after a restore were resumed");
             return ReleaseOverdueResponse.getDefaultInstance();
         });

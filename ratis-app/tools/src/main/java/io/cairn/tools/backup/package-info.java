@@ -39,7 +39,7 @@
  *       Tested by {@code BackupLoopTest} and {@code RetentionRuleTest}.
  *   <li>The archive hides a gap, or continues with another cluster's entries. Guarded by {@code Archiver},
  *       {@code RestorableRange} and {@code SegmentReader}. Tested by {@code ArchiverTest}, {@code ArchiveTest},
- *       {@code SegmentReaderTest} and {@code scripts/dev/test/continuous-backup.sh}.
+ *       {@code SegmentReaderTest} and {@code ContinuousBackupIT}.
  * </ul>
  */
 @NullMarked

@@ -133,8 +133,8 @@ final class RestorePlanner {
      * Plans a restore to a point in time, starting from the backup that the address names, or else from the last backup
      * before the point in time. For a position, it returns a plan from each backup up to the next, newest first.
      */
-    List<RestorePlan> to(PointInTime point) throws IOException {
-        return point instanceof PointInTime.Position ? eachBackup(point) : List.of(at(point));
+    List<RestorePlan> to(PointInTime target) throws IOException {
+        return target instanceof PointInTime.Position ? eachBackup(target) : List.of(at(target));
     }
 
     private boolean isNamed(StoredBackup backup) {
@@ -145,14 +145,14 @@ final class RestorePlanner {
         return byCluster(backup -> isNamed(backup) && backup.problem().isEmpty());
     }
 
-    private List<RestorePlan> eachBackup(PointInTime point) throws IOException {
+    private List<RestorePlan> eachBackup(PointInTime target) throws IOException {
         Collection<List<StoredBackup>> clusters = candidates().values();
         if (clusters.isEmpty()) {
             throw noIntactBackup();
         }
         if (clusters.size() > 1) {
             throw ambiguous(
-                    point + " may mean a record of several clusters in " + address.location(),
+                    target + " may mean a record of several clusters in " + address.location(),
                     clusters.stream().flatMap(List::stream).toList());
         }
         List<RestorePlan> plans = new ArrayList<>();
@@ -170,32 +170,32 @@ final class RestorePlanner {
         return withArchive(base, file -> file.lastIndex() >= index);
     }
 
-    /** @param point a revision or a time */
-    RestorePlan at(PointInTime point) throws IOException {
+    /** @param target a revision or a time */
+    RestorePlan at(PointInTime target) throws IOException {
         Map<Long, List<StoredBackup>> clusters = candidates();
         for (List<StoredBackup> ofCluster : clusters.values()) {
-            Optional<RestorePlan> plan = reach(ofCluster, point);
+            Optional<RestorePlan> plan = reach(ofCluster, target);
             if (plan.isPresent()) {
-                requireMovingTime(ofCluster.get(0), point);
-                requireOneLineage(plan.get(), clusters, point);
-                if (point instanceof PointInTime.Revision && plan.get().files().isEmpty()) {
-                    requireOneState(plan.get().backup(), point);
+                requireMovingTime(ofCluster.get(0), target);
+                requireOneLineage(plan.get(), clusters, target);
+                if (target instanceof PointInTime.Revision && plan.get().files().isEmpty()) {
+                    requireOneState(plan.get().backup(), target);
                 }
                 return plan.get();
             }
         }
         for (List<StoredBackup> ofCluster : clusters.values()) {
-            requireMovingTime(ofCluster.get(0), point);
+            requireMovingTime(ofCluster.get(0), target);
         }
-        throw outsideRanges(point, backups.stream().filter(this::isNamed).toList());
+        throw outsideRanges(target, backups.stream().filter(this::isNamed).toList());
     }
 
     /**
      * Fails if the cluster's time was stalled at this point in time. If a clock was ahead, only later archive files
      * record the stall, so the last file is read.
      */
-    void requireMovingTime(StoredBackup backup, PointInTime point) throws IOException {
-        if (!(point instanceof PointInTime.Time given)) {
+    void requireMovingTime(StoredBackup backup, PointInTime target) throws IOException {
+        if (!(target instanceof PointInTime.Time given)) {
             return;
         }
         Instant time = given.instant();
@@ -260,16 +260,16 @@ final class RestorePlanner {
         return CommittedEntries.getDefaultInstance();
     }
 
-    private Optional<RestorePlan> reach(List<StoredBackup> oldestFirst, PointInTime point) throws IOException {
-        Optional<StoredBackup> base = base(oldestFirst, point);
+    private Optional<RestorePlan> reach(List<StoredBackup> oldestFirst, PointInTime target) throws IOException {
+        Optional<StoredBackup> base = base(oldestFirst, target);
         if (base.isPresent()) {
-            RestorePlan plan = upTo(base.get(), point);
-            if (compare(plan.end(), point) >= 0) {
+            RestorePlan plan = upTo(base.get(), target);
+            if (compare(plan.end(), target) >= 0) {
                 return Optional.of(plan);
             }
         }
         return oldestFirst.stream()
-                .filter(backup -> compare(Point.of(backup), point) == 0)
+                .filter(backup -> compare(Point.of(backup), target) == 0)
                 .findFirst()
                 .map(backup -> new RestorePlan(backup, List.of()));
     }
@@ -278,9 +278,9 @@ final class RestorePlanner {
      * Returns the last backup from which a replay can reach the point in time. A backup at exactly the requested
      * revision does not qualify: it may include later commands that created no revision, such as appends.
      */
-    private static Optional<StoredBackup> base(List<StoredBackup> oldestFirst, PointInTime point) {
+    private static Optional<StoredBackup> base(List<StoredBackup> oldestFirst, PointInTime target) {
         return oldestFirst.stream()
-                .filter(backup -> compare(Point.of(backup), point) < (point instanceof PointInTime.Time ? 1 : 0))
+                .filter(backup -> compare(Point.of(backup), target) < (target instanceof PointInTime.Time ? 1 : 0))
                 .reduce((earlier, later) -> later);
     }
 
@@ -288,13 +288,13 @@ final class RestorePlanner {
      * Plans the replay of a backup's archive up to the point in time. Several files may end in the same millisecond as
      * the point in time. The file after them is left out, because it is not needed and may be corrupt.
      */
-    private RestorePlan upTo(StoredBackup base, PointInTime point) throws IOException {
-        if (point instanceof PointInTime.Revision) {
-            return withArchive(base, file -> compare(Point.after(file), point) >= 0);
+    private RestorePlan upTo(StoredBackup base, PointInTime target) throws IOException {
+        if (target instanceof PointInTime.Revision) {
+            return withArchive(base, file -> compare(Point.after(file), target) >= 0);
         }
-        RestorePlan plan = withArchive(base, file -> compare(Point.after(file), point) > 0);
+        RestorePlan plan = withArchive(base, file -> compare(Point.after(file), target) > 0);
         RestorePlan shorter = plan.limit(Math.max(0, plan.files().size() - 1));
-        return compare(plan.end(), point) > 0 && compare(shorter.end(), point) == 0 ? shorter : plan;
+        return compare(plan.end(), target) > 0 && compare(shorter.end(), target) == 0 ? shorter : plan;
     }
 
     private RestorePlan withArchive(StoredBackup base, Predicate<ArchiveFile> isLast) throws IOException {
@@ -306,18 +306,18 @@ final class RestorePlanner {
      * Fails if the point in time may refer to another cluster, even if it falls into a gap in that
      * cluster's archive.
      */
-    private void requireOneLineage(RestorePlan plan, Map<Long, List<StoredBackup>> clusters, PointInTime point)
+    private void requireOneLineage(RestorePlan plan, Map<Long, List<StoredBackup>> clusters, PointInTime target)
             throws IOException {
         List<StoredBackup> candidates = new ArrayList<>();
         for (List<StoredBackup> ofCluster : clusters.values()) {
             boolean related = Lineage.of(plan.backup()).isRelatedTo(Lineage.of(last(ofCluster)));
-            if (!related || spans(ofCluster, point)) {
-                candidates.add(base(ofCluster, point).orElse(ofCluster.get(0)));
+            if (!related || spans(ofCluster, target)) {
+                candidates.add(base(ofCluster, target).orElse(ofCluster.get(0)));
             }
         }
         if (candidates.stream().anyMatch(backup -> backup.clusterId().orElseThrow() != plan.clusterId())) {
             throw ambiguous(
-                    describe(point) + " may mean clusters in " + address.location()
+                    describe(target) + " may mean clusters in " + address.location()
                             + " that are unrelated or ran at the same time",
                     candidates);
         }
@@ -336,30 +336,30 @@ final class RestorePlanner {
                 + address.backup().map(name -> name + " ").orElse("") + "in " + address.location());
     }
 
-    private boolean spans(List<StoredBackup> oldestFirst, PointInTime point) {
+    private boolean spans(List<StoredBackup> oldestFirst, PointInTime target) {
         Point newest = Point.of(last(oldestFirst));
         Point end = archiveEnds.getOrDefault(last(oldestFirst).clusterId().orElseThrow(), newest);
-        return compare(Point.of(oldestFirst.get(0)), point) <= 0 && compare(end.max(newest), point) >= 0;
+        return compare(Point.of(oldestFirst.get(0)), target) <= 0 && compare(end.max(newest), target) >= 0;
     }
 
-    private IOException outsideRanges(PointInTime point, List<StoredBackup> considered) throws IOException {
+    private IOException outsideRanges(PointInTime target, List<StoredBackup> considered) throws IOException {
         List<RestorableRange> ranges = RestorableRange.of(store, considered, corrupt -> {});
         if (ranges.isEmpty()) {
             return noIntactBackup();
         }
-        return new IOException(describe(point) + " cannot be restored: " + reason(point, ranges)
+        return new IOException(describe(target) + " cannot be restored: " + reason(target, ranges)
                 + ranges.stream().map(range -> "\n  " + describe(range)).collect(Collectors.joining()));
     }
 
-    private String reason(PointInTime point, List<RestorableRange> ranges) {
-        boolean afterAll = ranges.stream().allMatch(range -> compare(range.to(), point) < 0);
-        if (afterAll && archiveEnds.values().stream().anyMatch(end -> compare(end, point) >= 0)) {
+    private String reason(PointInTime target, List<RestorableRange> ranges) {
+        boolean afterAll = ranges.stream().allMatch(range -> compare(range.to(), target) < 0);
+        if (afterAll && archiveEnds.values().stream().anyMatch(end -> compare(end, target) >= 0)) {
             return "a file of the archive before it is missing or corrupt. These ranges can be restored:";
         }
         if (ranges.stream().allMatch(range -> range.from().equals(range.to()))) {
             return "no archive follows a backup, so only the backups themselves can be restored:";
         }
-        if (ranges.stream().allMatch(range -> compare(range.from(), point) > 0)) {
+        if (ranges.stream().allMatch(range -> compare(range.from(), target) > 0)) {
             return "it is before " + (address.backup().isPresent() ? "that" : "the first")
                     + " backup. These ranges can be restored:";
         }
@@ -370,7 +370,7 @@ final class RestorePlanner {
     }
 
     /**
-     * Returns a negative number if {@code point} is before {@code point}. Times are compared in milliseconds, the
+     * Returns a negative number if {@code point} is before {@code target}. Times are compared in milliseconds, the
      * precision of the Raft log.
      */
     private static int compare(Point point, PointInTime target) {
@@ -379,8 +379,8 @@ final class RestorePlanner {
                 : Long.compare(point.revision(), ((PointInTime.Revision) target).revision());
     }
 
-    private static String describe(PointInTime point) {
-        return point instanceof PointInTime.Time ? point.toString() : "revision " + point;
+    private static String describe(PointInTime target) {
+        return target instanceof PointInTime.Time ? target.toString() : "revision " + target;
     }
 
     private static String describe(Point point) {

@@ -32,9 +32,9 @@
  *       {@code BucketBackupsTest} and {@code BackupStoreTest}.
  *   <li>A corrupt backup counts as good, or displaces a good one. Guarded by {@code BucketUpload}, {@code Scrub} and
  *       {@code BackupInventory}. Tested by {@code BucketBackupsTest}, {@code ScrubTest}, {@code BackupLoopTest} and
- *       {@code scripts/dev/test/backup.sh}.
+ *       {@code S3BackupIT}.
  *   <li>A partly uploaded backup counts as complete. Guarded by {@code BucketUpload}. Tested by
- *       {@code BucketBackupsTest} and {@code scripts/dev/test/backup.sh}.
+ *       {@code BucketBackupsTest} and {@code S3BackupIT}.
  * </ul>
  */
 @NullMarked

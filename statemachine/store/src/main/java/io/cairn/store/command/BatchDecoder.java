@@ -89,7 +89,7 @@ final class BatchDecoder {
             case Tag.SUBMIT_WITH_KEY -> submitWithKey();
             case Tag.SUBMIT_ALL -> submitAll();
             case Tag.TICK -> new Command.Tick();
-            case Tag.RELEASE_HOLD -> new Command.ReleasePause();
+            case Tag.RELEASE_HOLD -> new Command.ReleaseHold();
             case Tag.RETAIN_IDEMPOTENCY_KEYS -> new Command.RetainIdempotencyKeys(in.readVarint());
             case Tag.UPGRADE -> upgrade();
             default -> other(tag);

@@ -87,7 +87,7 @@ final class BatchEncoder {
             Versions.Machine.write(out, upgrade.machine());
         } else if (command instanceof Command.Tick) {
             out.writeByte(Tag.TICK);
-        } else if (command instanceof Command.ReleasePause) {
+        } else if (command instanceof Command.ReleaseHold) {
             out.writeByte(Tag.RELEASE_HOLD);
         } else if (command instanceof Command.RetainIdempotencyKeys retain) {
             out.writeByte(Tag.RETAIN_IDEMPOTENCY_KEYS).writeVarint(retain.millis());

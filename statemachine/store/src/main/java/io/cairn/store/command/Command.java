@@ -15,7 +15,7 @@ public sealed interface Command
                 Txn,
                 Operation.LogWrite,
                 Operation.CursorWrite,
-                Command.ReleasePause,
+                Command.ReleaseHold,
                 Command.RetainIdempotencyKeys,
                 Operation.Submit,
                 Operation.SubmitAll,
@@ -105,7 +105,7 @@ public sealed interface Command
     record Tick() implements Command {}
 
     /** Ends the {@link io.cairn.store.timer.RestorePause} of a restore. */
-    record ReleasePause() implements Command {}
+    record ReleaseHold() implements Command {}
 
     /** Sets how long idempotency keys are remembered, including those that exist already. */
     record RetainIdempotencyKeys(long millis) implements Command {}

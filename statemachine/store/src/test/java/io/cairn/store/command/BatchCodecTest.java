@@ -116,7 +116,7 @@ class BatchCodecTest {
                     new Operation.AcquireCursor(new CursorId(LogSelector.log("a"), "c"), OptionalLong.of(0)),
                     new Operation.MoveCursor(new CursorId(LogSelector.prefix("a"), "c"), 3, Long.MAX_VALUE),
                     new Operation.DeleteCursor(new CursorId(LogSelector.log("a"), "c")),
-                    new Command.ReleasePause(),
+                    new Command.ReleaseHold(),
                     new AddUser("näme", true, PasswordHash.NONE),
                     new AddUser("", false, new PasswordHash(ZERO)),
                     new DeleteUser("u"),

@@ -56,7 +56,7 @@ class CommandDecisionsTest {
             UserCommand            grows    NOSPACE  CORRUPT  -       Admin       6
             Tick                   -        -        -        -       Admin       6
             Upgrade                -        -        -        -       Admin       6
-            ReleasePause           -        -        -        -       Admin       6
+            ReleaseHold            -        -        -        -       Admin       6
             RetainIdempotencyKeys  -        -        -        -       Admin       7
             PublishMember          -        -        -        -       Admin       6
             PublishEntryLimit      -        -        -        -       Admin       6

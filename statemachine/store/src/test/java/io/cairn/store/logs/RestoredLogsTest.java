@@ -158,7 +158,7 @@ class RestoredLogsTest {
             assertEquals(new Overdue(1, 2, 0, List.of("a")), view.logs().overdue(fixture.timeMillis + 1000));
         }
 
-        fixture.apply(new Command.ReleasePause());
+        fixture.apply(new Command.ReleaseHold());
         fixture.timeMillis += 1000;
         fixture.apply(new Command.Tick());
         assertEquals(4, fixture.log("a").first());

@@ -12,7 +12,7 @@
  *
  * <ul>
  *   <li>The tools for an outage need a majority to log in. Guarded by {@code PasswordLogin} and {@code Login}. Tested
- *       by {@code AuthorizationIT}, {@code LoginIT} and {@code scripts/dev/test/outage.sh}.
+ *       by {@code AuthorizationIT}, {@code LoginIT} and {@code OutageAdviceIT}.
  * </ul>
  */
 @NullMarked

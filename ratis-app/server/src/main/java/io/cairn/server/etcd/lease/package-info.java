@@ -20,7 +20,7 @@
  *
  * <ul>
  *   <li>A lease expires in a cluster that is being migrated from etcd, and their revisions diverge. Guarded by
- *       {@code Lease.MIGRATION} and {@code LeaseSchedule}. Tested by {@code LessorTest} and {@code from-etcd.sh}.
+ *       {@code Lease.MIGRATION} and {@code LeaseSchedule}. Tested by {@code LessorTest} and {@code FromEtcdIT}.
  *   <li>A lease is renewed after a follower has acknowledged its revocation. Guarded by {@code LeaseSchedule}. Tested
  *       by {@code LessorTest}.
  *   <li>A deposed leader expires a lease that was renewed in the meantime. Guarded by {@code LeaseExpire} and
