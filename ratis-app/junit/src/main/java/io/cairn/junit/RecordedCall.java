@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call of a state machine, with all the data that is needed to run again in another JVM. Byte strings are kept as
- * text with one character for each byte, which can be serialized and sorts in the same order as the bytes.
+ * A call of a state machine, with all the data that is needed to repeat the call in another JVM. Byte strings are
+ * stored as strings with one character per byte, because such strings are serializable and sort in the same order as
+ * the bytes.
  *
  * @param method apply, onTimer or query
  * @param own the state machine's keys that the call read, with their values before the call, or null for a key that did

@@ -30,8 +30,9 @@ final class ReplayMain {
     }
 
     /**
-     * Serves replay requests. The process exits immediately unless its iteration order is the opposite of the given
-     * order, so that every small immutable map and set is reversed.
+     * Serves replay requests. The first argument is the {@link #iterationOrder} of the test's JVM. The process exits
+     * immediately unless its own order is the opposite. This ensures that the two JVMs iterate over every small
+     * immutable map and set in opposite orders.
      */
     public static void main(String[] args) throws IOException, ClassNotFoundException {
         String own = iterationOrder();

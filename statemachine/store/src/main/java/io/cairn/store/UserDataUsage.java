@@ -18,8 +18,9 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The amount of data in the logs and the state machine. Kept up to date in a dedicated row, as six or eight varints, so that the
- * quota counts only live data, and not obsolete data that RocksDB has yet to drop.
+ * The amount of data in the logs and the state machine. The store tracks these totals so that the quota counts only
+ * live data, and not obsolete data that RocksDB has yet to drop. The totals are stored in a dedicated row, as six or
+ * eight varints.
  *
  * @param logs the number of logs
  * @param records the number of records in all logs, excluding trimmed records
@@ -28,7 +29,8 @@ import org.jspecify.annotations.Nullable;
  * @param timers the number of the state machine's pending timers
  * @param machineBytes the total length of the state machine's keys, values and timer rows, and of all idempotency keys
  * @param failedTimers the number of the state machine's timers that have failed and are kept
- * @param idempotencyBytes the part of {@code machineBytes} that idempotency keys take, except those from before cluster version 7
+ * @param idempotencyBytes the part of {@code machineBytes} that idempotency keys use, excluding keys that were stored
+ *     before cluster version 7
  */
 public record UserDataUsage(
         long logs,

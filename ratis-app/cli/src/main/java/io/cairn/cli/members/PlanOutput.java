@@ -12,7 +12,7 @@ import java.util.function.ToIntFunction;
 /**
  * Formats the leader's plan for a membership change.
  *
- * @param change the change, in words
+ * @param change a description of the change
  */
 record PlanOutput(String change, MemberPlan plan) {
     /** Returns why the change would be rejected, or an empty string if it would be accepted. */

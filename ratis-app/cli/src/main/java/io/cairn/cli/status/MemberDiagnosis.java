@@ -10,11 +10,11 @@ import java.util.stream.Stream;
 /**
  * Determines why a member is falling behind. The leader sees only the symptom. For example, a hung disk and a link that
  * drops large frames both look like a member that responds to heartbeats but acknowledges no entries. The member itself
- * reports whether its disk is the cause. If it is not, the diagnosis blames the network.
+ * reports whether its disk is the cause. If the disk is healthy, the diagnosis attributes the problem to the network.
  *
  * @param member the member's name
  * @param state what the leader knows of the member
- * @param status the member's own status, given directly or through another member; empty if it gave none
+ * @param status the status that the member reported, directly or through another member, or empty if there is none
  */
 record MemberDiagnosis(String member, Replication state, Optional<PeerStatus> status) {
     /** The leader's finding about a symptom, which this diagnosis replaces. */

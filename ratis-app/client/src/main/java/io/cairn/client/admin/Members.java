@@ -166,8 +166,8 @@ public final class Members {
 
     /**
      * Adds a learner that will replace another member. Start its peer afterwards, and then call {@link #replace}.
-     * Unlike an ordinary learner, this learner may exceed {@code --max-learners} by one. The cluster rejects the call
-     * if it would reject the replacement.
+     * This call may raise the number of learners to one more than {@code --max-learners}. The cluster rejects the call
+     * if the later call of {@link #replace} would not be allowed.
      *
      * @param name a label for the member until its peer has started, or an empty string
      * @param replacedId the ID of the member to replace
@@ -232,8 +232,8 @@ public final class Members {
 
     /**
      * Marks a member as under maintenance, or removes the mark. No spare replaces a marked voter, and a marked spare
-     * replaces no voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a takeover that involves the
-     * member has begun.
+     * replaces no voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a spare has already begun to
+     * replace a voter and this member is one of the two.
      */
     public MemberList setMaintenance(long id, boolean active) {
         return Calls.await(async.setMaintenance(id, active));

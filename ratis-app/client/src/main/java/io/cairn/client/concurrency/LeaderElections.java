@@ -57,7 +57,7 @@ public final class LeaderElections {
     }
 
     /**
-     * Campaigns in the background, and again whenever leadership has ended, until the candidate is closed.
+     * Campaigns in the background. The candidate campaigns again whenever it loses leadership, until it is closed.
      *
      * @param value the value to publish as leader, as in {@link #campaign}
      */

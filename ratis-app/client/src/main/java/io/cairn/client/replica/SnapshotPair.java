@@ -17,9 +17,10 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * The snapshots of a log of commands, in two logs that are overwritten alternately. The newest intact snapshot is never
- * overwritten, and commands are trimmed only up to the older snapshot. A writer may therefore crash at any point, and
- * the next writer removes whatever it left behind. Thread-safe.
+ * Stores the snapshots of the state that is built from a log of commands. The snapshots are kept in two logs, which are
+ * overwritten alternately. The newest intact snapshot is never overwritten, and commands are trimmed only up to the
+ * older snapshot. A writer may therefore crash at any point, and the next writer removes whatever it left behind.
+ * Thread-safe.
  */
 final class SnapshotPair<S extends MemoryState> {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
@@ -99,8 +100,8 @@ final class SnapshotPair<S extends MemoryState> {
     }
 
     /**
-     * Whether the log of commands still contains the snapshot's last command. The timestamp distinguishes that command
-     * from another that got the same position after a restore of the cluster.
+     * Returns whether the log of commands still contains the snapshot's last command. The timestamp distinguishes that
+     * command from another that got the same position after a restore of the cluster.
      */
     private boolean isContinued(Seal seal) {
         return SnapshotLog.entry(commands, seal.position())

@@ -57,7 +57,7 @@ public final class Applier implements CommitListener {
         this.failStop = failStop;
     }
 
-    /** Signals that this peer is shutting down. From then on, it is not a failure if the Ratis division closes. */
+    /** Signals that this peer is shutting down. From then on, it is not a failure if Ratis closes. */
     public void stopping() {
         stopping = true;
     }
@@ -214,9 +214,9 @@ public final class Applier implements CommitListener {
     public interface Installs {
 
         /**
-         * Fetches and verifies a snapshot that a Raft log starting at {@code first} can continue from. Completes with
-         * null if the leader has no snapshot and none is needed. Thread-safe; must not block. The caller cancels by
-         * failing the future.
+         * Fetches and verifies a snapshot that is recent enough to leave no gap before the Raft log entry {@code
+         * first}. Completes with null if the leader has no snapshot and none is needed. Thread-safe; must not block.
+         * The caller cancels by failing the future.
          */
         CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members);
 
@@ -227,14 +227,14 @@ public final class Applier implements CommitListener {
         void install() throws IOException;
     }
 
-    /** Apply callbacks for the proposer. They run on the apply thread and must be quick. */
+    /** The callbacks that notify the proposer of applied entries. They run on the apply thread and must be quick. */
     public interface OwnBatches {
         /** Called when one of this peer's own batches was applied. */
         void applied(Batch batch, BatchResult applied);
 
         /**
-         * Called when an entry of this term was applied. Copies of batches that were appended in lower terms and have
-         * not been applied by now are lost.
+         * Called when an entry of this term was applied. If a batch was appended in a lower term and has not been
+         * applied by now, that copy of the batch will never be applied.
          */
         void reachedTerm(long term);
 

@@ -15,8 +15,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers leadership to the best successor, so that the cluster need not wait for an election timeout.
  *
- * @param hasSpace whether a peer has enough disk space; peers without it are tried last
- * @param electionTimeout timeout per attempt; followers silent for this long are skipped
+ * @param hasSpace whether a peer has enough disk space. Voters are ranked first by whether they are in sync, and then
+ *     by this test.
+ * @param electionTimeout the timeout of each attempt. A follower that has been silent for this long is skipped.
  */
 public record LeaderHandover(long ownId, MemberChanges raft, LongPredicate hasSpace, Duration electionTimeout) {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderHandover.class);

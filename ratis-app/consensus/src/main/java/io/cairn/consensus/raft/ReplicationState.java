@@ -31,8 +31,8 @@ public enum ReplicationState {
 
     /**
      * This peer is not the leader, does not replicate to the member, or has only just begun to. After an election or
-     * the addition of a member, a healthy member leaves this state with its first acknowledgement, and any other within
-     * four election timeouts.
+     * the addition of a member, a healthy member leaves this state with its first acknowledgement. An unhealthy member
+     * leaves it within four election timeouts.
      */
     UNKNOWN;
 

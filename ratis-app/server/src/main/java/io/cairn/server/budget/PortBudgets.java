@@ -29,7 +29,8 @@ public final class PortBudgets {
     private static final long TLS_CONNECTION_BYTES = 32 << 10;
 
     /**
-     * The size of each budget of the metrics port: enough for a few hundred connections, or a dozen concurrent scrapes.
+     * The memory that the metrics port has for connections, and the memory that it has for responses. This is enough
+     * for a few hundred connections, or a dozen concurrent scrapes.
      */
     private static final long METRICS_PORT_BYTES = 4 << 20;
 
@@ -133,8 +134,9 @@ public final class PortBudgets {
     }
 
     /**
-     * Charges a new connection, which {@link ConnectionMemory#of} finds from then on. Closes the connection if the
-     * budget is exhausted by connections that are all busy. Call it on the connection's event loop.
+     * Charges a new connection to the budget, and registers it so that {@link ConnectionMemory#of} can find it. Closes
+     * the connection if the budget is exhausted by connections that are all busy. Call it on the connection's event
+     * loop.
      */
     public void admit(Channel channel, boolean tls) {
         ConnectionMemory memory = ConnectionMemory.attach(channel, this);

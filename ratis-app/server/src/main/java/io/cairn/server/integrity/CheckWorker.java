@@ -26,8 +26,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs this peer's part of each check that a Raft log entry begins, and reports the result through the Raft log.
- * Thread-safe.
+ * Runs this peer's part of a full integrity check. A Raft log entry starts each check, and the worker reports its
+ * result through the Raft log. Thread-safe.
  */
 final class CheckWorker implements Consensus.Listener, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(CheckWorker.class);
@@ -47,7 +47,7 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     /** The pause between two attempts to propose a report. */
     private static final Duration REPORT_PAUSE = Duration.ofMillis(200);
 
-    /** How long to wait for a cancelled check, which still reads to the end of a table. */
+    /** How long to wait for a cancelled check to stop. The check first finishes the table that it is reading. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(2);
 
     private final ReplicatedStore replicated;

@@ -39,15 +39,15 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One client's Follow call, which can carry several subscribers. The call's work runs on the read threads in short
- * turns, one turn at a time. Nothing is read or sent until the client has consumed the previous responses, so a client
- * that never reads costs only one page.
+ * One client's Follow call, which can carry several subscribers. The call's work runs on the read threads as a series
+ * of short tasks, called turns, which never overlap. Nothing is read or sent until the client has consumed the previous
+ * responses, so a client that never reads costs only one page.
  */
 final class FollowCall implements StreamObserver<FollowRequest> {
     /**
-     * The interval between heartbeats, which is also how long it takes until a partitioned peer starts to notice the
-     * partition. The linearizable read of each heartbeat also signals to the leader that this peer wants to learn of
-     * appends immediately.
+     * The interval between heartbeats. After a partition, up to this much time passes before the peer starts the
+     * linearizable read that detects the partition. The linearizable read of each heartbeat also signals to the leader
+     * that this peer wants to learn of appends immediately.
      */
     static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
@@ -76,7 +76,8 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private final Set<SubscriberState> due = new LinkedHashSet<>();
 
     /**
-     * The number of requests that have been handled, and for which no replacements have been requested from gRPC yet.
+     * The number of requests handled since the last {@code call.request}. The call requests that many more from gRPC
+     * when it is ready.
      */
     private int handled = STEPS_PER_TURN;
 

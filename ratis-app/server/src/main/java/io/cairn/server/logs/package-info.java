@@ -9,8 +9,8 @@
  * subscriber acknowledges only every 16 KiB, because an acknowledgement costs as much as a small page. Together, these
  * two measures raised the throughput of a single writer with one subscriber by 18%.
  *
- * <p>Serving subscribers on the event loop was tried and removed, because it reached 95% of the throughput
- * (interquartile range 83% to 101%).
+ * <p>Serving subscribers on the event loop was tried and removed, because it reached only 95% of the throughput of the
+ * current design (interquartile range 83% to 101%).
  */
 @NullMarked
 package io.cairn.server.logs;

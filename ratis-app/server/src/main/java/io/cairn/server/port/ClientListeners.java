@@ -31,7 +31,7 @@ final class ClientListeners {
 
     private final List<Server> servers = new ArrayList<>();
 
-    /** Event loops for Unix sockets; TCP ports share the peer's. */
+    /** The event loops for Unix sockets. TCP ports use the peer's shared event loops. */
     private final List<EventLoopGroup> loops = new ArrayList<>();
 
     /** @param build a function that applies the common settings and builds the server */

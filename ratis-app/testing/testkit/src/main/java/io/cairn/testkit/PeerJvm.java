@@ -83,7 +83,7 @@ public final class PeerJvm {
 
     /**
      * Unpacks RocksDB's native library into a directory, as in the distribution, so that peers need not unpack it at
-     * each start.
+     * each startup.
      */
     private static Path unpacked() {
         String arch = System.getProperty("os.arch").equals("amd64") ? "64" : "-" + System.getProperty("os.arch");
@@ -101,7 +101,7 @@ public final class PeerJvm {
                 }
             }
         }
-        // The JVM deletes these in reverse order, so the file goes before its directory.
+        // The JVM deletes these in reverse order, so it deletes the file before its directory.
         directory.toFile().deleteOnExit();
         file.toFile().deleteOnExit();
         return directory;

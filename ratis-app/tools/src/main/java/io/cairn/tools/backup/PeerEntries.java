@@ -12,7 +12,7 @@ import java.util.Objects;
  * entries. Not thread-safe.
  */
 final class PeerEntries implements Archiver.Source {
-    /** A peer that hangs or is cut off delays the archive by this much. */
+    /** The initial timeout of a read. A peer that hangs or is unreachable delays archiving by this duration. */
     static final Duration TIMEOUT_MIN = Duration.ofMillis(1500);
 
     /**

@@ -33,10 +33,12 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
     /**
      * Verifies a backup, replays the archive up to the next backup, and records the result with the backup. Blocks.
      *
-     * @param source one backup, a snapshot file, or a location of backups, which selects its newest backup
+     * @param source one backup, a snapshot file, or a location of backups. For a location, the newest backup is
+     *     verified.
      * @throws ToolException if the backup is corrupt
-     * @throws IOException if the backup cannot be read, or the archive after it is corrupt, has a gap, does not
-     *     continue it, or needs code that may not run
+     * @throws IOException if the backup cannot be read. Also thrown if the archive after the backup is corrupt, has a
+     *     gap, does not continue from the backup, or needs state machine code that the caller has not approved or
+     *     provided.
      */
     public VerifiedBackup verify(String source) throws IOException {
         return verify(source, true);
@@ -107,7 +109,7 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         replay(store, address, plan);
     }
 
-    /** @param next the index of the next backup, after which a gap does not concern this one */
+    /** @param next the index of the next backup. A gap after that index does not affect the verified backup. */
     private static void requireNoGap(Archive archive, RestorePlan plan, long next) throws IOException {
         long missing = plan.end().index() + 1;
         archive.scan(missing, (file, corrupt) -> {

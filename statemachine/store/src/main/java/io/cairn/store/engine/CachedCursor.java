@@ -8,8 +8,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Iterates over the latest keys of a range in parts. Each part is read from a page of the {@link RangeCache} if it is
- * cached, and otherwise from RocksDB.
+ * Iterates over the latest versions of the keys in a range, one part of the range at a time. Each part is read from a
+ * page of the {@link RangeCache} if it is cached, and otherwise from RocksDB.
  */
 final class CachedCursor implements State.Cursor {
     /**

@@ -7,9 +7,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Finds gaps while rows are being deleted in key order, as by a range delete or a queue consumer, so that not even the
- * first scan has to step over the tombstones. The work is proportional to the number of deletes. Only the apply thread
- * may use it.
+ * Finds gaps, which are key ranges without live rows, while rows are being deleted in key order. For example, a range
+ * delete or a queue consumer deletes rows in this order. Finding a gap early lets even the first scan skip its
+ * tombstones. The work is proportional to the number of deletes. Only the apply thread may use this class.
  */
 final class DeletedRuns {
     /** The minimum number of deletes between two gap searches in a family. */

@@ -14,13 +14,14 @@ import org.rocksdb.WriteOptions;
 
 /**
  * Deletes history that a compaction made unreachable. A pass scans the rows between the previous and the current
- * compacted revision, and deletes all but each key's newest row in that range. At the newest row, it deletes the key's
- * rows from before the range, and the row itself if it is a tombstone below the compacted revision. Keys unchanged in
- * the range are not visited, so the cost depends on the changes since the last pass, not on the store's size.
+ * compacted revision, and deletes all but each key's newest row in that range. When the pass reaches a key's newest
+ * row, it deletes the key's rows from before the range. It also deletes the newest row if that row is a tombstone below
+ * the compacted revision. Keys unchanged in the range are not visited, so the cost depends on the changes since the
+ * last pass, not on the store's size.
  *
  * <p>The collector takes its own RocksDB snapshot, since a published snapshot would not show the last call's progress.
- * Only rows that no new reader can reach are deleted. Each scan of the index covers one key up to the target revision,
- * where no row is ever added, so the gaps that the scan finds remain valid for all later calls.
+ * Only rows that no new reader can reach are deleted. Each scan of the index covers one key up to the target revision.
+ * No row is ever added to that range, so the {@link Gaps} that the scan finds remain valid for all later calls.
  */
 public final class HistoryCollector implements AutoCloseable {
     private final Database database;
@@ -90,7 +91,8 @@ public final class HistoryCollector implements AutoCloseable {
             byte[] indexRow = RowKeys.index(key, main, RowKeys.historySub(row));
             batch.delete(database.handle(Family.INDEX), indexRow);
             batch.delete(database.handle(Family.HISTORY), row);
-            // The versions before a tombstone are deleted with it; otherwise a later put would appear to continue them.
+            // The versions before a tombstone are deleted with it. Otherwise, they would appear to be the previous
+            // versions of a later put.
             return RowKeys.isTombstone(row) && index.seek(indexRow) ? deleteOlder(index, batch) : 0;
         }
         if (RowKeys.isTombstone(row) && isPast(main, target)) {

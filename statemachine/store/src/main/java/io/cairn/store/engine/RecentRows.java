@@ -6,9 +6,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches the rows of the meta and user data families that the last entry wrote, if they are few. The next entry usually
- * reads the same session and the same log's head, and subscribers of a log read the record that was just appended.
- * Immutable.
+ * Caches the rows of the meta and user data families that the last entry wrote, if their total size is at most {@link
+ * #BYTES_MAX}. The next entry usually reads the same session and the same log's head, and subscribers of a log read the
+ * record that was just appended. Immutable.
  */
 final class RecentRows {
     static final RecentRows NONE = new RecentRows(Map.of(), Map.of());
@@ -19,7 +19,7 @@ final class RecentRows {
      */
     static final int BYTES_MAX = 4 << 10;
 
-    /** The heap for a row without its bytes. */
+    /** The heap overhead of a row in bytes, excluding its key and value. */
     private static final int ROW_BYTES = 128;
 
     private final Map<Bytes, Optional<byte[]>> meta;

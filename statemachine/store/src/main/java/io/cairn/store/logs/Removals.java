@@ -40,7 +40,7 @@ final class Removals {
 
     private Removals() {}
 
-    /** Replaces the log's last trim, and returns the sequence number of the new one. */
+    /** Records a trim in place of the log's previous trim, and returns the new trim's sequence number. */
     static long trimmed(LogRows rows, LogHead log, LogRemoval trim) {
         return add(rows, UserDataRows.LOG_TRIM, log, trim);
     }

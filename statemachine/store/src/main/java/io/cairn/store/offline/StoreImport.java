@@ -46,7 +46,9 @@ import org.rocksdb.WriteOptions;
  * members until {@link StoreSeeder#initialize}, and is unusable until {@link #finish} returns. Not thread-safe.
  */
 public final class StoreImport implements AutoCloseable {
-    /** Large enough to amortize the cost of a write, yet small relative to any heap. */
+    /**
+     * The size of a write batch. It is large enough to amortize the cost of a write, yet small relative to any heap.
+     */
     private static final long BATCH_BYTES = 1 << 20;
 
     /** The old cluster's Raft log is not imported, so the state counts as the first entry of a new Raft log. */
@@ -81,8 +83,8 @@ public final class StoreImport implements AutoCloseable {
     }
 
     /**
-     * Marks the data as etcd's own. No older build of Cairn has run on it, so the new cluster need not stay compatible
-     * with one.
+     * Sets the latest cluster version. Call this method for data that etcd wrote. No older build of Cairn has run on
+     * such data, so the new cluster need not stay compatible with older builds.
      */
     public void useLatestVersion() {
         metadata = metadata.with(new Versions(ClusterVersion.latest(), null));
@@ -196,7 +198,7 @@ public final class StoreImport implements AutoCloseable {
         }
     }
 
-    /** A key is attached only to the lease of its newest version. */
+    /** Attaches each key to the lease of its newest version, and ignores the leases of older versions. */
     private void attachLeases() {
         if (leases.isEmpty()) {
             return;

@@ -9,17 +9,23 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 
-/** The leader's connections to one follower, and the thread that runs both their responses and the given tasks. */
+/**
+ * The leader's connections to one follower. A single thread handles the responses on these connections and runs the
+ * tasks that are submitted to this executor.
+ */
 public interface FollowerLink extends Executor {
     Future<?> schedule(Duration delay, Runnable task);
 
-    /** Sends a request that normally arrives after the earlier ones. A request that fails may have been executed. */
+    /**
+     * Sends a request. Requests normally arrive in the order in which they were sent. A request that fails may have
+     * been executed.
+     */
     CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request, Duration timeout);
 
-    /** Sends a request without entries, which does not wait behind those of {@link #append}. */
+    /** Sends a request without entries. The request is not queued behind the requests of {@link #append}. */
     CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request, Duration timeout);
 
-    /** Completes when the follower's port has responded, which involves neither Ratis nor the disk. */
+    /** Pings the follower's port. The follower responds without involving Ratis or the disk. */
     CompletableFuture<Void> ping(Duration timeout);
 
     /** Like {@link #heartbeat}, but requests no reply and reports no failure. Call on this link's thread. */
@@ -30,7 +36,7 @@ public interface FollowerLink extends Executor {
     /** Counts a failure in the metrics. */
     void failed();
 
-    /** Fails the requests in flight. Later ones use new connections. */
+    /** Fails the requests in flight. Later requests use new connections. */
     void disconnect(Throwable cause);
 
     /** Fails all requests and drops later tasks. */

@@ -22,11 +22,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Sends vote requests only after the candidate's own vote is durable, and retries voters that are not yet reachable.
- * Ratis 3.3.0 does neither. An election ends when these requests do, after the {@link ElectionTimer#voteTimeout} at the
- * latest. Thread-safe.
+ * Ratis 3.3.0 does neither. An election lasts until these requests complete, which takes at most the {@link
+ * ElectionTimer#voteTimeout}. Thread-safe.
  */
 public final class VoteRequests {
-    /** Peers that start together listen within this time. After it, a voter that refuses connections counts as down. */
+    /**
+     * How long to retry a voter that rejects connections before it counts as down. Peers that start together open their
+     * ports within this time.
+     */
     private static final Duration RETRY_TIMEOUT = Duration.ofMillis(800);
 
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);

@@ -26,7 +26,10 @@ import java.util.Map;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Splits a run's operations into steps per key. Omits multi-key reads, which reveal less. */
+/**
+ * Splits a run's operations into steps per key. Reads of multiple keys are omitted, because they provide less
+ * information.
+ */
 final class RegisterSteps {
     private final Evidence evidence;
     private final ByteString prefix;

@@ -8,8 +8,8 @@ import java.util.List;
 enum SystemUnderTest {
     CAIRN,
     /**
-     * The control for the harness and the checks, which is an etcd version known to violate its guarantees
-     * occasionally. A violation found there is a result, not a failed run.
+     * An etcd version that is known to violate its guarantees occasionally. It serves as a control experiment for the
+     * harness and the checks, so a violation is reported but does not fail the run.
      */
     ETCD;
 
