@@ -7,13 +7,21 @@ import java.util.regex.Pattern;
 
 /** Durations in Go's format, as etcd and etcdctl read and write them: {@code 1m30s}, {@code 250ms}, {@code 1.5s}. */
 public final class GoDuration {
-    /** Go accepts both the micro sign and the Greek letter mu. */
+    /**
+     * Matches one number with its unit, such as {@code 30s}. Go accepts both the micro sign and the Greek letter mu.
+     */
     private static final Pattern PART = Pattern.compile("(\\d++(?:\\.\\d*+)?|\\.\\d++)(ns|[uµμ]s|ms|s|m|h)");
 
-    /** A hundred years: longer than any wait, but short enough that a deadline in nanoseconds does not overflow. */
+    /**
+     * The longest accepted duration, which is a hundred years. It is longer than any wait, but short enough that a
+     * deadline in nanoseconds does not overflow.
+     */
     private static final long MAX_NANOS = Duration.ofDays(36_500).toNanos();
 
-    /** This many digits of hours, added to {@link #MAX_NANOS}, cannot overflow. */
+    /**
+     * The maximum number of digits that are converted without an overflow check. Even a number of hours with this many
+     * digits, added to {@link #MAX_NANOS}, cannot overflow.
+     */
     private static final int SAFE_DIGITS = 6;
 
     private static final long MICRO = 1_000;

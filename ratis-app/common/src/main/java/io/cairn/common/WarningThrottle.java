@@ -7,7 +7,10 @@ import java.util.regex.Pattern;
 
 /** Limits the number and the length of log lines that a remote party can cause. Thread-safe. */
 public final class WarningThrottle {
-    /** Enough to show who causes a problem; too few to push other lines out of a rotated log file. */
+    /**
+     * The maximum number of lines per time window. It is enough to show who causes a problem, and too few to push other
+     * lines out of a rotated log file.
+     */
     public static final int LINES_PER_WINDOW = 10;
 
     static final Duration WINDOW = Duration.ofMinutes(1);

@@ -3,7 +3,7 @@ package io.cairn.consensus;
 import java.util.List;
 
 /**
- * A histogram of how long work waited for the apply thread.
+ * A histogram of how long committed entries waited until they were applied. Each such wait is called an apply gap.
  *
  * @param counts non-cumulative counts for each of {@link #BOUNDS_MICROS}, followed by an overflow bucket
  * @param longestMicros the exact maximum, not a bucket bound

@@ -18,8 +18,8 @@ public interface DiskHeadroom {
     boolean hasFree(long bytes);
 
     /**
-     * Returns whether a member's disk is full and the cluster does not need that member, because a majority has space
-     * and responds without it. Only the leader can return true.
+     * Returns whether a member's disk is full and the cluster does not need that member. The member is not needed if
+     * the other members form a majority that responds and has disk space. Only the leader can return true.
      */
     boolean isSpared(long member);
 }

@@ -53,8 +53,8 @@ public interface FailStop {
         }
 
         /**
-         * Returns whether the difference was caused by the state machine. Such a difference does not indicate a faulty
-         * disk, so the limit of one repair per day does not apply.
+         * Returns whether the state machine caused this peer's data to differ from the majority's. Such a difference
+         * does not indicate a faulty disk, so the limit of one repair per day does not apply.
          */
         public boolean isSuperseded() {
             return superseded;

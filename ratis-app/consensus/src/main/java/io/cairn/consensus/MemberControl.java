@@ -67,7 +67,7 @@ public interface MemberControl {
          *
          * @param name the member's name until its peer has joined; may be empty
          * @param replaces the member that this learner will replace, or 0. Such a learner may exceed the limit on
-         *     learners by one. It is rejected if the replacement would be rejected
+         *     learners by one. Adding the learner is rejected if the later replacement would be rejected
          */
         record Add(long id, String name, List<String> peerUrls, boolean learner, long replaces)
                 implements MemberChange {

@@ -34,7 +34,10 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
      */
     private static final int HEAP_PER_REQUEST = 24;
 
-    /** The heap of an application that embeds Cairn may have to hold three peers and the application itself. */
+    /**
+     * The number of equal parts into which the heap of an embedding application is divided. The heap may have to hold
+     * three peers and the application itself.
+     */
     private static final int PEERS_PER_SHARED_HEAP = 4;
 
     /** The heap that Ratis uses per Raft log entry to remember where the entry is stored. */

@@ -32,7 +32,8 @@ public interface Replica {
     CompletableFuture<Long> confirmLeadership();
 
     /**
-     * Returns the term of the last entry before the given term, or 0 unless the last applied entry has the given term.
+     * Returns the term that precedes the given term in the Raft log. For example, if entries of term 5 directly follow
+     * entries of term 3, the result for 5 is 3. Returns 0 unless the last applied entry has the given term.
      */
     long termBefore(long term);
 

@@ -27,7 +27,7 @@ public interface SnapshotControl {
      * The outcome of {@link #create}.
      *
      * @param tookMicros time until the snapshot was durable
-     * @param gaps apply gaps during that time
+     * @param gaps how long committed entries waited to be applied during that time
      * @param before the Raft log before the snapshot
      * @param after the Raft log after the purge
      * @param heldBy an explanation for operators of why the purge stopped before the snapshot's index; empty if it did

@@ -24,12 +24,12 @@ import org.jspecify.annotations.Nullable;
 public final class CallbackExecutor implements Executor {
     private static final Logger LOG = System.getLogger(CallbackExecutor.class.getName());
 
-    /** A callback that waits for this long is considered blocked. A short call to the cluster takes much less. */
+    /** The time after which a waiting callback is considered blocked. A short call to the cluster takes much less. */
     private static final Duration BLOCKED_AFTER = Duration.ofMillis(50);
 
     /**
-     * A runnable thread gets this many times as long before it is considered blocked. It may only be waiting for a CPU,
-     * but it may also be blocked in I/O.
+     * The factor by which {@link #BLOCKED_AFTER} is extended for a runnable thread. Such a thread may only be waiting
+     * for a CPU, but it may also be blocked in I/O.
      */
     private static final int RUNNABLE_FACTOR = 20;
 

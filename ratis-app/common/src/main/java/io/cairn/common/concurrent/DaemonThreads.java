@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Creates threads that have a name for thread dumps and do not keep the process alive. */
 public final class DaemonThreads {
-    /** Long enough that a steady load never starts a thread, and short enough that an idle peer soon has none. */
+    /**
+     * How long an idle thread of a pool lives. It is long enough that a steady load never starts a thread, and short
+     * enough that an idle peer soon has none.
+     */
     private static final long KEEP_ALIVE_SECONDS = 20;
 
     private DaemonThreads() {}

@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
 public final class PooledScheduler extends TimerScheduler {
     private static final String IDLE_THREAD_NAME = "cairn-worker";
 
-    /** Longer than the time between two polls of an idle peer, which therefore keeps reusing one thread. */
+    /**
+     * How long an idle thread of the pool lives. It is longer than the time between two polls of an idle peer, which
+     * therefore keeps reusing one thread.
+     */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(2);
 
     /** The pause before the next attempt, after the operating system has refused to create a thread. */

@@ -93,7 +93,7 @@ public sealed class TimerScheduler implements Scheduler permits PooledScheduler 
     }
 
     private final class Task extends FutureTask<Void> {
-        /** Null if the task runs only once. */
+        /** The period of the task, or null if the task runs only once. */
         private final @Nullable Duration period;
 
         private volatile Future<?> timeout = CompletableFuture.completedFuture(null);

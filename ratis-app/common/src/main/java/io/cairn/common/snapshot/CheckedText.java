@@ -14,7 +14,7 @@ import java.util.zip.CRC32C;
 public final class CheckedText {
     private static final String SUM = "crc32c ";
 
-    /** Far above the size of any valid file that {@link #read} is used for. */
+    /** The largest file that {@link #read} accepts. It is far above the size of any valid file. */
     private static final int MAX_BYTES = 16 << 10;
 
     private CheckedText() {}

@@ -26,12 +26,12 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
     public static final String FILES = "files";
 
     /**
-     * Enough for 128 GiB in RocksDB's smallest usual files of 2 MiB. Bounds the memory that another peer's manifest can
-     * take on this peer.
+     * The maximum number of files in a manifest. It is enough for 128 GiB in RocksDB's smallest usual files of 2 MiB.
+     * The limit bounds the memory that another peer's manifest can take on this peer.
      */
     static final int MAX_FILES = 65_536;
 
-    /** Enough for {@link #MAX_FILES} lines with the longest name. */
+    /** The maximum size of an encoded manifest. It is enough for {@link #MAX_FILES} lines with the longest name. */
     static final int MAX_BYTES = 8 << 20;
 
     public Manifest {
@@ -102,7 +102,7 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
      * @param crc32c checksum of the whole file
      */
     public record FileSum(String name, long size, int crc32c) {
-        /** RocksDB's file names have at most about 20 characters. */
+        /** The maximum length of a file name. RocksDB's file names have at most about 20 characters. */
         static final int MAX_NAME = 64;
 
         private static final Pattern VALID_NAME = Pattern.compile("[\\w-][\\w.-]*");

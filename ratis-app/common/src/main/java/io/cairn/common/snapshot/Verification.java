@@ -19,7 +19,10 @@ import java.util.zip.CRC32C;
 
 /** Verifies files on disk against a manifest. Thread-safe. */
 public final class Verification {
-    /** Large enough to amortize system calls, small enough to stay in cache. */
+    /**
+     * The size of the read buffer. It is large enough to amortize system calls, and small enough to stay in the CPU
+     * cache.
+     */
     private static final int BUFFER = 256 << 10;
 
     private Verification() {}

@@ -239,8 +239,8 @@ public final class Applier implements CommitListener {
         void reachedTerm(long term);
 
         /**
-         * Called when a snapshot install has skipped entries. The row shows which of this peer's batches the snapshot
-         * covers.
+         * Called when a snapshot install has skipped entries. The {@code row} is this peer's deduplication entry in the
+         * new store, and shows which of this peer's batches the snapshot covers.
          */
         void installed(@Nullable DedupEntry row);
     }

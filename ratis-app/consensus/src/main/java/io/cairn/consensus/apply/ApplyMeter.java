@@ -12,9 +12,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Measures applied bytes, apply time and apply gaps. Written by the apply thread, read by any thread.
  *
- * <p>A gap lasts from when an entry could have been applied until it was. It starts at the end of the previous apply if
- * the entry was committed by then, otherwise when the apply thread picks it up. So gaps exclude idle time and include
- * every stall while work is pending, during or between applies.
+ * <p>An apply gap is the time from when an entry could have been applied until it was applied. If the entry was already
+ * committed when the previous apply ended, the gap starts at that time. Otherwise it starts when the apply thread picks
+ * up the entry. Gaps therefore exclude idle time and include every stall while work is pending, during or between
+ * applies.
  */
 public final class ApplyMeter {
     private static final long NO_WORK = Long.MIN_VALUE;
@@ -25,7 +26,10 @@ public final class ApplyMeter {
      */
     private static final long ENTRY_OVERHEAD_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
 
-    /** A peer that has just started runs code that is not optimized yet, which takes at least twice as long. */
+    /**
+     * The factor by which a replay is assumed to be slower than the measured applies. A peer that has just started runs
+     * code that is not optimized yet, which takes at least twice as long.
+     */
     private static final int COLD_SLOWDOWN = 2;
 
     /** The moving average of the replay time covers about this many entries, so that one pause does not dominate it. */

@@ -96,8 +96,9 @@ public final class ApplyProgress {
     }
 
     /**
-     * Returns the term of the last entry preceding the given term, or 0 unless the latest delivered entry has the given
-     * term. Thread-safe.
+     * Returns the term that precedes the given term in the Raft log. For example, if entries of term 5 directly follow
+     * entries of term 3, the result for 5 is 3. Returns 0 unless the latest delivered entry has the given term.
+     * Thread-safe.
      */
     public long termBefore(long term) {
         return delivered.term() == term ? termBefore : 0;

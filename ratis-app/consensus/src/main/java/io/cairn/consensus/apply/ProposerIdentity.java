@@ -11,8 +11,8 @@ import io.cairn.store.command.Batch;
  */
 public record ProposerIdentity(long id, long incarnation, long nonce) {
     /**
-     * Returns whether a batch with this incarnation and nonce cannot come from this process or from an earlier process
-     * on the same directory.
+     * Returns whether a batch with this incarnation and nonce proves that another process has used this peer's id. That
+     * is the case if the batch has a higher incarnation, or the same incarnation with a different nonce.
      */
     boolean isContradictedBy(long batchIncarnation, long batchNonce) {
         return batchIncarnation > incarnation || (batchIncarnation == incarnation && batchNonce != nonce);

@@ -113,8 +113,8 @@ public final class Bootstrap {
         Map<String, String> members = new LinkedHashMap<>();
         options.cluster().members().forEach((name, address) -> members.put(name, address.hostPort()));
         if (members.size() == 1 && options.address().open()) {
-            // If this peer bootstrapped a cluster that has since grown, the other members will call it within this
-            // time.
+            // This peer may have bootstrapped a cluster that has since grown, and then lost its disk. In that case, the
+            // other members call this peer within one election timeout.
             clock.sleep(options.electionTimeout());
         }
         while (true) {

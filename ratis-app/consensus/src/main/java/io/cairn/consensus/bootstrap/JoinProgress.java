@@ -19,7 +19,8 @@ public final class JoinProgress {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
     /**
-     * How long catch-up may stall. Well above the combined time of a slow disk, an election and a restarted transfer.
+     * How long catch-up may make no progress before the join fails. It is well above the combined time of a slow disk,
+     * an election and a restarted transfer.
      */
     static final Duration PROGRESS_TIMEOUT = Duration.ofMinutes(5);
 

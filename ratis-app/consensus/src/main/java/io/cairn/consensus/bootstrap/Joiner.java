@@ -69,8 +69,8 @@ record Joiner(
         server.acceptRaftCalls();
         listen(self);
         if (claims) {
-            // The claim must be committed before this peer becomes a voter. The claim is a command, and after the
-            // promotion there may be no quorum without this peer.
+            // The command with which this directory claims its invitation must be committed before this peer becomes a
+            // voter. After the promotion, there may be no quorum to commit it without this peer.
             Backoff backoff = new Backoff(RETRY_DELAY_MAX);
             while (!isListed(self.getId())) {
                 clock.sleep(backoff.next());
@@ -135,7 +135,8 @@ record Joiner(
                 } catch (ExecutionException e) {
                     Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
                     failIfPermanent(cause);
-                    // The followers' rejections would hide the leader's, which explains what the step is waiting for.
+                    // A follower's rejection is not reported, because it would hide the leader's rejection, which
+                    // explains what the step is waiting for.
                     if (!isNotLeader(cause)) {
                         failures.add(member.address() + ": " + cause.getMessage());
                     }

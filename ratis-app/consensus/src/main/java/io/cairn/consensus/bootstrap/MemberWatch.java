@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class MemberWatch implements AutoCloseable {
     /**
-     * A member that has lost its disk waits only one election timeout for a call, so several calls must fit into that
-     * time.
+     * The number of polls per election timeout. A member that has lost its disk waits only one election timeout for a
+     * call, so several calls must fit into that time.
      */
     private static final int POLLS_PER_TIMEOUT = 4;
 

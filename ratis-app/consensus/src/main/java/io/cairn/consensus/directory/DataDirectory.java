@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class DataDirectory implements AutoCloseable {
     public static final String LOCK = "lock";
 
-    /** Harmless leftovers of an aborted first startup, or files owned by the file system. */
+    /**
+     * The names that are allowed in a new data directory. They are harmless leftovers of an aborted first startup, or
+     * belong to the file system.
+     */
     private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
 
     /** The files that k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
@@ -33,7 +36,7 @@ public final class DataDirectory implements AutoCloseable {
     /** Marker file: the store may be corrupt. */
     private static final String SUSPECT = "store-suspect";
 
-    /** See {@link DivergenceMarker}. */
+    /** The name of the marker file that {@link DivergenceMarker} reads and writes. */
     private static final String DIVERGENCE_MARKER = "outvoted";
 
     /**
@@ -41,7 +44,7 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static final String DIVERGED = "diverged";
 
-    /** See {@link CopySources}. */
+    /** The name of the file in which {@link CopySources} are stored. */
     private static final String COPY_SOURCES = "provenance";
 
     static final String RAFT = "raft";

@@ -49,8 +49,8 @@ public final class DirectoryReset {
     }
 
     /**
-     * Returns whether a reset has set all state aside. Any remaining files were then already there while a peer used
-     * the directory.
+     * Returns whether the directory contains the files of an earlier reset, and no peer state outside them. Any other
+     * files in it were already there while a peer used the directory.
      */
     static boolean isComplete(Path directory) throws IOException {
         List<String> names = DurableFiles.names(directory);

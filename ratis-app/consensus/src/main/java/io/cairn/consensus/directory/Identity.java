@@ -38,7 +38,10 @@ public record Identity(
         ADOPTED,
         /** Has an id and restored data, and waits to bootstrap a cluster from that data. */
         SEEDED,
-        /** Like ADOPTED, with a snapshot of the restored data that the Raft log starts after. */
+        /**
+         * Has accepted a list of initial members, and has a snapshot of the restored data. The Raft log starts after
+         * that snapshot.
+         */
         RESTORED,
         /** A non-voter until it has caught up; either invited or replacing a lost identity. */
         JOINING,

@@ -6,14 +6,15 @@ import io.cairn.consensus.DiskWatermarks;
 /** Maps free space to a level. */
 record DiskLevelPolicy(DiskWatermarks marks) {
     /**
-     * Leaving a level requires an extra 1/n of its watermark. Without this hysteresis, the level would flap with every
-     * write.
+     * The divisor for the extra free space that is needed to leave a level. For example, a level that begins below 100
+     * MiB ends at 125 MiB. Without this hysteresis, the level would flap with every write.
      */
     private static final int CLEAR_PART = 4;
 
     /**
-     * FULL starts at 1/n of the watermark at which a peer gives up leadership. The remaining space is for work that was
-     * already accepted, such as a flush, a compaction or a vote.
+     * The divisor that gives the watermark of the level FULL. For example, if a peer gives up leadership below 100 MiB
+     * of free space, FULL begins below 50 MiB. The remaining space is for work that was already accepted, such as a
+     * flush, a compaction or a vote.
      */
     private static final int FULL_PART = 2;
 

@@ -28,9 +28,11 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a peer with a nearly full disk from stalling the cluster. Such a peer transfers leadership, and stops accepting
- * entries when space drops further. The cluster depends on such a peer only if no majority has space without it: the
- * peer then participates as long as it can, and the cluster rejects writes that grow the store. The leader decides this
- * from the periodic reports of peers that are low on space. Nothing is sent while no disk is nearly full.
+ * entries when space drops further.
+ *
+ * <p>If the other peers cannot form a majority that has space, the cluster still depends on this peer. The peer then
+ * participates as long as it can, and the cluster rejects writes that grow the store. The leader decides whether a peer
+ * is needed from the periodic reports of peers that are low on space. Nothing is sent while no disk is nearly full.
  */
 public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
@@ -38,14 +40,17 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     private static final Duration REPORT_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * How long a report stays valid; tolerates two lost reports. A new leader waits this long before deciding, so that
-     * all reports have arrived.
+     * How long a peer's report of low disk space stays valid. Two reports in a row may be lost within this time. A new
+     * leader waits this long before deciding, so that all reports have arrived.
      */
     private static final Duration REPORT_TIMEOUT = REPORT_INTERVAL.multipliedBy(3);
 
     private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Clients wait during a leadership transfer, so a failed transfer is not retried immediately. */
+    /**
+     * The minimum time between two attempts to transfer leadership. Clients wait during a transfer, so a failed
+     * transfer is not retried immediately.
+     */
     private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
 
     private final long ownId;
@@ -228,8 +233,8 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     /**
-     * Returns whether a majority has space without the nearly full peers, and a majority accepts entries without the
-     * full ones.
+     * Returns whether the cluster can do without the peers that are low on space. That requires a majority that has
+     * space, not counting nearly full peers, and a majority that accepts entries, not counting full peers.
      */
     private boolean hasHealthyMajority() {
         Configuration configuration = raft.configuration();

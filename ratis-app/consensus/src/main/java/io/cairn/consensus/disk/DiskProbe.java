@@ -21,10 +21,15 @@ import org.slf4j.LoggerFactory;
 public final class DiskProbe implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskProbe.class);
 
-    /** A busy peer syncs its commit index at the same rate, without a measurable cost. */
+    /**
+     * The interval between test writes. A busy peer syncs its commit index at the same rate, without a measurable cost.
+     */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
-    /** The reported latency is the fastest of this many writes, so that a burst of other I/O does not affect it. */
+    /**
+     * The number of recent writes that are compared. The fastest one is reported as the latency, so that a burst of
+     * other I/O does not affect it.
+     */
     private static final int SAMPLES = 3;
 
     /** Writes to the disk, and blocks until the write is durable. */

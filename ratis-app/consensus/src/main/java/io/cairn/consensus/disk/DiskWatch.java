@@ -23,12 +23,15 @@ import org.slf4j.LoggerFactory;
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
 
-    /** A writer at 500 MB/s uses at most 25 MB between two checks; a check is four system calls. */
+    /**
+     * The interval between checks unless there is ample free space. A writer at 500 MB/s uses at most 25 MB in this
+     * time. A check costs four system calls.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     /**
-     * With this much free space, checks are less frequent: a writer at 500 MB/s uses an eighth of it between two
-     * checks.
+     * The free space above which checks are less frequent. A writer at 500 MB/s uses an eighth of this space between
+     * two such checks.
      */
     private static final long AMPLE_BYTES = 4L << 30;
 
@@ -45,7 +48,10 @@ public final class DiskWatch implements AutoCloseable {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(10);
 
-    /** If free space drops by more than this between two checks, it falls faster than the peer itself writes. */
+    /**
+     * The drop in free space between two checks above which the disk counts as filling fast. The peer itself does not
+     * write that fast.
+     */
     private static final long FAST_BYTES = 8L << 20;
 
     private static final int MIB_SHIFT = 20;

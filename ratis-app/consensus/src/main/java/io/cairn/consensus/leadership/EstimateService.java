@@ -34,8 +34,8 @@ final class EstimateService implements PeerService.Call {
     static final int SAMPLE_BYTES_MAX = 64 << 10;
 
     /**
-     * Twice the number of entries that a leader can have in flight. A follower that lacks more is catching up, and
-     * could not take over.
+     * The maximum number of entries that this follower may lack and still be a possible successor. It is twice the
+     * number that a leader can have in flight. A follower that lacks more is catching up, and could not take over.
      */
     static final int MISSING_ENTRIES_MAX = 2 * Pipelining.DEPTH_MAX;
 

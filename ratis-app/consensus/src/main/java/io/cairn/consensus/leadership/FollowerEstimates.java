@@ -17,8 +17,8 @@ import java.util.Set;
  */
 final class FollowerEstimates {
     /**
-     * The pause between two queries is at least this multiple of the time that the follower's samples took, so that the
-     * samples leave a slow link mostly free.
+     * The minimum pause between two queries, as a multiple of the time that the follower's test pings took. The pings
+     * therefore leave a slow link mostly free.
      */
     private static final int REST_FACTOR = 3;
 

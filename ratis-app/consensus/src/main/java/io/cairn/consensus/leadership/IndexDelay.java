@@ -36,8 +36,8 @@ final class IndexDelay {
     }
 
     /**
-     * Reads both indices. Returns whether the tracked entry has completed since the last poll or, if no entry was
-     * tracked, whether any entry has.
+     * Reads both indices, and returns whether there was progress since the last poll. If an entry is being tracked,
+     * progress means that this entry has completed. Otherwise it means that any entry has completed.
      */
     synchronized boolean poll() {
         long now = clock.nanoTime();

@@ -38,8 +38,9 @@ public final class LeaderWatchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatchdog.class);
 
     /**
-     * The time for which a slow leader is tolerated doubles with each transfer by this peer, up to this many times. If
-     * the load that slows the leader moves with leadership, repeated transfers do not help.
+     * The maximum number of times that the tolerance for a slow leader doubles. The tolerated time doubles with each
+     * leadership transfer by this peer. If the load that slows the leader moves with leadership, repeated transfers do
+     * not help.
      */
     private static final int DOUBLINGS_MAX = 6;
 
@@ -50,8 +51,8 @@ public final class LeaderWatchdog implements AutoCloseable {
     private static final int BACKOFF_RESET_ELECTION_TIMEOUTS = 600;
 
     /**
-     * {@link #behindNanos} decreases this many times more slowly while no work completes. A few slow writes in a row
-     * therefore add up, but occasional delays over a quiet day do not.
+     * The factor by which {@link #behindNanos} decreases more slowly while no work completes. A few slow writes in a
+     * row therefore add up, but occasional delays over a quiet day do not.
      */
     private static final int IDLE_RECOVERY_DIVISOR = 20;
 
@@ -197,9 +198,16 @@ public final class LeaderWatchdog implements AutoCloseable {
     }
 
     /**
-     * Returns whether the other voters would form a majority if this leader brought the lagging followers up to date.
-     * This counts only if the leader is not itself waiting for the lagging followers, since a successor would have to
-     * wait as well. It also requires a longer delay, since a change of leader interrupts their snapshot transfers.
+     * Returns whether this leader keeps the other voters from forming a majority without it, by failing to bring
+     * lagging followers up to date. The following conditions must all hold:
+     *
+     * <ul>
+     *   <li>The faster followers and the lagging followers together are a majority.
+     *   <li>The faster followers and this leader are a majority. Otherwise the leader is itself waiting for the lagging
+     *       followers, and a successor would have to wait as well.
+     *   <li>Work has waited for at least {@link LeadershipLimits#silenceMax}. This is longer than the usual delay,
+     *       because a change of leader interrupts the snapshot transfers of the lagging followers.
+     * </ul>
      */
     private boolean isKeepingFromMajority(Configuration members, Map<Long, Long> faster) {
         return !faster.isEmpty()
@@ -227,8 +235,8 @@ public final class LeaderWatchdog implements AutoCloseable {
     }
 
     /**
-     * Returns how long this leader may be behind before it transfers leadership. The backoff does not apply if its work
-     * is stuck.
+     * Returns how long this leader may be behind before it transfers leadership. The time doubles with each recent
+     * transfer, unless work has waited for {@link LeadershipLimits#stall} or longer.
      */
     private long patienceNanos(long waitedNanos) {
         Duration reset = limits.electionTimeout().multipliedBy(BACKOFF_RESET_ELECTION_TIMEOUTS);

@@ -8,8 +8,9 @@ import java.time.Duration;
  */
 record LeadershipLimits(Duration electionTimeout) {
     /**
-     * A leader is slow only if it takes more than this many times as long as the others. Among equal peers, the leader
-     * takes up to twice as long, because an entry may have to wait for the sync of the previous entry.
+     * The factor by which a leader must be slower than the other peers to count as slow. For example, if the others
+     * would need 100 ms, work must wait for the leader for more than 400 ms. Among equal peers, the leader takes up to
+     * twice as long, because an entry may have to wait for the sync of the previous entry.
      */
     private static final int SLOWDOWN_MIN = 4;
 

@@ -46,8 +46,8 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
     private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
 
     /**
-     * A predecessor that responded within this many election timeouts may be alive, in which case the joiner was started with a
-     * mistyped data directory.
+     * The number of election timeouts for which a predecessor must be silent to count as gone. A predecessor that
+     * responded more recently may be alive, in which case the joiner was started with a mistyped data directory.
      */
     private static final int SILENT_ELECTION_TIMEOUTS = 3;
 
@@ -241,7 +241,8 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         long silent = predecessor.id() == raft.leader() ? 0 : raft.silentMillis(predecessor.id());
         boolean unreachable = raft.replication(predecessor.id()) == ReplicationState.UNREACHABLE;
         boolean removes = join.getStep() == JoinRequest.Step.VOTE;
-        // One failed heartbeat makes a member unreachable, which is too little to admit a joiner at another address.
+        // One failed heartbeat makes a member unreachable, which is not enough evidence to admit a joiner at another
+        // address.
         boolean mayCatchUp = silent >= electionTimeout.toMillis()
                 || now.address(predecessor.id()).equals(Optional.of(join.getMe().getPeerUrl()));
         boolean hasEvidence =

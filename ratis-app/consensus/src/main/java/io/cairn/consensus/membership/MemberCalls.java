@@ -47,8 +47,8 @@ public record MemberCalls(
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     /**
-     * Retries stop before the request times out, so that a change that was never submitted is not reported as having an
-     * unknown outcome.
+     * How long a request is retried. Retries stop before the request times out, so that a change that was never
+     * submitted is not reported as having an unknown outcome.
      */
     private static final Duration RETRY_TIMEOUT = Duration.ofSeconds(6);
 

@@ -66,7 +66,7 @@ record MemberChangeExecutor(
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** Peers that are silent for this many election timeouts count as down. */
+    /** The number of election timeouts after which a silent peer counts as down. */
     private static final int ALIVE_ELECTION_TIMEOUTS = 2;
 
     /**

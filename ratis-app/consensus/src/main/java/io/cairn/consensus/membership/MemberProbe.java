@@ -23,7 +23,7 @@ record MemberProbe(MemberChanges raft, PeerCalls calls) {
      */
     static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Only a peer that hangs takes this long. */
+    /** The timeout of the call to the member. Only a peer that hangs takes this long. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(2);
 
     private static final String SILENT = "does not respond";

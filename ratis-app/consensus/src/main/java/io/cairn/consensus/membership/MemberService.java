@@ -36,7 +36,10 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
     /** The maximum number of queued changes. It is small, because membership changes are manual. */
     private static final int WAITING_MAX = 16;
 
-    /** This is short compared with the time that a voter must be down before a spare replaces it. */
+    /**
+     * The interval at which the leader checks whether a spare must take over. It is short compared with the time that a
+     * voter must be down before a spare replaces it.
+     */
     private static final Duration TAKEOVER_POLL_INTERVAL = Duration.ofMillis(500);
 
     private final MemberChangeExecutor leader;

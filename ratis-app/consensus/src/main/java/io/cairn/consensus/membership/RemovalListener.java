@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 public record RemovalListener(Consumer<RemovedException> stop, Scheduler scheduler) implements PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(RemovalListener.class);
 
-    /** Time to send the responses to the leader and to a client that removed this peer. */
+    /**
+     * The delay before this peer stops. It leaves time to send the responses to the leader and to a client that removed
+     * this peer.
+     */
     private static final Duration STOP_DELAY = Duration.ofMillis(500);
 
     @Override

@@ -55,8 +55,8 @@ record SpareTakeover(MemberChangeExecutor members) {
     }
 
     /**
-     * Commits the vacancy and continues the takeover. Spare and maintenance marks can change until the vacancy is
-     * committed, so the spare is chosen again afterwards.
+     * Commits the vacancy, which records that a spare is to replace this voter, and continues the takeover. Spare and
+     * maintenance marks can change until the vacancy is committed, so the spare is chosen again afterwards.
      */
     private void begin(long voter) {
         members.propose(new SetVacancy(voter));

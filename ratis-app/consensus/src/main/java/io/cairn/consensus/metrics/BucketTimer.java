@@ -85,8 +85,8 @@ public final class BucketTimer extends Timer {
         private final LongAdder sumNanos = new LongAdder();
 
         /**
-         * Every entry of the Raft log updates a dozen timers, and Dropwizard's default reservoir took 2% of its CPU
-         * time.
+         * The latest durations, from which the percentiles are computed. Dropwizard's default reservoir is not used.
+         * Every entry of the Raft log updates a dozen timers, and that reservoir took 2% of an entry's CPU time.
          */
         private final Reservoir recent = new SlidingWindowReservoir(RECENT_SAMPLES);
 

@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 public final class SlowRequests {
     private static final Logger LOG = LoggerFactory.getLogger(SlowRequests.class);
 
-    /** Rate limit, so that logging does not add to a general slowdown. */
+    /** The minimum time between two log lines, so that logging does not add to a general slowdown. */
     private static final long LINE_INTERVAL_NANOS = Duration.ofSeconds(1).toNanos();
 
     private final long thresholdNanos;

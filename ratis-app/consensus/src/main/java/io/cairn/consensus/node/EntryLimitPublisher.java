@@ -16,7 +16,7 @@ import java.util.function.Supplier;
  * @param published the limits in the store, by member id
  */
 record EntryLimitPublisher(PublishEntryLimit own, Supplier<Map<Long, Long>> published, Proposals proposals) {
-    /** This is longer than a proposal's own timeout. */
+    /** How long one attempt waits for its proposal. It is longer than the proposal's own timeout. */
     private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(1);

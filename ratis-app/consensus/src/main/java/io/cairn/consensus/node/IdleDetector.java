@@ -15,8 +15,8 @@ import java.util.function.LongSupplier;
  */
 final class IdleDetector {
     /**
-     * This is long enough for the background work that follows a write, such as a flush and the comparison of
-     * checksums.
+     * How long a healthy peer's Raft log must stay unchanged before the peer counts as idle. This is long enough for
+     * the background work that follows a write, such as a flush and the comparison of checksums.
      */
     static final Duration IDLE_AFTER = Duration.ofSeconds(10);
 
@@ -25,7 +25,10 @@ final class IdleDetector {
 
     private static final int POLLS_PER_ELECTION_TIMEOUT = 4;
 
-    /** A larger change counts as a step of the wall clock. Slewing moves a clock far less between two polls. */
+    /**
+     * The largest change of the wall clock, relative to the monotonic clock, that does not count as a step. Slewing
+     * moves a clock far less between two polls.
+     */
     private static final long CLOCK_STEP_MILLIS = 1000;
 
     private final LongSupplier lastIndex;

@@ -156,7 +156,7 @@ record LocalReplica(
 
     /**
      * Returns how far this peer's clock is ahead of the cluster's time. The cluster's time is at least the time of the
-     * applied entries, which stalls until clocks that were set back have caught up.
+     * last applied entry. After clocks were set back, it therefore stalls until they have reached that time again.
      */
     private long clockSkewMillis() {
         OptionalLong agreed = clock.millis();

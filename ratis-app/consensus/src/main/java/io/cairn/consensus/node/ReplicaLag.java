@@ -16,7 +16,10 @@ final class ReplicaLag {
      */
     static final long UNKNOWN = Long.MAX_VALUE;
 
-    /** The cluster's commit index changes with every write, but is too expensive to query that often. */
+    /**
+     * The minimum time between two queries of the cluster's commit index. That index changes with every write, but is
+     * too expensive to query that often.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(50);
 
     private final LongSupplier clusterCommit;

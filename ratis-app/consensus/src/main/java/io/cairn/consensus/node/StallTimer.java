@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * thread may read.
  */
 final class StallTimer {
-    /** This is precise enough, since stalls matter only once they last seconds. */
+    /** The interval between polls. It is precise enough, since stalls matter only once they last seconds. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private record Wait(long done, long sinceNanos) {}

@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
  * joined a cluster, as they would for a leader. Thread-safe.
  */
 final class WriteAdmission implements Admission {
-    /** Once the Raft log has been full for a whole request timeout, new writes are unlikely to succeed by waiting. */
+    /**
+     * How long the Raft log may be full before new writes are rejected instead of queued. After a whole request
+     * timeout, new writes are unlikely to succeed by waiting.
+     */
     static final long WAIT_NANOS = ProposalLimits.REQUEST_TIMEOUT.toNanos();
 
     private final BooleanSupplier hasJoined;

@@ -71,7 +71,8 @@ final class BatchPolicy {
     synchronized long remaining(long roundTripNanos, int commands, long bytes, long nowNanos) {
         int depth = Pipelining.depth(roundTripNanos);
         overlaps = mayOverlap && depth == 1 && roundTripNanos != 0;
-        // The leader does not linger for more than LINGER_BYTES_MAX.
+        // Overlapping batches are limited to LINGER_BYTES_MAX in total, because the leader stops lingering once it has
+        // that many bytes.
         if (overlaps
                 ? hasInFlight(Pipelining.DEPTH_MAX, ProposalLimits.LINGER_BYTES_MAX)
                 : hasInFlight(depth, Pipelining.BYTES_MAX)) {

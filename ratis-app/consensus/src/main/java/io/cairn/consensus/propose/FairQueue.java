@@ -63,7 +63,7 @@ public final class FairQueue<T> {
         }
     }
 
-    /** Returns the item whose turn is next, or null if the queue is empty. */
+    /** Returns the item that {@link #poll} would remove, or null if the queue is empty. */
     public @Nullable T peek() {
         return turns.isEmpty() ? null : turns.first().first().item();
     }
@@ -122,8 +122,8 @@ public final class FairQueue<T> {
     }
 
     /**
-     * Returns whether the client has at least an equal share of the given number of items. The shares allow for one
-     * more client than are currently waiting.
+     * Returns whether the client has at least an equal share of the given number of items. One share is reserved for a
+     * client that is not waiting yet. For example, with 100 items and three waiting clients, a share is 25 items.
      */
     public boolean hasShareOf(ClientId client, int items) {
         Backlog<T> backlog = backlogs.get(client);

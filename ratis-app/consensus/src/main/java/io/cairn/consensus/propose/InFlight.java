@@ -119,8 +119,9 @@ final class InFlight {
     }
 
     /**
-     * Called when the preceding batch is done and will not be sent again. Unless that batch reached the Raft log of the
-     * same leader, the leader would keep waiting for it and never append this batch's copy, so the copy is resent.
+     * Called when the preceding batch is done and will not be sent again. The leader appends this batch's copy only
+     * after the preceding batch. If the preceding batch never reached that leader's Raft log, the leader would wait
+     * forever, so the copy is resent.
      */
     void predecessorDone(InFlight predecessor) {
         Copy before = predecessor.latest();

@@ -42,23 +42,32 @@ public final class ProposalLimits {
     static final Duration LINGER = Duration.ofMillis(8);
 
     /**
-     * Lingering is also limited to this multiple of the latency of the last batch or entry, so that a fast cluster
-     * stays fast.
+     * A second limit on lingering, as a multiple of the latency of the last batch or entry. For example, after a
+     * latency of 1 ms, commands linger for at most 2 ms, so that a fast cluster stays fast.
      */
     static final int LINGER_ROUND_TRIPS = 2;
 
-    /** With fewer clients than this, an extra entry is cheaper than lingering. */
+    /**
+     * The smallest number of clients for which commands linger. With fewer clients, an extra entry is cheaper than
+     * lingering.
+     */
     static final int LINGER_FROM = 4;
 
-    /** With this many commands, the fixed cost of an entry no longer matters. */
+    /**
+     * The largest number of commands to linger for. With this many commands, the fixed cost of an entry no longer
+     * matters.
+     */
     static final int LINGER_COMMANDS_MAX = 256;
 
-    /** With this many bytes of commands, the fixed cost of an entry no longer matters. */
+    /**
+     * The size of the queued commands at which lingering stops. At this size, the fixed cost of an entry no longer
+     * matters.
+     */
     static final int LINGER_BYTES_MAX = 256 << 10;
 
     /**
-     * Lingering pauses once its timeouts outnumber its successes by this much. A garbage collection causes one or two
-     * timeouts.
+     * The number by which the timeouts of lingering must outnumber its successes before lingering pauses. A garbage
+     * collection causes one or two timeouts.
      */
     static final int LINGER_MISSES_MAX = 4;
 
@@ -77,7 +86,10 @@ public final class ProposalLimits {
     /** Maximum encoded command size. It exceeds the largest request that the API accepts (10 MiB). */
     static final int COMMAND_BYTES_MAX = 21 << 19;
 
-    /** A batch of up to this size is forwarded as a quick call: appending it takes less time than a thread switch. */
+    /**
+     * The largest batch that is forwarded as a quick call, which the leader handles on its network thread. Appending
+     * such a batch takes less time than a thread switch.
+     */
     static final int QUICK_BATCH_BYTES_MAX = 32 << 10;
 
     /** Timeout after which a forwarded batch is resent to the leader or its successor. */

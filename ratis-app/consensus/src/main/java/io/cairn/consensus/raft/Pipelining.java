@@ -14,8 +14,8 @@ public final class Pipelining {
     public static final Duration STEP = Duration.ofMillis(2);
 
     /**
-     * The maximum number of batches or entries in flight. A write waits for at most a sixteenth of a round trip, and a
-     * busy cluster still fills its entries.
+     * The maximum number of batches or entries in flight. With this depth, a write waits for at most a sixteenth of a
+     * round trip before it is sent, and a busy cluster still fills its entries.
      */
     public static final int DEPTH_MAX = 16;
 

@@ -21,7 +21,10 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Every Ratis setting that differs from its default, with the reason. */
 final class RaftSettings {
-    /** Purging deletes whole files, so small segments keep the Raft log close to the size that is needed. */
+    /**
+     * The largest size of a Raft log segment. Purging deletes whole files, so small segments keep the Raft log close to
+     * the size that is needed.
+     */
     static final long SEGMENT_BYTES = 8L << 20;
 
     private RaftSettings() {}

@@ -72,8 +72,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private static final CompletableFuture<Message> DONE = CompletableFuture.completedFuture(Message.EMPTY);
 
     /**
-     * Bounds how much of its commit index and its synced index a peer can lose in a power loss. The loss lasts until
-     * the peer reaches a majority.
+     * The interval at which the commit index and the synced index are made durable. After a power loss, the stored
+     * values can be this old until the peer reaches a majority.
      */
     private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
 

@@ -115,8 +115,8 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
     }
 
     /**
-     * Takes a snapshot of the store. The files of a snapshot may hold later entries than its name indicates, so this is
-     * common after an install.
+     * Takes a snapshot of the store. This is often needed after an install, because the files of the installed snapshot
+     * may hold later entries than its name indicates.
      */
     private EntryId snapshotOfStore() throws IOException {
         EntryId lastIncluded = store.lastEntry();

@@ -34,7 +34,10 @@ public final class StartupBarrier {
      */
     private static final Duration UNCALLABLE_LEADER_MAX = Duration.ofSeconds(30);
 
-    /** Timeout in case a response is lost; allows for the leader's confirmation round. */
+    /**
+     * How long to wait for one response, which may have been lost. The timeout allows for the leader's confirmation
+     * round.
+     */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

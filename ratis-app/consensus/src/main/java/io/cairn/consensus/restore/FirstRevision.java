@@ -8,19 +8,23 @@ import java.time.Instant;
  * the clock, which advances faster than any cluster issues revisions.
  */
 final class FirstRevision {
-    /** No cluster derived its first revision from the clock before this date. A late epoch keeps revisions short. */
+    /**
+     * The date from which revisions are counted, in milliseconds since 1970. No cluster derived its first revision from
+     * the clock before this date. A late epoch keeps revisions short.
+     */
     private static final long EPOCH_MILLIS =
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     /**
-     * This rate is higher than any cluster sustains over its lifetime. Until 2057, revisions stay below 10^14, which
-     * Lua's and other JSON encoders print exactly.
+     * The number of revisions per millisecond of the clock. This rate is higher than any cluster sustains over its
+     * lifetime. Until 2057, revisions stay below 10^14, which Lua's and other JSON encoders print exactly.
      */
     private static final long REVISIONS_PER_MILLI = 100;
 
     /**
-     * The increment that etcd recommends for a restore. It exceeds the number of revisions that clients can have seen
-     * since a backup.
+     * The amount that is added to the highest known revision if the clock is too far behind to be used. It is the
+     * increment that etcd recommends for a restore. It exceeds the number of revisions that clients can have seen since
+     * a backup.
      */
     private static final long BUMP_WITHOUT_CLOCK = 1_000_000_000;
 

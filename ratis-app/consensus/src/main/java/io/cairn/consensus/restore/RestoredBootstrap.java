@@ -44,7 +44,10 @@ import org.slf4j.LoggerFactory;
 public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(RestoredBootstrap.class);
 
-    /** A bootstrap only links files and flushes a few rows, so it takes longer than this only on a stalled disk. */
+    /**
+     * How long closing waits for a bootstrap in progress. A bootstrap only links files and flushes a few rows, so it
+     * takes longer than this only on a stalled disk.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(30);
 
     private final DataDirectory directory;

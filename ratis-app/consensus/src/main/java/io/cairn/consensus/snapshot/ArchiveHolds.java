@@ -12,7 +12,10 @@ import java.util.stream.Stream;
  * from this peer has a hold on the entries that it has not archived yet. Thread-safe.
  */
 final class ArchiveHolds implements RaftLogHolds {
-    /** A continuous backup reads twice per second, so after this long it has stopped or moved to another peer. */
+    /**
+     * The time without a read after which a backup's retention hold expires. A continuous backup reads twice per
+     * second, so after this long it has stopped or moved to another peer.
+     */
     static final Duration IDLE_MAX = Duration.ofSeconds(10);
 
     private record Read(long index, long nanos) {}

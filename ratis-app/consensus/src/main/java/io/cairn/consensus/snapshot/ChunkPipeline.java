@@ -16,7 +16,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** Keeps a {@link TransferWindow} of chunk requests in flight, and writes the responses in order. Not thread-safe. */
 final class ChunkPipeline {
-    /** Bounds the requests for small files. It is far below the limit of a connection. */
+    /**
+     * The maximum number of requests in flight. It matters only for small files, and is far below the limit of a
+     * connection.
+     */
     private static final int REQUESTS_MAX = 64;
 
     private record Request(Missing chunk, long sentNanos, CompletableFuture<PeerResponse> response) {}
@@ -28,7 +31,10 @@ final class ChunkPipeline {
     private final TransferWindow window = new TransferWindow();
     private final Deque<Request> inFlight = new ArrayDeque<>();
 
-    /** The checksums and the write all need the chunk in native memory, so it is copied there once. */
+    /**
+     * The direct buffer for the current chunk. The checksums and the write all need the chunk in native memory, so it
+     * is copied there once.
+     */
     private final ByteBuffer buffer;
 
     private int bytesInFlight;
@@ -61,7 +67,8 @@ final class ChunkPipeline {
         bytesInFlight -= chunk.length();
         window.received(length, Duration.ofNanos(clock.nanoTime() - oldest.sentNanos()));
         if (length < chunk.length()) {
-            // The later responses would leave a gap, so they are requested again.
+            // This chunk is shorter than requested, so the later responses do not continue where it ends. Their data is
+            // requested again.
             window.limitChunks(length);
             inFlight.clear();
             bytesInFlight = 0;

@@ -10,10 +10,16 @@ import org.jspecify.annotations.Nullable;
  * attempts, and any thread may call {@link #lastingFailure}.
  */
 final class FetchBackoff {
-    /** A single failure is usually a restart or an election, so the first retry is quick. */
+    /**
+     * The delay after the first failure. A single failure is usually a restart or an election, so the first retry is
+     * quick.
+     */
     private static final Duration DELAY_MIN = Duration.ofMillis(250);
 
-    /** Well below {@link TransferLimits#HOLD_IDLE_MAX}, so that the leader retains its Raft log between attempts. */
+    /**
+     * The longest delay between attempts. It is well below {@link TransferLimits#HOLD_IDLE_MAX}, so that the leader
+     * retains its Raft log between attempts.
+     */
     private static final Duration DELAY_MAX = Duration.ofSeconds(10);
 
     /** The failures are reported to operators once this many attempts in a row have failed. */

@@ -18,12 +18,12 @@ final class Flusher {
     static final Duration BUSY_REPLAY_MAX = Duration.ofSeconds(1);
 
     /**
-     * A peer flushes when it becomes idle, if it has applied this much since it last did so. Without a minimum, a
-     * trickle of writes would leave a set of files for each write.
+     * The replay time at which an idle peer flushes, counted from its last idle flush. Without this minimum, a trickle
+     * of writes would leave a set of files for each write.
      */
     static final Duration IDLE_REPLAY_MAX = Duration.ofMillis(50);
 
-    /** A peer counts as idle if it has applied no entry for a whole interval. */
+    /** The interval between checks. A peer counts as idle if it has applied no entry for a whole interval. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     private final ReplicatedState store;

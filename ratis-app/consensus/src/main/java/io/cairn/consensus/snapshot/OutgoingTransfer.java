@@ -72,8 +72,8 @@ final class OutgoingTransfer {
     }
 
     /**
-     * Returns whether to throttle writes for this peer. Throttling ends after a time limit if the peer cannot even keep
-     * up with the Raft log.
+     * Returns whether to throttle writes for this peer. Throttling ends {@link TransferLimits#CATCH_UP_THROTTLE_MAX}
+     * after the peer has received its snapshot, even if the peer has not caught up by then.
      */
     boolean needsThrottle(long nanos) {
         boolean following = isComplete() && nanos - completeAt > TransferLimits.CATCH_UP_THROTTLE_MAX.toNanos();

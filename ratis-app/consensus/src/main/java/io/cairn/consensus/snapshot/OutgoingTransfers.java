@@ -149,7 +149,8 @@ public final class OutgoingTransfers implements RaftLogHolds {
         for (OutgoingTransfer transfer : List.copyOf(byPeer.values())) {
             long commit = commits.applyAsLong(transfer.peer());
             transfer.committed(now, commit);
-            // A peer that is past its snapshot without having received all of it was sent the Raft log instead.
+            // If the peer has committed entries after the snapshot without having received all of its files, the leader
+            // has sent it the Raft log instead.
             boolean isPast = commit > transfer.transferred().lastIncluded().index();
             boolean caughtUp = (transfer.isComplete() || isPast) && commit >= target;
             if (caughtUp || transfer.isSilent(now, TransferLimits.HOLD_IDLE_MAX)) {

@@ -33,7 +33,10 @@ record SnapshotAdmin(
         implements SnapshotControl {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotAdmin.class);
 
-    /** Roughly the time that it takes to delete a segment. */
+    /**
+     * The interval at which a purge is checked for completion. It is roughly the time that it takes to delete a
+     * segment.
+     */
     private static final Duration DELETION_POLL_INTERVAL = Duration.ofMillis(5);
 
     /** The timeout for replacing a corrupt snapshot, which reads the whole store. */

@@ -83,7 +83,8 @@ public final class SnapshotComponents implements AutoCloseable {
                 raft::term,
                 options.snapshots().transferMaxRate(),
                 state.copySources()::sources,
-                // During a dispute, the operator chooses whose data is copied by choosing the leader.
+                // While the peers disagree about the data, only the leader sends snapshots. The operator thus chooses
+                // whose data is copied by choosing the leader.
                 () -> !raft.leads() && state.store().cluster().alarms().contains(CheckStatus.DISPUTE));
         sender = new SnapshotService(source, outgoing, snapshotter, clock, new PooledScheduler("snapshot-sender"));
         TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());

@@ -20,10 +20,13 @@ public record SnapshotPolicy(
         long everyBytes,
         long everyEntries,
         Duration maxAge) {
-    /** Segments that may be written between two disk checks. */
+    /** The number of segments that may be written between two disk checks. */
     private static final int SEGMENTS_AHEAD = 2;
 
-    /** Fraction of the Raft log limit up to which a due snapshot waits for its turn. */
+    /**
+     * The fraction of the Raft log limit up to which a due snapshot may be delayed, so that other peers take their
+     * snapshots first. See {@link Stagger}.
+     */
     private static final double WAIT_UNTIL = 0.5;
 
     /** Fraction of the Raft log limit up to which snapshotted entries are retained for lagging followers. */
@@ -37,8 +40,9 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Returns whether a due snapshot can wait for its turn. If not, it is taken immediately: writers may fill the other
-     * half of the Raft log while the snapshot is written, and must not be blocked.
+     * Returns whether a due snapshot may be delayed so that other peers take their snapshots first. Once the Raft log
+     * is half full, the snapshot is taken immediately, because writers may fill the other half of the Raft log while
+     * the snapshot is written, and must not be blocked.
      */
     boolean canWait(long raftLogBytes) {
         return raftLogBytes < raftLogMaxBytes * WAIT_UNTIL;

@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * <p>Not thread-safe, except where stated.
  */
 public final class SnapshotSchedule {
-    /** At 100 MB per second, the Raft log grows by about one segment between polls. */
+    /**
+     * The interval at which the schedule is polled. At 100 MB per second, the Raft log grows by about one segment
+     * between polls.
+     */
     public static final Duration POLL_INTERVAL = Duration.ofMillis(100);
 
     /**
@@ -38,10 +41,13 @@ public final class SnapshotSchedule {
 
     /** Keeps the peers of a cluster from taking their snapshots at the same time. Never blocks. */
     public interface Turns {
-        /** Returns whether it is this peer's turn. Called at each poll while a snapshot is due. */
+        /**
+         * Returns whether this peer may take its snapshot now, or must still let other peers go first. Called at each
+         * poll while a snapshot is due.
+         */
         boolean tryAcquire();
 
-        /** Called after each attempt at a snapshot, with or without a turn. */
+        /** Called after each attempt at a snapshot, whether or not {@link #tryAcquire} allowed it. */
         void release();
     }
 
@@ -78,7 +84,8 @@ public final class SnapshotSchedule {
     }
 
     /**
-     * Returns whether the policy calls for a snapshot and it is this peer's turn, or the Raft log is too full to wait.
+     * Returns whether to take a snapshot now. The policy must call for a snapshot. In addition, either {@link Turns}
+     * must allow it, or the Raft log must be too full to wait.
      */
     public boolean isDue(ApplyPoint applied) {
         if (policy.isUrgent(raftLogBytes) && isBehind(applied)) {

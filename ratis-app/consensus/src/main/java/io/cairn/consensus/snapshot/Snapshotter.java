@@ -58,7 +58,7 @@ final class Snapshotter implements SnapshotService.Listener {
     private final Scheduler scheduler;
     private final AtomicInteger abandoned = new AtomicInteger();
 
-    /** A failure can recur ten times per second, and its stack trace is long. */
+    /** Limits how often failures are logged. A failure can recur ten times per second, and its stack trace is long. */
     private final LogInterval failureLogInterval;
 
     /** The result of the final task, or null until shutdown begins. */

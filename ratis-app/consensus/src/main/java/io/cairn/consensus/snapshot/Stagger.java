@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * snapshots at the same time. The followers go first, in the order of their ids, and the leader last. Not thread-safe.
  */
 final class Stagger implements SnapshotSchedule.Turns {
-    /** About the time that a snapshot takes under load. */
+    /** The delay for each voter that goes before this peer. It is about the time that a snapshot takes under load. */
     static final Duration STEP = Duration.ofMillis(300);
 
     private final long ownId;

@@ -77,7 +77,10 @@ final class TransferLimits {
     /** How long writes stay throttled once a peer has its snapshot. The peer must eventually keep up unaided. */
     static final Duration CATCH_UP_THROTTLE_MAX = Duration.ofSeconds(60);
 
-    /** Bounds the delay between chunks. A lower rate limit uses smaller chunks. */
+    /**
+     * The minimum number of chunks per second under a rate limit, which bounds the delay between chunks. For example, a
+     * limit of 400 KiB per second uses chunks of at most 100 KiB.
+     */
     static final long CHUNKS_PER_SECOND_MIN = 4;
 
     private TransferLimits() {}

@@ -4,7 +4,10 @@ import java.time.Duration;
 
 /** Measures a transfer rate. One writer thread, any number of readers. Times are from a monotonic clock. */
 final class TransferRate {
-    /** Long enough for a meaningful rate, short enough to be current. */
+    /**
+     * The length of a window of measurements. It is long enough for a meaningful rate, and short enough for the rate to
+     * be current.
+     */
     private static final long WINDOW_NANOS = Duration.ofSeconds(10).toNanos();
 
     private static final double NANOS_PER_SECOND = 1e9;

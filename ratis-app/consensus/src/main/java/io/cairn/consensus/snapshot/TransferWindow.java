@@ -19,7 +19,10 @@ final class TransferWindow {
      */
     private static final int BYTES_MAX = 8 << 20;
 
-    /** With this many chunks in flight, the sender reads while the link transmits and the receiver writes. */
+    /**
+     * The minimum number of chunks that a window is divided into. With this many chunks in flight, the sender reads
+     * while the link transmits and the receiver writes.
+     */
     private static final int CHUNKS_MIN = 4;
 
     private static final Duration GROW_BELOW = Duration.ofSeconds(1);

@@ -19,14 +19,17 @@ import org.slf4j.LoggerFactory;
 final class WriteThrottle {
     private static final Logger LOG = LoggerFactory.getLogger(WriteThrottle.class);
 
-    /** Safety factor: the remaining time is an estimate, and the receiver must then open the files and catch up. */
+    /**
+     * The safety factor by which the remaining time of a transfer is multiplied. That time is only an estimate, and the
+     * receiver must then open the files and catch up.
+     */
     private static final int TIMES_ESTIMATE = 2;
 
     private static final long AT_LEAST_MILLIS = Duration.ofSeconds(5).toMillis();
 
     /**
-     * Maximum delay between entries, so that writes complete well before clients time out. One entry per second, with
-     * the writes queued meanwhile, gets through however little space is left.
+     * Maximum delay between entries, so that writes complete well before clients time out. However little space is
+     * left, one entry per second is appended, and it contains the writes that have queued up meanwhile.
      */
     private static final long DELAY_MAX_NANOS = Duration.ofSeconds(1).toNanos();
 

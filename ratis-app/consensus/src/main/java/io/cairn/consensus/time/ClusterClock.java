@@ -36,14 +36,17 @@ import org.slf4j.LoggerFactory;
 public final class ClusterClock implements PeerService.Call, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
-    /** Bounds how long a corrected clock goes unnoticed. An idle peer may sample less often. */
+    /**
+     * The interval at which the clocks are sampled. It bounds how long a corrected clock goes unnoticed. An idle peer
+     * may sample less often.
+     */
     static final Duration SAMPLE_INTERVAL = Duration.ofSeconds(2);
 
     /** The timeout of a clock request. A sample is behind by up to the time that its response took. */
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * A sole voter ignores a forward jump of its clock that is longer than this. A shorter jump may mean that the
+     * The longest forward jump of its clock that a sole voter accepts. A jump of up to this length may mean that the
      * machine was suspended.
      */
     static final Duration SOLE_JUMP_MAX = Duration.ofDays(30);

@@ -19,7 +19,10 @@ import java.util.function.LongSupplier;
  * entry is applied. Thread-safe.
  */
 public final class Ticker implements Consensus.Listener, AutoCloseable {
-    /** All entries that are applied within this time share one check, so that few entries wake the scheduler. */
+    /**
+     * The delay between an applied entry and the check for due timers. All entries that are applied within this time
+     * share one check, so that few entries wake the scheduler.
+     */
     static final Duration CHECK_DELAY = Duration.ofMillis(10);
 
     /**

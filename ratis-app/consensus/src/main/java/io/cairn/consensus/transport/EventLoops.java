@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 public final class EventLoops implements AutoCloseable {
     private static final FastThreadLocal<Executor> CURRENT = new FastThreadLocal<>();
 
-    /** One loop per two cores. The other cores are left to the Raft log, the store and the JIT. */
+    /** The event loops, one for every two cores. The other cores are left to the Raft log, the store and the JIT. */
     private final EventLoopGroup group =
             Sockets.loops("client-io", Math.max(1, Runtime.getRuntime().availableProcessors() / 2));
 

@@ -12,7 +12,10 @@ import java.io.OutputStream;
  * have to grow and shrink for each frame.
  */
 final class FrameWriter extends OutputStream {
-    /** Large enough to amortize the system call, and an eighth of a chunk of the buffer pool. */
+    /**
+     * The size of a slice. It is large enough to amortize the system call, and is an eighth of a chunk of the buffer
+     * pool.
+     */
     static final int SLICE_BYTES = 256 << 10;
 
     private final Channel connection;

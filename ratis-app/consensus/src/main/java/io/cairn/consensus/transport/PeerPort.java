@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public final class PeerPort implements AutoCloseable {
     private static final RpcMethod[] METHODS = RpcMethod.values();
 
-    /** Bounds the wait for a handler that hangs. */
+    /** How long closing waits for the connections and for the thread, in case a handler hangs. */
     private static final long CLOSE_SECONDS = 5;
 
     /** Handles the requests of one connection, on the port's thread. */

@@ -25,12 +25,18 @@ import io.netty.util.concurrent.DefaultThreadFactory;
 final class Sockets {
     private static final int PAGE_BYTES = 8 << 10;
 
-    /** Gives the buffer pool chunks of 2 MiB, which is large enough for a snapshot chunk. */
+    /**
+     * Netty's {@code maxOrder} setting. It gives the buffer pool chunks of 2 MiB, which is large enough for a snapshot
+     * chunk.
+     */
     private static final int CHUNK_ORDER = 8;
 
     private static final int CACHED_SMALL_BUFFERS = 32;
 
-    /** Uses a single arena, because Netty's default reserves a chunk for each thread. */
+    /**
+     * The buffer pool of the peer connections. It uses a single arena, because Netty's default reserves a chunk for
+     * each thread.
+     */
     private static final ByteBufAllocator BUFFERS =
             new PooledByteBufAllocator(true, 0, 1, PAGE_BYTES, CHUNK_ORDER, CACHED_SMALL_BUFFERS, 0, false);
 
@@ -38,8 +44,8 @@ final class Sockets {
             new WriteBufferWaterMark(TransportLimits.UNSENT_BYTES_MAX, TransportLimits.UNSENT_BYTES_MAX);
 
     /**
-     * Reads grow up to this size while a large frame arrives. With Netty's 64 KiB, a snapshot would take eight times as
-     * many reads.
+     * The maximum size of one read. Reads grow up to this size while a large frame arrives. With Netty's 64 KiB, a
+     * snapshot would take eight times as many reads.
      */
     private static final int READ_BYTES_MAX = 512 << 10;
 

@@ -13,13 +13,16 @@ public final class TransportLimits {
     /** The maximum requests in flight per connection. Callers batch, so a healthy connection has only a few. */
     static final int IN_FLIGHT_MAX = 1024;
 
-    /** Allows one retransmission. TCP alone would keep retrying at growing intervals. */
+    /**
+     * The timeout for opening a connection. It allows one retransmission. TCP alone would keep retrying at growing
+     * intervals.
+     */
     static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
 
     /** The minimum time between connection attempts. It is short compared to an election. */
     static final Duration RECONNECT_AFTER = Duration.ofMillis(40);
 
-    /** Each side sends at least this often. */
+    /** The longest time for which a side of a connection sends nothing. It then sends a keep-alive. */
     static final Duration KEEP_ALIVE_INTERVAL = Duration.ofSeconds(4);
 
     /** A connection that is silent for this long is closed. TCP would keep it for minutes. */

@@ -24,7 +24,10 @@ public record InitialVersion(
         Supplier<Versions> active, Supplier<CompletableFuture<Responses>> features, Proposals proposals) {
     private static final Logger LOG = LoggerFactory.getLogger(InitialVersion.class);
 
-    /** Every initial member makes the attempt, so a member that times out leaves it to the others. */
+    /**
+     * The timeout of the attempt to raise the version. Every initial member makes the attempt, so a member that times
+     * out leaves it to the others.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     /** Blocks, with a timeout. Does nothing if a member is down or runs an older build. */

@@ -9,7 +9,10 @@ import io.cairn.consensus.raft.Pipelining;
  * <p>Only the replicator's thread changes the window. Other threads read it to avoid waking that thread unnecessarily.
  */
 final class AppendWindow {
-    /** Each entry may be followed by its commit index, and a follower may be further away than the majority. */
+    /**
+     * The maximum number of requests in flight. It exceeds the number of entries in flight for two reasons. Each entry
+     * may be followed by a request with its commit index, and a follower may be further away than the majority.
+     */
     static final int REQUESTS_MAX = 4 * Pipelining.DEPTH_MAX;
 
     private enum State {

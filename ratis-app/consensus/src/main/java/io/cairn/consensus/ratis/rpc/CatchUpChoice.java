@@ -17,8 +17,9 @@ import java.util.function.BooleanSupplier;
  */
 final class CatchUpChoice {
     /**
-     * A snapshot is chosen if the estimated replay takes more than this many times as long as the estimated install. It
-     * is abandoned after this many times the estimated replay time.
+     * The safety factor for the estimates. For example, if an install is estimated at 5 s, a snapshot is chosen only if
+     * the replay is estimated at more than 10 s. If the replay is estimated at 12 s, the snapshot is abandoned after 24
+     * s.
      */
     private static final int MARGIN = 2;
 

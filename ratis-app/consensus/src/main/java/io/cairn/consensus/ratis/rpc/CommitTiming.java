@@ -18,12 +18,15 @@ final class CommitTiming {
     private static final Duration DELAY = Duration.ofMillis(3);
 
     /**
-     * A follower without readers receives the commit index only this often. It then applies several entries in a row,
-     * which costs a fraction of waking up for each entry.
+     * The interval at which a follower without readers receives the commit index. The follower then applies several
+     * entries in a row, which costs a fraction of waking up for each entry.
      */
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
-    /** A peer whose clients watch keys or subscribe to a log requests a read index every two seconds. */
+    /**
+     * How long a follower counts as having readers after its last read. A peer whose clients watch keys or subscribe to
+     * a log requests a read index every two seconds.
+     */
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(5);
 
     private final Clock clock;

@@ -14,7 +14,10 @@ import java.util.Deque;
  * <p>Indexes are in Ratis' numbering. One thread records, and any thread may call {@link #state}.
  */
 final class FollowerLag {
-    /** Twice the longest time that a follower waits for its leader, so that one slow sync or pause does not count. */
+    /**
+     * The permitted lag, in election timeouts. It is twice the longest time that a follower waits for its leader, so
+     * that one slow sync or pause does not count.
+     */
     private static final int ELECTION_TIMEOUTS_MAX = 4;
 
     private record Sample(long nanos, long leaderIndex, long matchIndex) {}

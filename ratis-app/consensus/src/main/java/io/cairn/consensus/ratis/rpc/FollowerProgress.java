@@ -60,7 +60,10 @@ final class FollowerProgress {
      */
     private volatile @Nullable InstallSnapshotRequestProto unfinishedInstall;
 
-    /** Whether the Raft log still has all that the unfinished install would replace. */
+    /**
+     * Whether the unfinished install is optional, because the Raft log still has all the entries that the follower
+     * needs.
+     */
     private boolean installIsOptional;
 
     /** The last entry that could not be read, and how many times in a row. */
@@ -241,8 +244,9 @@ final class FollowerProgress {
 
     /**
      * Records a reply from a follower that recognizes this leader. The two Raft logs match up to any index that both
-     * peers have committed. A follower's commit index beyond this leader's proves nothing, because the follower may
-     * have committed the entries of a later leader. The exception is an early commit that the follower has accepted.
+     * peers have committed. If the follower's commit index is higher than this leader's, the additional entries do not
+     * count as replicated, because the follower may have received them from a later leader. They do count if this
+     * leader sent that commit index in advance (see {@link EarlyCommit}) and the follower accepted the request.
      *
      * @param sentCommit the commit index in the request
      */

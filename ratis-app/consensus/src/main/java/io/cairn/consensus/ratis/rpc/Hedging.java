@@ -26,7 +26,10 @@ record Hedging(ToLongFunction<RaftPeerId> matchIndex) {
      */
     static final Duration DELAY = Duration.ofMillis(5);
 
-    /** From this size on, the fixed cost of a request no longer matters, and a delay would only limit throughput. */
+    /**
+     * The request size from which the next request is not delayed. At this size, the fixed cost of a request no longer
+     * matters, and a delay would only limit throughput.
+     */
     private static final int REQUEST_BYTES_MAX = 32 << 10;
 
     /** Returns whether to delay the request that follows this one, which the follower has just acknowledged. */

@@ -39,8 +39,8 @@ public final class RaftService {
     private static final long WORKER_IDLE_SECONDS = 5;
 
     /**
-     * From this size on, the parsed entries share the request's buffer. The entries of a smaller request are copied,
-     * because they would otherwise keep the request's header alive in the Raft log's cache.
+     * The request size from which the parsed entries share the request's buffer. The entries of a smaller request are
+     * copied, because they would otherwise keep the request's header alive in the Raft log's cache.
      */
     private static final int SHARED_REQUEST_BYTES_MIN = 16 << 10;
 

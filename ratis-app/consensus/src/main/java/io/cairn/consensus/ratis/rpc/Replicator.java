@@ -43,16 +43,25 @@ import org.slf4j.LoggerFactory;
 public final class Replicator extends LogAppenderBase {
     private static final Logger LOG = LoggerFactory.getLogger(Replicator.class);
 
-    /** Allows for a slow link and a slow disk. Heartbeats detect a dead connection much sooner. */
+    /**
+     * The timeout of an append request. It allows for a slow link and a slow disk. Heartbeats detect a dead connection
+     * much sooner.
+     */
     private static final Duration APPEND_TIMEOUT = Duration.ofSeconds(60);
 
     /** The pause after a request that made no progress. It is short compared to an election. */
     private static final Duration RETRY_AFTER = Duration.ofMillis(100);
 
-    /** Ratis does not report the end of the leader's own fsync, which an early commit has to wait for. */
+    /**
+     * The interval at which the leader checks whether its own entries are on disk. Ratis does not report the end of the
+     * leader's own fsync, which an early commit has to wait for.
+     */
     private static final Duration FLUSH_POLL_INTERVAL = Duration.ofNanos(500_000);
 
-    /** The most pings in a row to a follower that seems distant, since a single one may have waited for a core. */
+    /**
+     * The maximum number of pings in a row to a follower that seems distant. A single ping may be slow only because it
+     * had to wait for a CPU.
+     */
     private static final int PINGS_MAX = 4;
 
     /** The round trip to a follower that does not respond. */

@@ -9,7 +9,10 @@ import java.util.OptionalLong;
  * pauses can only increase a measurement. One thread records, and any thread may read.
  */
 final class RoundTrip {
-    /** A measurement counts for one to two periods. Twenty heartbeats include a quick one even on a busy machine. */
+    /**
+     * The length of one period of measurements. A measurement counts during its own period and the next. Twenty
+     * heartbeats include a quick one even on a busy machine.
+     */
     static final Duration PERIOD = Duration.ofSeconds(10);
 
     private static final long NONE = Long.MAX_VALUE;

@@ -20,7 +20,7 @@ final class IndexFile implements AutoCloseable {
     private final Path path;
     private final int offset;
 
-    /** This is not a channel, because an interrupt would close a channel. */
+    /** The open file. It is not accessed through a channel, because an interrupt would close a channel. */
     private final RandomAccessFile file;
 
     private final ByteBuffer buffer = ByteBuffer.allocate(BYTES);

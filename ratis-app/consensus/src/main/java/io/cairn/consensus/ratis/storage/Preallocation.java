@@ -17,7 +17,10 @@ public record Preallocation(RaftLogFiles files, long segmentBytes) {
      */
     public static final long INITIAL_BYTES = 64 << 10;
 
-    /** From this size on, writing an entry twice costs more than allocating its blocks. */
+    /**
+     * The size from which an entry counts as large. At this size, writing an entry twice costs more than allocating its
+     * blocks.
+     */
     static final long LARGE_ENTRY_BYTES = 32 << 10;
 
     /** Extends the open segment. Call on Ratis' log thread, before the first fsync of a segment. */

@@ -141,7 +141,11 @@ public record RaftLogFiles(Path directory) {
         DurableFiles.sync(directory);
     }
 
-    /** Returns the number of leading files that precede a gap and are obsolete because the state covers that gap. */
+    /**
+     * Returns the number of leading files that an interrupted purge has left. These are the files before a gap in the
+     * indexes, provided that the peer's state covers the gap. For example, if the files hold entries 1 to 100 and 201
+     * to 300, and the state covers entry 200, the result is 1.
+     */
     private static int purged(List<Segment> all, long covered) {
         for (int i = all.size() - 1; i > 0; i--) {
             Segment before = all.get(i - 1);

@@ -25,7 +25,10 @@ public final class SegmentReader implements AppliedRaftLog {
     private static final int BUFFER_BYTES = 64 << 10;
     private static final int LENGTH_BYTES_MAX = 5;
 
-    /** Between the listing and the read, a segment may be renamed because it is full, and then purged. */
+    /**
+     * The maximum number of attempts for one read. Between the listing and the read, a segment may be renamed because
+     * it is full, and then purged.
+     */
     private static final int ATTEMPTS = 3;
 
     /** The byte offset of the entry {@code index} in the segment whose first index is {@code segment}. */

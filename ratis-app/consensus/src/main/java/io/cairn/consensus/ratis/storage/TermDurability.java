@@ -23,8 +23,9 @@ public final class TermDurability {
     private static final long POLL_MILLIS = 1;
 
     /**
-     * Ratis raises the term in memory and persists it within one fsync, which can take seconds on a busy disk. The
-     * limit counts polls rather than time, because Ratis cannot write while the host is paused either.
+     * The maximum number of polls, a millisecond apart, that wait for Ratis to write a term. Ratis raises the term in
+     * memory and persists it within one fsync, which can take seconds on a busy disk. The limit counts polls rather
+     * than time, because Ratis cannot write while the host is paused either.
      */
     private static final int POLLS_MAX = 30_000;
 

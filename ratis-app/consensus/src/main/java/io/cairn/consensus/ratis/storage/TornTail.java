@@ -15,7 +15,10 @@ final class TornTail {
     /** The smallest unit that a disk writes. */
     private static final int SECTOR_BYTES = 512;
 
-    /** Every entry is longer than this, and its length, term and index fit into it. */
+    /**
+     * A lower bound for the size of an entry, in bytes. The length, term and index of an entry fit into this many
+     * bytes.
+     */
     private static final int SHORTEST_ENTRY = 24;
 
     private final byte[] file;

@@ -16,7 +16,8 @@ public final class ApplySignal extends AwaitForSignal {
     private static final Logger LOG = LoggerFactory.getLogger(ApplySignal.class);
 
     /**
-     * After this many waits in a row have timed out, which takes 10 s, the peer is idle and the waits become longer.
+     * The number of consecutive timed-out waits after which the peer counts as idle and the waits become longer. These
+     * waits take 10 s in total.
      */
     private static final int IDLE_AFTER_TIMEOUTS = 100;
 

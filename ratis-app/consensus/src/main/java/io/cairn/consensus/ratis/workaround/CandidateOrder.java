@@ -40,7 +40,10 @@ public final class CandidateOrder {
         this.timeoutNanos = electionTimeout.toNanos() / 2;
     }
 
-    /** Records a granted pre-vote. A repeat in the same term means the candidate lost, so it gets no second turn. */
+    /**
+     * Records a granted pre-vote. A second request in the same term means that the candidate lost its first pre-vote,
+     * so this peer does not start waiting for that candidate again.
+     */
     synchronized void rival(RequestVoteRequestProto request) {
         long term = request.getCandidateTerm();
         rivals.values().removeIf(known -> known.request().getCandidateTerm() < term);

@@ -14,7 +14,10 @@ public final class DivisionThreads {
     private static final String LOG_WRITER = "-SegmentedRaftLogWorker";
     private static final String LOG_WRITER_QUEUE = "org.apache.ratis.util.DataBlockingQueue";
 
-    /** This is negligible compared with the time that closing a division takes. */
+    /**
+     * The interval at which the log writer's state is checked. It is negligible compared with the time that closing a
+     * division takes.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private DivisionThreads() {}

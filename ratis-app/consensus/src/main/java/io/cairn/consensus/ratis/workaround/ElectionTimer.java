@@ -18,12 +18,15 @@ public final class ElectionTimer {
     private static final int POLLS_PER_TIMEOUT = 20;
 
     /**
-     * This is still often enough for {@link #poll} to detect a pause of this process, which it assumes after half a
-     * timeout without a poll.
+     * The number of polls per election timeout while there is a leader. This is still often enough for {@link #poll} to
+     * detect a pause of this process, which it assumes after half a timeout without a poll.
      */
     private static final int POLLS_PER_TIMEOUT_WITH_LEADER = 4;
 
-    /** The longest election then lasts 16 election timeouts, in which a voter has to sync three times. */
+    /**
+     * The maximum number of times that the waits double. The longest election then lasts 16 election timeouts, in which
+     * a voter has to sync three times.
+     */
     private static final int DOUBLINGS_MAX = 4;
 
     private static final long NO_TERM = -1;

@@ -20,12 +20,15 @@ import org.jspecify.annotations.Nullable;
  * the host or network fails, there is no such signal and the election timeout still applies. Thread-safe.
  */
 public final class LeaderExitDetector {
-    /** An exiting process closes its sockets one by one, and the listening socket may be last. */
+    /**
+     * How long to wait for the leader's port to start refusing connections. An exiting process closes its sockets one
+     * by one, and the listening socket may be last.
+     */
     private static final Duration CLOSE_TIMEOUT = Duration.ofMillis(250);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** A refused connection is rechecked after the election timeout divided by this value. */
+    /** The divisor of the election timeout that gives the delay before a refused connection is tried again. */
     private static final int RECHECK_DIVISOR = 10;
 
     private final Followed followed;

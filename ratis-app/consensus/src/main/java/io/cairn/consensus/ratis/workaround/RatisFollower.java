@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 public record RatisFollower(
         Supplier<@Nullable Division> divisions, TermDurability durability, InstallRequests installs, ApplySignal apply)
         implements LeaderRequests.Follower {
-    /** Far fewer than the queue of Ratis' log writer holds, so that adding them does not wait for the disk. */
+    /**
+     * The maximum number of entries in a {@linkplain #isRoutine routine} request. The queue of Ratis' log writer holds
+     * far more, so adding these entries does not wait for the disk.
+     */
     private static final int ROUTINE_ENTRIES_MAX = 64;
 
     private Division division() {
