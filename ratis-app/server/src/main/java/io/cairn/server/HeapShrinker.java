@@ -20,7 +20,10 @@ import java.util.List;
 final class HeapShrinker {
     static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
-    /** A peer counts as idle after this many polls without a collection. A light load may count as idle too. */
+    /**
+     * The number of polls without a garbage collection after which a peer counts as idle. A light load may count as
+     * idle too.
+     */
     static final int IDLE_POLLS = 4;
 
     /**
@@ -29,10 +32,16 @@ final class HeapShrinker {
      */
     static final int SHRINKING_POLLS = 2;
 
-    /** Heaps up to this size are not worth shrinking. The size is slightly larger than the heap of a new peer. */
+    /**
+     * The committed heap size up to which the heap is not shrunk. This size is slightly larger than the heap of a new
+     * peer.
+     */
     private static final long COMMITTED_BYTES_MIN = 64L << 20;
 
-    /** The heap must have grown by this factor since it was last shrunk, so that a large live heap is not marked over and over. */
+    /**
+     * The factor by which the heap must have grown since it was last shrunk before it is shrunk again. Without this
+     * minimum, G1 would mark a large live heap over and over.
+     */
     private static final double GROWTH_MIN = 1.25;
 
     /**

@@ -75,7 +75,7 @@ public final class Peer implements AutoCloseable {
     }
 
     /**
-     * Starts a peer that the caller will restart for a repair.
+     * Starts a peer and measures its startup. The caller must restart the peer if it stops for a repair.
      *
      * @param timer measures this startup, possibly including the startup of the JVM
      */

@@ -225,7 +225,7 @@ final class Services {
         return context;
     }
 
-    /** Returns the budgets of the client port. */
+    /** Returns the memory and disk budgets of the client port. */
     PortBudgets budgets() {
         return budgets;
     }

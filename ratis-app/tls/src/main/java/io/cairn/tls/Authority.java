@@ -44,10 +44,16 @@ import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
  * @param own the CA's certificate, for others to trust, and its key, which must stay private
  */
 public record Authority(Authority.Issued own) {
-    /** Handshakes are much faster than with RSA, and every client supports this curve. */
+    /**
+     * The elliptic curve of generated keys. Handshakes are much faster than with RSA, and every client supports this
+     * curve.
+     */
     private static final String CURVE = "secp256r1";
 
-    /** Public CAs are required to use 64 random bits in serial numbers; collisions are negligible either way. */
+    /**
+     * The number of random bits in a serial number. This exceeds the 64 bits that public CAs must use, and makes
+     * collisions negligible.
+     */
     private static final int SERIAL_BITS = 127;
 
     private static final SecureRandom RANDOM = new SecureRandom();

@@ -17,7 +17,7 @@ public record Profile(String subject, List<String> hosts, Set<Use> uses, Instant
     /** The subject for a client without a user name. A subject must not be empty when there are no hosts. */
     private static final String ANONYMOUS = "O=Cairn client";
 
-    /** Certificates are backdated by this much, so that they are valid immediately despite clock skew. */
+    /** The time by which certificates are backdated, so that they are valid immediately despite clock skew. */
     private static final Duration CLOCK_SKEW = Duration.ofMinutes(5);
 
     /** The side of a connection that a certificate may authenticate. */

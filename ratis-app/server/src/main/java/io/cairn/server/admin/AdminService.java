@@ -362,8 +362,8 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     }
 
     /**
-     * Finalizes an upgrade, or only plans it. The permission is checked on a linearizable view, because it is not
-     * checked at apply time and the local state may lack recent changes to users.
+     * Finalizes an upgrade, or only plans it. The caller's permission is not checked when the entry is applied, so this
+     * method checks it. The check uses a linearizable view, because the local state may lack recent changes to users.
      */
     @Override
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> call) {

@@ -20,9 +20,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Tracks the progress of the archive of each continuous backup schedule. A schedule reports to the peer that it reads
- * from, which forwards the report to all members, so every peer can evaluate every schedule. Reports are not
- * replicated, because each would be another entry to archive. Thread-safe; never blocks.
+ * Tracks the progress of the archive of each continuous backup schedule. A schedule reports its progress to the peer
+ * that it reads from. That peer forwards the report to all members, so every peer can evaluate every schedule. Reports
+ * are not replicated, because each report would be another entry to archive. Thread-safe; never blocks.
  */
 public final class ArchiveProgress {
     /**
@@ -117,8 +117,8 @@ public final class ArchiveProgress {
     }
 
     /**
-     * Returns a message that names a schedule that may still need the Raft log up to this index, with advice for the
-     * operator. Returns empty if there is no such schedule.
+     * Checks whether a backup schedule may still need the Raft log up to this index. If so, returns a message that
+     * names the schedule and advises the operator. Otherwise returns empty.
      */
     synchronized Optional<String> neededUpTo(long index, List<BackupStatus> schedules) {
         for (BackupStatus schedule : schedules) {

@@ -32,7 +32,10 @@ import java.util.zip.CRC32C;
  */
 final class BackupSender implements Streaming {
 
-    /** Large enough to keep per-message overhead low, small enough to detect a slow reader. */
+    /**
+     * The maximum number of file bytes per message. It is large enough to keep the overhead per message low, and small
+     * enough to detect a slow reader.
+     */
     private static final int CHUNK_BYTES = 256 << 10;
 
     /**

@@ -8,12 +8,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongUnaryOperator;
 
 /**
- * A number of bytes that clients share. Work that can wait {@linkplain #acquire acquires} its bytes, and waiting
- * clients are served round-robin. Data that has already arrived is {@linkplain #charge charged} unconditionally, and
- * may overdraw the budget to twice its limit before connections are closed. Thread-safe; never blocks.
+ * A limit on the bytes of memory or disk that the clients of a port may use together. Work that can wait
+ * {@linkplain #acquire acquires} its bytes, and waiting clients are served round-robin. Data that has already arrived
+ * is {@linkplain #charge charged} unconditionally, and may overdraw the budget to twice its limit before connections
+ * are closed. Thread-safe; never blocks.
  */
 public final class Budget {
-    /** How long a shortage is remembered: longer than the interval at which connections check for stalled transfers. */
+    /**
+     * How long {@link #isContended} stays true after a request for bytes could not be met. This is longer than the
+     * interval at which connections check for stalled transfers.
+     */
     private static final long SHORTAGE_NANOS = TimeUnit.SECONDS.toNanos(2);
 
     private record Claim(Account owner, long bytes, Runnable granted) {}
@@ -22,8 +26,8 @@ public final class Budget {
     private final LongUnaryOperator limit;
 
     /**
-     * The waiting claims. The queue is bounded, because a connection has only one claim, or one for each pipelined
-     * request.
+     * The claims, which are the calls of {@link #acquire} that still wait for their bytes. The queue is bounded,
+     * because a connection has only one claim, or one claim for each pipelined request.
      */
     private final FairQueue<Claim> claims = new FairQueue<>();
 
@@ -62,7 +66,7 @@ public final class Budget {
         return shortages;
     }
 
-    /** Returns whether {@link #tryAcquire} would succeed. A negative result counts as a shortage. */
+    /** Returns whether {@link #tryAcquire} would succeed. A result of false counts as a shortage. */
     public synchronized boolean hasAvailable(long bytes) {
         if (claims.isEmpty() && used + bytes <= limit()) {
             return true;
@@ -82,8 +86,10 @@ public final class Budget {
     }
 
     /**
-     * Takes the bytes when it is the client's turn. A claim above half the limit is granted once half is available, so
-     * that no claim has to wait until the peer is idle.
+     * Queues a claim for the bytes, and takes them when the round-robin order reaches the client and they are
+     * available. A claim above half the limit is granted once half the limit is available, so that no claim has to wait
+     * until the peer is idle. For example, with a limit of 100 MiB, a claim of 80 MiB is granted once 50 MiB are
+     * available.
      *
      * @param granted runs on any thread, possibly before this method returns; must not block
      */
@@ -98,7 +104,7 @@ public final class Budget {
         claims.removeIf(claim -> claim.owner() == owner);
     }
 
-    /** Takes the bytes whether or not they are available. Returns false if the budget is overdrawn. */
+    /** Takes the bytes whether or not they are available. Returns false if more than twice the limit is then in use. */
     public synchronized boolean charge(long bytes) {
         used += bytes;
         return used <= 2 * limit();

@@ -37,8 +37,8 @@ public final class ConnectionMemory {
     private static final Duration HANDLING_TIMEOUT = Duration.ofSeconds(15);
 
     /**
-     * The number of bytes that counts as progress. Without a minimum, a client could hold its share of a budget by
-     * sending an occasional byte.
+     * The number of bytes that a client must send or read to restart the stall timeout. Without a minimum, a client
+     * could hold its share of a budget by sending an occasional byte.
      */
     private static final int PROGRESS_BYTES = 16 << 10;
 
@@ -50,7 +50,7 @@ public final class ConnectionMemory {
      */
     private static final int CALLS_ALLOWED = 3;
 
-    /** The maximum size of the state of a call that is always allowed. */
+    /** The maximum memory that a call may need and still count as one of the {@link #CALLS_ALLOWED} calls. */
     private static final long ALLOWED_CALL_BYTES = 12 << 10;
 
     private static final Logger LOG = LoggerFactory.getLogger(ConnectionMemory.class);
@@ -158,8 +158,9 @@ public final class ConnectionMemory {
     }
 
     /**
-     * Attributes the connection to the caller of a call that has just begun, unless that caller is unauthenticated. If it returns false,
-     * the connection's user has more than its share of the open connections and calls, and the call must be rejected.
+     * Attributes the connection to the caller of a call that has just begun, unless that caller is unauthenticated.
+     * Returns false if the connection's user has more than its share of the open connections and calls. The call must
+     * then be rejected.
      */
     public boolean admitCallOf(Tenant caller) {
         if (!caller.equals(Tenant.ANONYMOUS) && !caller.equals(tenant) && budgets.isLoginRequired()) {

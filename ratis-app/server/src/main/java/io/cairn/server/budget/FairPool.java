@@ -14,7 +14,10 @@ public final class FairPool {
     private final int waitingMax;
     private final FairQueue<Runnable> queue = new FairQueue<>();
 
-    /** Queues one placeholder for each task in the fair queue, so the fair queue's limit bounds this queue too. */
+    /**
+     * The worker threads. Their own queue holds one placeholder for each task in the fair queue, so the limit of the
+     * fair queue bounds both queues.
+     */
     private final ThreadPoolExecutor threads;
 
     private final Runnable turn = this::runNext;
@@ -22,8 +25,8 @@ public final class FairPool {
     /**
      * Creates a pool.
      *
-     * @param waitingMax the maximum number of queued tasks. A client with less than an equal share of the queue is
-     *     admitted up to twice this limit.
+     * @param waitingMax the maximum number of queued tasks. If a client has less than an equal share of the queue, its
+     *     tasks are accepted until the queue holds twice this number.
      */
     public FairPool(String name, int threads, int waitingMax) {
         this.waitingMax = waitingMax;

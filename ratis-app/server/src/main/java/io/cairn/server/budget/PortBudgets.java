@@ -29,8 +29,8 @@ public final class PortBudgets {
     private static final long TLS_CONNECTION_BYTES = 32 << 10;
 
     /**
-     * The memory that the metrics port has for connections, and the memory that it has for responses. This is enough
-     * for a few hundred connections, or a dozen concurrent scrapes.
+     * The memory limit of the metrics port, which applies separately to its connections and to its responses. This is
+     * enough for a few hundred connections, or a dozen concurrent scrapes.
      */
     private static final long METRICS_PORT_BYTES = 4 << 20;
 
@@ -146,10 +146,18 @@ public final class PortBudgets {
     }
 
     /**
-     * Closes another connection to make room for the requester, and returns false if there is none to close.
-     * Unauthenticated connections are closed first while they exceed their share, and otherwise after the idle
-     * connections. They are closed even if they are busy, because rejecting new connections instead would prevent every
-     * login.
+     * Closes another connection to make room for the requester, and returns false if there is none to close. The first
+     * of these rules that finds a connection applies:
+     *
+     * <ol>
+     *   <li>If the unauthenticated connections exceed their share, close one of them.
+     *   <li>Close the connection that has been idle longest.
+     *   <li>Close the newest connection of another user who exceeds the per-user share.
+     *   <li>If a login is required, close an unauthenticated connection.
+     * </ol>
+     *
+     * <p>An unauthenticated connection is closed even if it is busy, because rejecting new connections instead would
+     * prevent every login.
      */
     boolean evictFor(ConnectionMemory requester) {
         Optional<ConnectionMemory> victim = (exceedsShare(null, connections)

@@ -14,9 +14,10 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The bytes of one response until its client has read them: on the heap while the budget allows, otherwise in a
- * temporary file. One thread writes it and then opens readers, which may be handed to other threads. It is freed when
- * the writer and all readers have closed it. Reads and writes throw {@link SpoolException}.
+ * A buffer that holds one response until its client has read it. The bytes stay on the heap while the budget allows,
+ * and otherwise move to a temporary file. One thread writes the spool and then opens readers, which may be handed to
+ * other threads. The spool is freed when the writer and all readers have closed it. Reads and writes throw
+ * {@link SpoolException}.
  */
 public final class Spool extends OutputStream {
     /**
@@ -25,14 +26,17 @@ public final class Spool extends OutputStream {
      */
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** Disk space is acquired in these steps, which also bounds the number of open files. */
+    /**
+     * The number of bytes of disk budget that a spool acquires at a time. Each file is charged at least this much,
+     * which also bounds the number of open files.
+     */
     private static final long DISK_STEP_BYTES = 1 << 20;
 
     private final Spools spools;
     private final BooleanSupplier awaitSpace;
     private final AtomicInteger references = new AtomicInteger(1);
 
-    /** Full chunks; empty once there is a file. */
+    /** The full chunks on the heap. The list is empty once the spool has moved to a file. */
     private final List<byte[]> chunks = new ArrayList<>();
 
     private byte[] tail = {};

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 /** Provides memory and files to the {@link Spool}s of a port. Thread-safe. */
 public final class Spools {
     /**
-     * Divides the memory budget to give the limit for one response, so that most memory remains for other responses.
+     * The divisor that gives the memory limit of one response. A response may use a quarter of the memory budget, so
+     * that most memory remains for other responses.
      */
     private static final int SHARE_OF_ONE = 4;
 

@@ -36,8 +36,8 @@ final class Addresses {
     }
 
     /**
-     * Splits a list of URLs. Only a default may be an empty list, because an empty value that was given may come from
-     * an unset variable.
+     * Splits a list of URLs. Only a default value may be an empty list. An empty value from the operator does not count
+     * as an empty list, because it may come from an unset variable.
      */
     static List<String> urls(SettingValue given) {
         if (given.isDefault() && given.text().isEmpty()) {

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /** Reads the settings for passwords and tokens. */
 final class AuthSettings {
     private static final Pattern METHOD = Pattern.compile("[RPEH]S(256|384|512)|EdDSA");
-    /** Same as etcd's default. */
+    /** The default lifetime of a JSON Web Token, which is the same as in etcd. */
     private static final String DEFAULT_LIFETIME = "5m";
 
     private AuthSettings() {}

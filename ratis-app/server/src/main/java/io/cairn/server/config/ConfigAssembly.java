@@ -102,8 +102,10 @@ final class ConfigAssembly {
     }
 
     /**
-     * Returns the client addresses, including those of {@code --listen-client-http-urls}. An HTTP client URL also
-     * serves gRPC, so it is rejected if it is open to anyone who could not reach gRPC anyway.
+     * Returns the client addresses, including those of {@code --listen-client-http-urls}. In Cairn, an HTTP client URL
+     * also serves gRPC. Such a URL is therefore rejected if it would expose gRPC to more clients than
+     * {@code --listen-client-urls} does. For example, {@code http://0.0.0.0:2381} is rejected if gRPC listens only on
+     * {@code http://127.0.0.1:2379}.
      */
     private List<HostPort> clientPorts() throws ConfigException {
         List<HostPort> grpc = Addresses.ports(given(Setting.LISTEN_CLIENT_URLS));

@@ -11,7 +11,7 @@ import java.util.Set;
  * only those that are unsafe to ignore are rejected.
  */
 final class EtcdFlags {
-    /** Many flags had this prefix before etcd 3.6. The tables name them without it. */
+    /** The prefix that many flags had before etcd 3.6. The tables in this class list the flags without the prefix. */
     private static final String EXPERIMENTAL = "experimental-";
 
     private static final String NO_DISCOVERY = "remove it, and list the initial members in --initial-cluster";
@@ -27,7 +27,10 @@ final class EtcdFlags {
             "discovery-endpoints", NO_DISCOVERY,
             "discovery-srv", NO_DISCOVERY));
 
-    /** These flags are on by default in etcd, so an operator who sets one of them to false expects an effect. */
+    /**
+     * The ignored flags that cause a warning even if they are set to false. They are on by default in etcd, so an
+     * operator who turns one off expects an effect.
+     */
     private static final Set<String> ALWAYS_ON = Set.of("strict-reconfig-check", "pre-vote");
 
     /** etcd's other names for Cairn's settings. */
@@ -38,7 +41,10 @@ final class EtcdFlags {
     private static final Map<String, Setting> GATES = Map.of(
             "InitialCorruptCheck", Setting.INITIAL_CORRUPT_CHECK, "CompactHashCheck", Setting.COMPACT_HASH_CHECK);
 
-    /** Cairn always skips the check that this flag disables, so the value {@code false} cannot be ignored. */
+    /**
+     * The flag that disables etcd's check of a peer's address against its certificate. Cairn always skips that check,
+     * so it rejects the value {@code false}.
+     */
     private static final String SKIP_SAN = "peer-skip-client-san-verification";
 
     static {

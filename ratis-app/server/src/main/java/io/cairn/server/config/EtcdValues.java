@@ -46,7 +46,11 @@ final class EtcdValues {
         singleMember();
     }
 
-    /** Accepts the spellings of Go's {@code strconv.ParseBool}, which the supervisor script does not support. */
+    /**
+     * Translates the spellings of Go's {@code strconv.ParseBool}, such as {@code 1} and {@code F}, into {@code true}
+     * and {@code false}. The {@code --supervise} flag is excluded, because the supervisor script does not support these
+     * spellings.
+     */
     private void switches() {
         for (Setting setting : Setting.values()) {
             if (setting.isSwitch() && setting != Setting.SUPERVISE) {

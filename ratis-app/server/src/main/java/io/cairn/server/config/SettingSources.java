@@ -23,12 +23,12 @@ final class SettingSources {
     private static final String VARIABLE_PREFIX = "CAIRN_";
     private static final String ETCD_PREFIX = "ETCD_";
 
-    /** Accepts one or two dashes, as etcd does. */
+    /** Matches a flag with an optional value. As in etcd, a flag may begin with one or two dashes. */
     private static final Pattern FLAG = Pattern.compile("--?(?<key>[A-Za-z][^=]*)(=(?<value>.*))?", Pattern.DOTALL);
 
     /**
-     * Variables of the scripts and the CLI, inherited by the peers they start. Container images often set
-     * CAIRN_VERSION.
+     * The CAIRN_ variables that are not settings of a peer. The scripts and the CLI use them, and the peers that they
+     * start inherit them. Container images often set CAIRN_VERSION.
      */
     private static final Set<String> OTHER_VARIABLES = Set.of(
             "CAIRN_HOME",
@@ -48,7 +48,7 @@ final class SettingSources {
             "CAIRN_CERT",
             "CAIRN_KEY");
 
-    /** Kubernetes injects these variables into every pod alongside a service named cairn or etcd. */
+    /** Matches the variables that Kubernetes injects into every pod if there is a service named cairn or etcd. */
     private static final Pattern SERVICE_LINK =
             Pattern.compile("(CAIRN|ETCD)(_[A-Z0-9_]+)?_(SERVICE_(HOST|PORT)(_.*)?|PORT(_\\d+_(TCP|UDP)(_.*)?)?)");
 

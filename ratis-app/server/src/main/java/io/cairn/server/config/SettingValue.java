@@ -7,11 +7,17 @@ import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** A setting with its raw value and origin, which prefix every message about it. */
+/**
+ * A setting with its raw value and its origin, which is the place where the value was set. Every message about the
+ * setting begins with its flag, its value and its origin.
+ */
 record SettingValue(Setting setting, String text, String origin) {
     static final String DEFAULT = "default";
 
-    /** Allows the full length of a host name, since members are often named after their machines. */
+    /**
+     * Matches a valid peer name. The pattern allows the full length of a host name, since members are often named after
+     * their machines.
+     */
     private static final Pattern PEER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
 
     /** Returns whether the setting was left unset. */

@@ -61,7 +61,7 @@ public final class HealthRules {
      */
     private static final int MISSED_MAX = 2;
 
-    /** How far the archive may fall behind: longer than an election and a restart of the backup schedule. */
+    /** How far the archive may fall behind. This is longer than an election and a restart of the backup schedule. */
     private static final Duration ARCHIVE_AGE_MAX = Duration.ofMinutes(1);
 
     /**

@@ -26,7 +26,7 @@ final class CheckSchedule {
      */
     static final Duration COPY_DELAY = Duration.ofMinutes(1);
 
-    /** Keeps the doubling from overflowing. */
+    /** The maximum number of times that {@link #RETRY_DELAY} is doubled, which prevents an overflow. */
     private static final int DOUBLINGS_MAX = 20;
 
     private final CorruptionChecks settings;

@@ -44,7 +44,8 @@ import org.slf4j.LoggerFactory;
  *   <li>If an {@link IndependentMajority} agrees on another checksum, the peer stops for a repair.
  *   <li>If the checksums differ and there is no such majority, the peer raises the CORRUPT alarm.
  *   <li>If the state machine caused the difference, the peer suspends the state machine instead of raising the alarm.
- *       It also does so instead of stopping if it would not restart automatically.
+ *       For such a difference, a suspension also replaces the stop for a repair if the peer would not restart
+ *       automatically.
  * </ul>
  *
  * <p>Its state is confined to the scheduler.
@@ -54,7 +55,10 @@ public final class DivergenceCheck implements AutoCloseable {
 
     static final Duration INTERVAL = Duration.ofMillis(250);
 
-    /** An entry is compared this many rounds after it was applied, so that the other members have applied it too. */
+    /**
+     * The number of comparison rounds between applying an entry and comparing its checksum. The delay gives the other
+     * members time to apply the entry too.
+     */
     static final int DELAY_ROUNDS = 3;
 
     /**
@@ -81,7 +85,10 @@ public final class DivergenceCheck implements AutoCloseable {
     private long confirmedIndex;
     private int disputedRounds;
 
-    /** The index of an entry that lagging voters have applied, set while they are too far behind for a verdict. */
+    /**
+     * An older index to compare while too many voters lag behind for a verdict on the usual index. The lagging voters
+     * have already applied this index. {@link Long#MAX_VALUE} if there is none.
+     */
     private long reachedIndex = Long.MAX_VALUE;
 
     /**
@@ -277,6 +284,8 @@ public final class DivergenceCheck implements AutoCloseable {
         /**
          * Returns the highest unconfirmed index that enough other voters have applied to form a majority. If too few
          * voters have responded with an unconfirmed index, returns the highest index that all of those have applied.
+         * For example, if two other voters are needed, and the responses show the unconfirmed indexes 90, 80 and 70,
+         * the result is 80.
          */
         private long reachedByMajority() {
             return lastIndices.stream()

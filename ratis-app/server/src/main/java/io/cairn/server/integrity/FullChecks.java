@@ -46,8 +46,8 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     private static final Duration INITIAL_WAIT = Duration.ofSeconds(30);
 
     /**
-     * A member that is silent for this long counts as unresponsive. This spans several heartbeats, even with a long
-     * election timeout.
+     * The time without a response after which a member counts as unresponsive. This spans several heartbeats, even with
+     * a long election timeout.
      */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
 
@@ -61,7 +61,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     private final CheckStatusReport statusReport;
     private final Scheduler scheduler;
 
-    /** Confined to {@link #scheduler}. */
+    /** Decides when the next check is due. Accessed only on the {@link #scheduler}. */
     private final CheckSchedule schedule;
 
     /** The index of the last check whose verdict on this peer has been handled without stopping the peer. */

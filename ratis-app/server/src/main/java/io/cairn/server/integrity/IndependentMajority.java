@@ -19,8 +19,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Decides whether the voters that agree with each other are independent enough to prove that a peer has diverged.
- * Thread-safe and non-blocking.
+ * Decides whether the voters that agree with each other are independent enough to prove that a peer has diverged. For
+ * example, if n2 copied its store from n1, the two may share the same corruption. They count as one voter, so their
+ * agreement does not prove that n3 has diverged. Thread-safe and non-blocking.
  */
 public final class IndependentMajority {
     /**

@@ -60,8 +60,9 @@ public final class ResultHashes {
     }
 
     /**
-     * Compares another member's hashes with these, and returns a difference that was not known. The first entry in
-     * which the data differs takes precedence over an earlier one in which only the result does.
+     * Compares another member's hashes with these, and returns a difference that was not known. A difference in the
+     * data takes precedence over an earlier difference in the result alone. For example, if entry 10 differs only in
+     * its result and entry 12 differs in its data, the difference in entry 12 is returned.
      *
      * @param since the entry up to which differences no longer matter
      */

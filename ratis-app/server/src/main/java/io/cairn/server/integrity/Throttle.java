@@ -28,7 +28,7 @@ final class Throttle implements LongConsumer {
      */
     private static final long REST_NANOS_MAX = Duration.ofMillis(20).toNanos();
 
-    /** Bounds the time until the guard runs again. */
+    /** The longest single sleep. A longer pause is split, so that the guard can cancel the work in between. */
     private static final long SLEEP_NANOS_MAX = Duration.ofMillis(50).toNanos();
 
     private static final double NANOS_PER_BYTE = (double) Duration.ofSeconds(1).toNanos() / BYTES_PER_SECOND_MAX;

@@ -11,9 +11,9 @@ import java.util.Set;
 import java.util.function.Predicate;
 
 /**
- * Counts the records that each cursor has not passed yet. For a prefix, this requires a scan. As long as the cursor
- * does not move, each scan continues where the previous one ended, so an idle cursor is cheap however busy other logs
- * are. Thread-safe.
+ * Counts the records after each cursor, which its consumer has yet to process. For a cursor on a prefix of log names,
+ * this requires a scan. As long as the cursor does not move, each scan continues where the previous one ended, so an
+ * idle cursor is cheap however busy other logs are. Thread-safe.
  */
 public final class CursorLags {
     /** The index rows that one call scans for all cursors together, which takes about half a second. */

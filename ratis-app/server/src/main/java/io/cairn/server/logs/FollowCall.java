@@ -68,7 +68,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private final ServerCallStreamObserver<FollowResponse> call;
     private final Caller caller = Caller.ofCall();
 
-    /** Holds at most {@link #STEPS_PER_TURN} requests, and two events for each subscriber. */
+    /**
+     * The work that waits for the next turn. The queue holds at most {@link #STEPS_PER_TURN} requests, and two events
+     * for each subscriber.
+     */
     private final Queue<Runnable> events = new ConcurrentLinkedQueue<>();
 
     private final AtomicBoolean scheduled = new AtomicBoolean();

@@ -22,7 +22,10 @@ public final class Subscriptions implements LogListener {
 
     private final Map<LogSelector, Set<Subscription>> subscribed = new HashMap<>();
 
-    /** How many subscriptions have a prefix of each length, so that a name is looked up once for each length. */
+    /**
+     * The number of prefix subscriptions for each prefix length. When a log changes, only the prefixes of its name that
+     * have one of these lengths are looked up.
+     */
     private final NavigableMap<Integer, Integer> prefixLengths = new TreeMap<>();
 
     private int count;

@@ -32,7 +32,10 @@ import org.jspecify.annotations.Nullable;
  * embedded state machine, it stops.
  */
 final class Activation {
-    /** No member is known to prevent activation, but there is no majority or no leader yet. */
+    /**
+     * The obstacle that applies while there is no majority or no leader yet, and no member is known to prevent
+     * activation.
+     */
     private static final Obstacle PENDING =
             new Obstacle(new UnavailableException(UnavailableException.Reason.NOT_SENT), false);
 

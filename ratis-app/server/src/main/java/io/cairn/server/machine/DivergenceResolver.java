@@ -18,8 +18,9 @@ import java.util.function.Predicate;
 
 /**
  * Resolves a suspension during which the members' data differs. Until an operator has chosen a copy, this class extends
- * the fence to all data that may differ. After the choice, the members with a different copy fetch the chosen one, one
- * member at a time, and the state machine resumes. The methods must not run concurrently.
+ * the fence, which is the set of data that clients may not access, to all data that may differ. After the choice, the
+ * members with a different copy fetch the chosen one, one member at a time, and the state machine resumes. The methods
+ * must not run concurrently.
  */
 final class DivergenceResolver {
     /**

@@ -12,10 +12,16 @@ final class HeapGuard {
     private static final ThreadMXBean THREADS = (ThreadMXBean) ManagementFactory.getThreadMXBean();
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
-    /** The heap is measured each time that a call has allocated this much, so it is three quarters full at worst. */
+    /**
+     * The number of bytes that a call may allocate between two measurements of the heap, called a step. With this size,
+     * the heap is three quarters full at worst.
+     */
     private static final long STEP_BYTES = HEAP_BYTES / 8;
 
-    /** Smaller allocations are left to {@link #check}, which runs several times before they add up to a step. */
+    /**
+     * The size above which a single allocation is checked in advance. Smaller allocations are left to {@link #check},
+     * which runs several times before they add up to a step.
+     */
     private static final long ALLOCATION_BYTES_MIN = 1 << 20;
 
     private static final long UNKNOWN = -1;
@@ -31,8 +37,8 @@ final class HeapGuard {
     /**
      * Measures the heap if the thread has allocated enough since the last measurement.
      *
-     * @throws OutOfMemoryError if more than half of the heap is in use, and most of the last step's allocations are
-     *     live
+     * @throws OutOfMemoryError if live objects fill more than half of the heap, and have grown by more than half a step
+     *     since their lowest measurement
      */
     void check() {
         long allocated = THREADS.getCurrentThreadAllocatedBytes();

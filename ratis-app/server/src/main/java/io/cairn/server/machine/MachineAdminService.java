@@ -109,8 +109,8 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
     }
 
     /**
-     * Runs a change if the caller is an administrator. The permission is checked on a linearizable view, because it is
-     * not checked at apply time and the local state may lack recent changes to users.
+     * Runs a change if the caller is an administrator. The permission is not checked when the entry is applied, so this
+     * method checks it. The check uses a linearizable view, because the local state may lack recent changes to users.
      */
     private <T> CompletableFuture<T> asAdmin(Supplier<CompletableFuture<T>> change) {
         if (context.reads().isStalled()) {

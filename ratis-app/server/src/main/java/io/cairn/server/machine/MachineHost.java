@@ -62,7 +62,7 @@ public final class MachineHost implements AutoCloseable {
      */
     private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
-    /** One thread can load code while the other syncs the journal. */
+    /** The number of threads for blocking tasks. One thread can load code while the other syncs the journal. */
     private static final int BLOCKING_THREADS = 2;
 
     /** The queue size for blocking tasks, which is enough for a few concurrent operators. */
@@ -305,7 +305,7 @@ public final class MachineHost implements AutoCloseable {
     }
 
     /**
-     * Runs a query on this peer. A query that waits for its turn holds no view, so it may read a later state.
+     * Runs a query on this peer. A query that waits in the queue holds no view, so it may read a later state.
      *
      * @param after a future view of the oldest state that the query may read; this method closes the view
      * @param check a callback that runs first, on the state that the query reads; an exception from it fails the result

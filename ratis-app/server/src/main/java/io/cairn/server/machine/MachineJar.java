@@ -47,7 +47,9 @@ record MachineJar(SortedMap<String, byte[]> files) {
     private static final String CLASS_SUFFIX = ".class";
     private static final String SERVICE_FILE = "META-INF/services/" + StateMachine.class.getName();
 
-    /** A fixed time makes a packed jar depend on its files alone. */
+    /**
+     * The timestamp of every entry in a packed jar. It is fixed, so that the same files always produce the same jar.
+     */
     private static final LocalDateTime ENTRY_TIME = LocalDateTime.of(2020, 1, 1, 0, 0);
 
     /** An instance of the state machine, with the name and version that it reports. */

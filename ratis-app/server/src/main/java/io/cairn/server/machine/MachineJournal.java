@@ -21,7 +21,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Records facts about the state machine's calls that must survive when a crash rolls the store back. The files are in
- * the directory {@link DataDirectory#MACHINE}. Thread-safe.
+ * the directory {@link DataDirectory#MACHINE}. A peer has <em>passed</em> an entry once all of the entry's state
+ * machine calls have returned on that peer. Thread-safe.
  *
  * <pre>
  * progress   the last entry that was passed, the later entry that has begun, and how often a process began it
@@ -153,7 +154,8 @@ public final class MachineJournal implements AutoCloseable {
     }
 
     /**
-     * Returns the stall that this peer has committed not to pass unilaterally, or {@link Stall#NONE} if there is none.
+     * Returns the recorded stall, or {@link Stall#NONE} if there is none. After it has recorded a stall, this peer may
+     * pass the stalled entry only in agreement with the other members.
      */
     Stall stall() {
         return stall;

@@ -52,8 +52,8 @@ final class MachineRecovery {
     }
 
     /**
-     * Builds this peer's report. The skipped entries are read last, so that a skipped entry never appears to have been
-     * passed.
+     * Builds this peer's report. The skipped entries are read last, so that a skipped entry never appears to have
+     * finished with a result.
      */
     private MachineReport report() {
         MachineJournal.Stall stall = journal.stall();

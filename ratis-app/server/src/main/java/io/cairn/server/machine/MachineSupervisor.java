@@ -271,8 +271,9 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
     }
 
     /**
-     * Stops this peer to fetch the chosen copy. Only a member with that copy gets past the entry, so a later snapshot
-     * may come from any member.
+     * Stops this peer to fetch the chosen copy. The chosen copy is the member's data from which an operator resumed
+     * after a divergence. Only a member with that copy can apply the entry, so a snapshot that includes the entry may
+     * come from any member.
      */
     @Override
     public void superseded(long index) {

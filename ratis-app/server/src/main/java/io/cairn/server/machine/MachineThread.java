@@ -21,8 +21,8 @@ public final class MachineThread extends Thread {
     static final long STACK_BYTES = 4 << 20;
 
     /**
-     * The heap is checked only this often, because reading the thread's allocation counter takes several times as long
-     * as a small method.
+     * The number of calls of {@link #check} per check of the heap. The heap is not checked on every call, because
+     * reading the thread's allocation counter takes several times as long as a small method.
      */
     private static final int CHECKS_PER_HEAP_CHECK = 16;
 

@@ -24,7 +24,10 @@ import org.slf4j.LoggerFactory;
 final class MachineWorker implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MachineWorker.class);
 
-    /** Time is counted in ticks of this length, so that a pause of the whole process counts as only one tick. */
+    /**
+     * The length of a tick. A call's running time is counted in ticks, so that a pause of the whole process counts as
+     * only one tick.
+     */
     private static final Duration TICK = Duration.ofMillis(100);
 
     /**
@@ -33,7 +36,7 @@ final class MachineWorker implements AutoCloseable {
      */
     private static final long SLOW_TICKS = 10;
 
-    /** An idle thread exits after this long. */
+    /** The time after which an idle thread exits. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
 
     /** The time and stack that a call may use before it counts as stalled. */

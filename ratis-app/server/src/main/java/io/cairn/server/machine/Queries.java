@@ -57,7 +57,10 @@ final class Queries implements AutoCloseable {
      */
     static final int ABANDONED_PER_CLIENT_MAX = 4;
 
-    /** The limit on waiting queries. A client with less than an equal share of them is admitted up to twice this limit. */
+    /**
+     * The limit on waiting queries. If a client has less than an equal share of the waiting queries, its queries are
+     * accepted until twice this number are waiting.
+     */
     private static final int WAITING_MAX = 4096;
 
     private static final Duration SWEEP_INTERVAL = Duration.ofMillis(100);

@@ -9,10 +9,10 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * Prevents a learner from calling the state machine for an entry before another member has passed that entry. If an
- * entry stalls on all voters, they skip it without waiting for learners. A learner that had completed the entry would
- * then have different data, and might have exposed a result that never takes effect. Use this class only on the apply
- * thread.
+ * Prevents a learner from calling the state machine for an entry before another member has passed that entry, which
+ * means that all of the entry's calls have returned there. If an entry stalls on all voters, they skip it without
+ * waiting for learners. A learner that had completed the entry would then have different data, and might have exposed a
+ * result that never takes effect. Use this class only on the apply thread.
  */
 final class VoterProgress {
     /** The known progress of an entry. */

@@ -7,8 +7,9 @@
  *
  * <p>Whether a call finishes in time depends on the peer, so the members must agree to skip it. They cannot agree
  * through the Raft log, because an entry with that decision would wait behind the stalled call. Each peer therefore
- * records the stall on its disk ({@code MachineJournal}), which commits it to not passing the entry unilaterally, and
- * then queries the other members ({@code StallVerdict}).
+ * records the stall on its disk ({@code MachineJournal}), and then queries the other members ({@code StallVerdict}). A
+ * peer has <em>passed</em> an entry once all of the entry's calls have returned on that peer. After it has recorded a
+ * stall, a peer may pass the entry only in agreement with the other members.
  *
  * <p>The entry is skipped automatically only if all voters have stalled. A majority is not enough, because any one
  * voter may have returned the result to a client. Counting instructions would be deterministic, but is not possible

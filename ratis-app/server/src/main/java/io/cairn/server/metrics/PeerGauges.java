@@ -134,7 +134,10 @@ public final class PeerGauges {
                         .ordinal());
     }
 
-    /** A backup that was never made is infinitely old, so that one alert covers both missing and overdue backups. */
+    /**
+     * Adds the gauges of the backups. A backup that was never made is infinitely old, so that one alert covers both
+     * missing and overdue backups.
+     */
     private void addBackups() {
         view(
                 MetricFamily.BACKUP_AGE_SECONDS,

@@ -82,7 +82,10 @@ public final class PrometheusText {
         return family.endsWith("_total") ? "counter" : "gauge";
     }
 
-    /** A failing gauge, such as that of a closing component, must not break the whole page. */
+    /**
+     * Reads a gauge and catches its failure. A failing gauge, such as that of a closing component, must not break the
+     * whole page.
+     */
     private static Object read(String family, Gauge<?> gauge) {
         try {
             Object value = gauge.getValue();

@@ -24,7 +24,7 @@ public final class ConnectivityWarnings implements AutoCloseable {
      */
     private static final Duration CHECK_INTERVAL = Duration.ofSeconds(3);
 
-    /** Repeats a warning every half minute. */
+    /** The number of failed checks between two warnings, which amounts to one warning every 30 seconds. */
     private static final int CHECKS_PER_WARNING = 10;
 
     private final String name;

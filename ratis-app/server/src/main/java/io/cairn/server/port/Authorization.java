@@ -157,7 +157,10 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
         return address == null ? ClientId.LOCAL : new ClientId.Connection(address);
     }
 
-    /** gRPC cancels a call's context when its client cancels or disconnects, and at its deadline. */
+    /**
+     * Returns the requester of the current call, which counts as cancelled once the call's context is. gRPC cancels the
+     * context when its client cancels or disconnects, and at its deadline.
+     */
     private static Requester requester(ClientId client) {
         return new Requester(client, Context.current()::isCancelled);
     }

@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
  * headers, the parsed request, and responses. It works on encoded messages.
  */
 final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
-    /** Headers and fields up to these sizes are part of {@link InboundFrames#CALL_BYTES}. */
+    /**
+     * The size up to which a call's headers are not charged separately, because they are part of
+     * {@link InboundFrames#CALL_BYTES}.
+     */
     private static final int ORDINARY_HEADER_BYTES = 2 << 10;
 
     private static final int ORDINARY_FIELDS = 32;

@@ -99,7 +99,10 @@ final class CallCounts extends ServerStreamTracer.Factory {
 
     private final class Method {
         private final Counter started;
-        /** Not exported for streams and for the reads of logs, whose duration is up to their clients. */
+        /**
+         * The durations of the method's calls. They are not exported for streams and for the reads of logs, because the
+         * client decides how long such a call lasts.
+         */
         private final BucketTimer handling;
 
         private final Counter[] handled = new Counter[Status.Code.values().length];

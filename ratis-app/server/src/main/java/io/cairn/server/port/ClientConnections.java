@@ -11,7 +11,10 @@ import java.util.concurrent.TimeUnit;
 
 /** Tracks client connections, so that a peer can appear paused or dead while its JVM keeps running. Thread-safe. */
 public final class ClientConnections {
-    /** Event loops never block; this timeout covers a stalled machine. */
+    /**
+     * How long to wait for an event loop to apply a change of state. Event loops never block, so this timeout matters
+     * only if the whole machine stalls.
+     */
     private static final long DONE_TIMEOUT_SECONDS = 60;
 
     private final PortBudgets budgets;

@@ -23,18 +23,27 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ClientServer {
     /**
-     * Messages up to this far over the limit are read and rejected with etcd's error; larger ones fail without being
-     * read.
+     * The number of bytes by which a message may exceed the size limit and still be read, so that it can be rejected
+     * with etcd's error. A larger message fails without being read.
      */
     private static final int TOO_LONG_MAX_BYTES = 2 << 20;
 
-    /** Tokens may be long. grpc-java defaults to 8 KiB; grpc-go allows far more. */
+    /**
+     * The maximum size of a call's metadata. It is above grpc-java's default of 8 KiB, because tokens may be long and
+     * grpc-go allows far more.
+     */
     private static final int METADATA_MAX_BYTES = 64 << 10;
 
-    /** etcd's --grpc-keepalive-min-time: clients of Kubernetes and jetcd ping far more often than gRPC's 5 min. */
+    /**
+     * The shortest allowed interval between a client's pings, like etcd's --grpc-keepalive-min-time. Kubernetes and
+     * jetcd clients ping far more often than gRPC's default of 5 minutes allows.
+     */
     private static final long PING_MIN_SECONDS = 5;
 
-    /** etcd's --grpc-keepalive-interval and --grpc-keepalive-timeout, for connections whose client vanished. */
+    /**
+     * The idle time after which the server pings a client to detect a dead connection. This constant and the next
+     * correspond to etcd's --grpc-keepalive-interval and --grpc-keepalive-timeout.
+     */
     private static final long PING_IDLE_HOURS = 2;
 
     private static final long PING_TIMEOUT_SECONDS = 20;

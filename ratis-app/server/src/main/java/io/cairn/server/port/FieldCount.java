@@ -14,10 +14,16 @@ import org.jspecify.annotations.Nullable;
  * objects, so the length of a request does not bound its heap usage.
  */
 final class FieldCount {
-    /** Deeper than any request may be nested; the parser rejects the rest. */
+    /**
+     * The nesting depth up to which fields are counted. No valid request is nested this deeply, and the parser rejects
+     * any request that is.
+     */
     private static final int DEPTH_MAX = 512;
 
-    /** The buffer holds many small fields, while most of a large field is skipped without being copied. */
+    /**
+     * The maximum size of the read buffer. The buffer holds many small fields, while most of a large field is skipped
+     * without being copied.
+     */
     private static final int BUFFER_BYTES_MAX = 2 << 10;
 
     private final CodedInputStream in;

@@ -10,12 +10,15 @@ import java.util.logging.SimpleFormatter;
 import java.util.stream.Stream;
 
 /**
- * gRPC's server logs a stack trace for every malformed message and failed connection. This filter shortens each to one
- * line and limits their rate. It sits on gRPC's own loggers, so it works with any logging backend, and also applies to
- * other gRPC servers in an application that embeds a peer.
+ * Shortens and rate-limits the log messages of gRPC's server, which logs a stack trace for every malformed message and
+ * failed connection. The filter reduces each to one line. It sits on gRPC's own loggers, so it works with any logging
+ * backend. It also applies to other gRPC servers in an application that embeds a peer.
  */
 final class GrpcLoggingFilter implements Filter {
-    /** Held here, because java.util.logging forgets a logger, and its filter, once nothing refers to it. */
+    /**
+     * The gRPC loggers that get the filter. They are held here, because java.util.logging forgets a logger, and its
+     * filter, once nothing refers to it.
+     */
     private static final List<Logger> LOGGERS = Stream.of(
                     "io.grpc.netty.NettyServerHandler",
                     "io.grpc.netty.NettyServerStream",

@@ -6,7 +6,7 @@ import io.cairn.server.rpc.PeerInfo;
  * Closes streams that require a leader once this peer has had none for a while, so that their clients try another peer.
  */
 final class LeaderLoss {
-    /** Consecutive checks that must find no leader. */
+    /** The number of consecutive checks that must find no leader before the streams are closed. */
     private static final int CHECKS = 3;
 
     private final PeerInfo peer;

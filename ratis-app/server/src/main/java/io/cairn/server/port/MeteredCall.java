@@ -26,8 +26,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStream> {
     /**
-     * Replaces "too many requests" on a write stream. That error would imply that the running write was not applied,
-     * although its outcome is still unknown.
+     * The status that replaces "too many requests" on a write stream. That error would imply that the running write was
+     * not applied, although its outcome is still unknown.
      */
     private static final Status TOO_MANY_WRITES =
             Status.UNAVAILABLE.withDescription("cairn: too many writes are waiting on this stream");

@@ -36,18 +36,24 @@ import org.jspecify.annotations.Nullable;
  * <p>The handler's methods run on the event loop; the others are thread-safe.
  */
 final class OutboundFrames extends ChannelOutboundHandlerAdapter {
-    /** Up to this size, a message costs less to copy directly than to spool. */
+    /**
+     * The size of the largest message that is passed to gRPC directly. Up to this size, copying a message costs less
+     * than spooling it.
+     */
     private static final int DIRECT_BYTES_MAX = 64 << 10;
 
     /** The heap size of the commands, promises and queue entries of a queued frame. */
     private static final int FRAME_OVERHEAD_BYTES = 256;
 
-    /** A placeholder is a zero byte, with which no protobuf message begins, followed by a sequence number. */
+    /**
+     * The size of a placeholder. A placeholder is a zero byte, with which no protobuf message begins, followed by a
+     * sequence number.
+     */
     private static final int PLACEHOLDER_BYTES = 1 + Long.BYTES;
 
     /**
-     * While memory is short, a stream sends only if its connection has fewer unwritten messages than this. The limit
-     * leaves room for more than one or two list responses.
+     * The number of unwritten messages at which a connection's streams pause while memory is short. The limit leaves
+     * room for more than one or two list responses.
      */
     private static final int SCARCE_MESSAGES = 4;
 
@@ -195,8 +201,9 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Lets other connections write once this one has used up its turn. Netty writes for as long as a socket takes data,
-     * which for a fast reader is megabytes. A scheduled task runs only after the event loop has read its sockets again.
+     * Lets other connections write once this connection has sent {@link #TURN_BYTES}. Netty writes for as long as a
+     * socket takes data, which for a fast reader is megabytes. A scheduled task runs only after the event loop has read
+     * its sockets again.
      */
     private void endTurnAfter(int bytes) {
         boolean hadTurn = bytesThisTurn < TURN_BYTES;

@@ -24,7 +24,10 @@ final class RequestAdmission {
      */
     static final int WINDOW_BYTES = 256 << 10;
 
-    /** The window while requests wait. Messages that fit in it never wait: the charge of their call covers them. */
+    /**
+     * The flow-control window of a stream while requests are waiting. A message that fits in this window never waits,
+     * because the fixed charge for its call already covers it.
+     */
     static final int SMALL_BYTES = 1 << 10;
 
     /** How many bytes a connection may have in flight, and so may still send after its stream windows were reduced. */
@@ -39,7 +42,9 @@ final class RequestAdmission {
     private final Http2ConnectionHandler http2;
     private final Account requests;
 
-    /** Bounded by the connection's streams. */
+    /**
+     * The streams whose next message waits for the request budget. The connection's number of streams bounds this set.
+     */
     private final Set<InboundStream> waiting = new LinkedHashSet<>();
 
     private @Nullable ChannelHandlerContext ctx;

@@ -25,7 +25,10 @@ final class RoleInterceptor implements ServerInterceptor {
     private static final Metadata.Key<String> HAS_LEADER =
             Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** Read as bytes, because conversion to a string would lose non-ASCII data. */
+    /**
+     * The header with the client's API version. It is read as bytes, because conversion to a string would lose
+     * non-ASCII data.
+     */
     private static final Metadata.Key<byte[]> CLIENT_API_VERSION =
             InternalMetadata.keyOf("client-api-version", new AsSent());
 
@@ -86,7 +89,8 @@ final class RoleInterceptor implements ServerInterceptor {
     }
 
     /**
-     * Staleness bounds apply only to unary key reads. Other calls are rejected rather than served without the bound.
+     * Starts a call that has a staleness bound. Staleness bounds apply only to unary key reads. Other calls are
+     * rejected rather than served without the bound.
      */
     private static <Q, R> ServerCall.Listener<Q> bounded(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {

@@ -24,7 +24,10 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     private final boolean stream;
     private final long since = System.nanoTime();
 
-    /** The client may cancel while the handler responds. */
+    /**
+     * Whether the end of the call has been recorded. It is atomic, because the client may cancel while the handler
+     * responds.
+     */
     private final AtomicBoolean ended = new AtomicBoolean();
 
     private volatile List<RequestedKeys> keys = List.of();

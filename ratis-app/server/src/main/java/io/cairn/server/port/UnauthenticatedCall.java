@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  * deadline, and no part of the request budget.
  */
 final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q> {
-    /** The same time that a new connection is given to send its first bytes. */
+    /**
+     * The deadline of an unauthenticated call. It equals the time that a new connection is given to send its first
+     * bytes.
+     */
     static final Duration DEADLINE = Duration.ofSeconds(10);
 
     private static final Status NO_REQUEST = Status.DEADLINE_EXCEEDED.withDescription(

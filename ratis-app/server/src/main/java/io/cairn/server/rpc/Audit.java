@@ -16,7 +16,10 @@ import org.slf4j.LoggerFactory;
 public record Audit(@Nullable Principal user, String from) {
     private static final Logger LOG = LoggerFactory.getLogger(Audit.class);
 
-    /** Clients choose user and role names, and must not be able to inject log lines with them. */
+    /**
+     * Matches the control characters that are replaced in log lines. Clients choose user and role names, and must not
+     * be able to inject log lines with them.
+     */
     private static final Pattern CONTROL = Pattern.compile("\\p{Cntrl}");
 
     private static final int NAME_MAX = 200;

@@ -19,12 +19,12 @@ import org.slf4j.LoggerFactory;
 
 /** Sends each backup on a dedicated thread. A stalled client blocks only its own stream, until a timeout. */
 public final class BackupStreams {
-    /** A client that reads nothing for this long is dropped, because its snapshot holds disk space. */
+    /** The time after which a client that reads nothing is dropped, because its snapshot holds disk space. */
     public static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
     /**
-     * Lets the sender read ahead of the network. With gRPC's default of 32 KiB, reading and sending would alternate for
-     * every chunk instead of overlapping.
+     * The number of unsent bytes at which the sender pauses. It lets the sender read ahead of the network. With gRPC's
+     * default of 32 KiB, reading and sending would alternate for every chunk instead of overlapping.
      */
     private static final int UNSENT_BYTES_MAX = 1 << 20;
 

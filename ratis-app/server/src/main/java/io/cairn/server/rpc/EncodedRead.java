@@ -9,8 +9,8 @@ import io.grpc.stub.StreamObserver;
 import java.util.Objects;
 
 /**
- * A read of unknown size, which is retried in the next lane whenever it outgrows its current lane. Owns its view, so
- * that every attempt reads the same state.
+ * A read of unknown size, which is retried in the next larger {@link Workers.Lane} whenever it exceeds the size limit
+ * of its current lane. Owns its view, so that every attempt reads the same state.
  */
 final class EncodedRead {
     private final Replies replies;

@@ -138,7 +138,10 @@ public enum EtcdError {
     private static final Metadata.Key<byte[]> DETAIL_TRAILER =
             Metadata.Key.of("cairn-detail-bin", Metadata.BINARY_BYTE_MARSHALLER);
 
-    /** A detail quotes names that users chose, and gRPC's clients accept only 8 KiB of trailers. */
+    /**
+     * The length at which a detail is truncated. A detail quotes names that users chose, and gRPC's clients accept only
+     * 8 KiB of trailers.
+     */
     private static final int DETAIL_CHARS_MAX = 1000;
 
     @SuppressWarnings("ImmutableEnumChecker") // A Status without a cause is immutable.

@@ -11,15 +11,19 @@ import java.util.function.BooleanSupplier;
 
 /**
  * One attempt at a read of unknown size, in one {@link Workers.Lane}. A read that outgrows its lane is abandoned and
- * repeated in the next, so that small reads never wait behind large ones. Not thread-safe.
+ * repeated in the next, so that small reads never wait behind large ones. For example, a read of 2 MiB is abandoned at
+ * the 512 KiB limit of the small lane, and then completes in the large lane. Not thread-safe.
  */
 public final class ReadAttempt {
-    /** Reading a row costs about as much as copying this many bytes. */
+    /**
+     * The bytes that are counted for each row in addition to its size. Reading a row costs about as much as copying
+     * this many bytes.
+     */
     private static final int ROW_BYTES = 64;
 
     private static final long DISK_POLL_NANOS = TimeUnit.MILLISECONDS.toNanos(50);
 
-    /** Long enough for stalled readers to be disconnected. */
+    /** How long a read waits for disk space. This is long enough for stalled readers to be disconnected. */
     private static final long DISK_TIMEOUT_NANOS = 2 * ConnectionMemory.STALL_TIMEOUT.toNanos();
 
     /** Signals that the read must be repeated in the next lane. */

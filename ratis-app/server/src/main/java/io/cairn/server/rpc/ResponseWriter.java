@@ -13,7 +13,7 @@ import java.io.UncheckedIOException;
  * from the spool are propagated. Not thread-safe.
  */
 public final class ResponseWriter implements AutoCloseable {
-    /** Larger values bypass the buffer. */
+    /** The size of the encoding buffer. Larger values bypass the buffer. */
     private static final int BUFFER_BYTES = 2 << 10;
 
     private interface Write {
@@ -43,8 +43,8 @@ public final class ResponseWriter implements AutoCloseable {
     }
 
     /**
-     * Adds a message that was encoded by another writer, nested in one enclosing message for each field number after
-     * the first.
+     * Adds a message that another writer has encoded, as a field that may be nested. For example, with the field
+     * numbers 3 and 1, this message gets a field 3, whose own field 1 is the added message.
      *
      * @param fields the path to the value, outermost first
      */

@@ -58,8 +58,8 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
 
     /**
      * Like {@link #view(boolean)}, for a read at a specific revision. A client may have learned the revision from a
-     * peer that is ahead of this peer, so the view lacks the revision only if it was not committed when the call began.
-     * Fails with UNAVAILABLE if this peer cannot ensure that.
+     * peer that is ahead of this peer. The view therefore includes the revision if it was committed when the call
+     * began. Fails with UNAVAILABLE if this peer cannot ensure that.
      *
      * @param revision the highest revision that the read requests; 0 or less for none
      */

@@ -72,7 +72,7 @@ public final class Workers implements AutoCloseable {
 
     private final Map<Lane, FairPool> lanes = new EnumMap<>(Lane.class);
 
-    /** The reply queue is scheduled on this executor at most once at a time. */
+    /** The thread that runs the reply queue. At most one task waits for this thread at a time. */
     private final ExecutorService replier = DaemonThreads.pool("cairn-reply", 1, new ArrayBlockingQueue<>(2));
 
     private final ReplyQueue replies = new ReplyQueue(replier);

@@ -15,13 +15,16 @@ import java.util.function.LongSupplier;
 
 /** Deletes the rows that compactions made unreachable, in small batches, and counts new keys. */
 final class CompactedRowCollector implements PhysicalCompaction, AutoCloseable {
-    /** As in etcd: delete this many rows, then pause to let other disk I/O through. */
+    /**
+     * The number of rows that are deleted in one batch. As in etcd, the collector pauses after each batch to let other
+     * disk I/O through.
+     */
     private static final int BATCH_ROWS = 1000;
 
     private static final Duration BATCH_PAUSE = Duration.ofMillis(5);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
-    /** Far longer than one batch takes. */
+    /** How long {@link #close} waits for the running batch. This is far longer than one batch takes. */
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(5);
 
     private final Store store;

@@ -6,7 +6,7 @@ import java.util.Deque;
 
 /** Decides when to compact, and to which revision. Single-threaded. */
 sealed interface CompactionRule {
-    /** Nothing to compact. */
+    /** The result of {@link #due} if no compaction is due. */
     long NOTHING = 0;
 
     /** Returns the polling interval. */
@@ -27,7 +27,8 @@ sealed interface CompactionRule {
 
     /**
      * Retains one period of history. Once per period, or per hour if that is shorter, compacts to the revision of one
-     * period ago. Samples the revision ten times per such interval.
+     * period ago. Samples the revision ten times between two compactions. For example, with a period of 24 hours, the
+     * rule samples every 6 minutes, and compacts every hour to the revision of 24 hours ago.
      */
     final class PeriodicRule implements CompactionRule {
         private static final Duration INTERVAL_MAX = Duration.ofHours(1);

@@ -28,12 +28,12 @@ import org.slf4j.LoggerFactory;
 final class Defragmenter implements Defragmentation, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Defragmenter.class);
 
-    /** Each request rewrites everything, so queueing more would be pointless. */
+    /** The maximum number of queued requests. Each request rewrites everything, so queueing more would be pointless. */
     private static final int WAITING_MAX = 4;
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A no-op: every store rejects it, whatever its state. */
+    /** A command that serves as a no-op, because every store rejects it regardless of its state. */
     static final Compact NO_CHANGE = new Compact(Long.MIN_VALUE);
 
     private static final Duration NEWER_VIEW_TIMEOUT = Duration.ofSeconds(10);

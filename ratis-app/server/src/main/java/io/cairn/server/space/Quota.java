@@ -312,7 +312,10 @@ final class Quota implements Proposals, AutoCloseable {
      * @param bytes the size at which growth is rejected
      */
     record QuotaRule(long bytes) {
-        /** Usage must fall 10% below the quota, or the alarm would flap with every put. */
+        /**
+         * The fraction of the quota below which the alarm is cleared. Without this margin, the alarm would flap with
+         * every put.
+         */
         private static final double CLEAR_BELOW = 0.9;
 
         /**

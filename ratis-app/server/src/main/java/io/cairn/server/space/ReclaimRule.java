@@ -6,10 +6,13 @@ package io.cairn.server.space;
  * copies. Not thread-safe.
  */
 final class ReclaimRule {
-    /** Fewer dead bytes than this are not worth a rewrite. */
+    /**
+     * The number of bytes that a rewrite must free in addition to the bytes that it copies. For example, tables with
+     * 100 MiB of live data are rewritten once they have more than 116 MiB of dead rows.
+     */
     private static final long DEAD_BYTES_MIN = 16L << 20;
 
-    /** On a disk that is low on space, the usual minimum gain is divided by this number. */
+    /** The divisor for the number of bytes that a rewrite must free, which applies while the disk is low on space. */
     private static final int LOW_DISK_PART = 8;
 
     /** The size of a full record file. */
@@ -19,8 +22,8 @@ final class ReclaimRule {
     private long peak;
 
     /**
-     * The minimum amount by which the size of the record files has exceeded the size of the live records since the
-     * files were last collected. May be negative.
+     * The lowest excess since unused record files were last deleted. The excess is the size of the record files minus
+     * the size of the live records, and may be negative.
      */
     private long leastExcess;
 

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 /** Keeps the store small: the quota, automatic compaction, garbage collection and defragmentation. */
 public final class SpaceMaintenance implements AutoCloseable {
     /**
-     * A member that is silent for this long counts as down. This is longer than a restart takes, even with a
+     * The time without a response after which a member counts as down. This is longer than a restart takes, even with a
      * supervisor's restart delay.
      */
     private static final Duration DOWN_AFTER = Duration.ofMinutes(1);

@@ -21,10 +21,16 @@ public final class Traces implements AutoCloseable {
     /** Maximum queued spans. Further ones are dropped, so that requests never wait for the collector. */
     private static final int WAITING_MAX = 4096;
 
-    /** Short enough for a trace to show up right after its request. */
+    /**
+     * The interval at which spans are sent to the collector. It is short enough for a trace to show up right after its
+     * request.
+     */
     private static final Duration SEND_INTERVAL = Duration.ofSeconds(1);
 
-    /** Flushing the last spans is not worth a slow shutdown. */
+    /**
+     * How long a shutdown waits for the last spans to be sent. It is short, because those spans are not worth a slow
+     * shutdown.
+     */
     private static final long CLOSE_SECONDS = 2;
 
     private final SdkTracerProvider provider;

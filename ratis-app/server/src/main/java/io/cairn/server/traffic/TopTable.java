@@ -47,7 +47,8 @@ final class TopTable implements Recording<TopResponse> {
 
     /**
      * Returns the key's prefix up to the requested depth. A leading slash does not end a segment, and a key with no
-     * other slash is its own prefix.
+     * other slash is its own prefix. For example, the prefix of {@code /registry/pods/a} is {@code /registry/} at depth
+     * 1, and {@code /registry/pods/} at depth 2.
      */
     private ByteString prefix(ByteString key) {
         int end = key.size();

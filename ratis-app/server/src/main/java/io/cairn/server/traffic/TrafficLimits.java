@@ -15,15 +15,18 @@ public final class TrafficLimits {
     static final int RECORDINGS_MAX = 8;
 
     /**
-     * A recording that is not polled for this long is dropped. This is long enough for a reader that waits for another
-     * peer between polls.
+     * The time without a poll after which a recording is dropped. This is long enough for a reader that waits for
+     * another peer between polls.
      */
     static final Duration ABANDONED_AFTER = Duration.ofSeconds(30);
 
     /** Maximum table rows or logged requests per poll, which keeps a response below gRPC's default 4 MiB. */
     static final int ROWS_MAX = 4096;
 
-    /** Keys can be megabytes long; this prefix is enough to tell them apart. */
+    /**
+     * The length at which a recorded name is truncated. Keys can be megabytes long, and a prefix of this length is
+     * enough to tell them apart.
+     */
     static final int NAME_BYTES_MAX = 256;
 
     private TrafficLimits() {}

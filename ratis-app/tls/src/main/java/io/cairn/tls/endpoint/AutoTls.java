@@ -25,10 +25,10 @@ public final class AutoTls {
     private static final String OWNER_ONLY = "rw-------";
     private static final String WORLD_READABLE = "rw-r--r--";
 
-    /** Same as etcd's default. */
+    /** The validity period of a generated certificate, which equals etcd's default. */
     private static final Duration VALIDITY = Duration.ofDays(365);
 
-    /** A certificate that expires sooner than this is regenerated at startup. */
+    /** The remaining validity below which a certificate is regenerated at startup. */
     private static final Duration RENEW_BEFORE = Duration.ofDays(90);
 
     private static final Logger LOG = LoggerFactory.getLogger(AutoTls.class);

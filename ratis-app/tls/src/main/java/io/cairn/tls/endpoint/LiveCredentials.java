@@ -20,15 +20,22 @@ import org.slf4j.LoggerFactory;
  * certificate trusted. Thread-safe.
  */
 public final class LiveCredentials implements AutoCloseable {
-    /** Polling reads only a few kilobytes, and certificates are renewed hours before expiry, not seconds. */
+    /**
+     * The interval at which the files are polled. Polling reads only a few kilobytes, and certificates are renewed
+     * hours before expiry, not seconds.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(3);
 
-    /** Tools renew certificates earlier than this before expiry, so after that point an operator should investigate. */
+    /**
+     * The remaining validity at which a certificate is overdue for renewal. Tools renew certificates earlier, so an
+     * operator should investigate.
+     */
     private static final Duration DUE_BEFORE_EXPIRY = Duration.ofDays(14);
 
     /**
-     * Tools renew a short-lived certificate when a half or a third of its lifetime is left, so renewal has failed if
-     * only a quarter is left.
+     * The divisor of a short-lived certificate's lifetime that gives the remaining validity at which it is overdue.
+     * Tools renew such a certificate when a half or a third of its lifetime is left, so renewal has failed if only a
+     * quarter is left. For example, a certificate for 24 hours is overdue 6 hours before it expires.
      */
     private static final int DUE_FRACTION = 4;
 

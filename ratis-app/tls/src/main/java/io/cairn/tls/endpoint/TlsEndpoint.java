@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
 
 /** TLS for the connections of one port, and for those that a peer opens to other peers. Thread-safe. */
 public final class TlsEndpoint {
-    /** The same handshake timeout as in etcd. */
+    /** The timeout of a TLS handshake, which is the same as in etcd. */
     private static final long HANDSHAKE_SECONDS = 10;
 
     /**
@@ -70,7 +70,10 @@ public final class TlsEndpoint {
     private final Context server = new Context(this::serverSide);
     private final Context client = new Context(this::clientSide);
 
-    /** TLS sessions resume only within one context, so a new context revalidates all clients. */
+    /**
+     * A TLS context and the credentials that it was built from. TLS sessions resume only within one context, so a new
+     * context revalidates all clients.
+     */
     private record Cached(Credentials of, SslContext context) {}
 
     /** The other side of an open connection. */

@@ -9,7 +9,7 @@ import java.util.List;
  * @param cipherSuites TLS 1.2 suites by IANA name, as in Java and Go; empty for all secure ones
  */
 public record TlsProtocols(List<String> versions, List<String> cipherSuites) {
-    /** The default. */
+    /** The default, which allows TLS 1.2 and 1.3 with all secure cipher suites. */
     public static final TlsProtocols ALL = new TlsProtocols(List.of("TLSv1.3", "TLSv1.2"), List.of());
 
     public TlsProtocols {

@@ -14,7 +14,7 @@ import java.util.List;
 public final class AuthRoles {
     private static final String ROOT = "root";
 
-    /** The root role allows everything, regardless of its grants. */
+    /** The permission that is reported for the root role, which allows everything regardless of its grants. */
     private static final Permission EVERYTHING = Permission.newBuilder()
             .setPermType(Permission.Type.READWRITE)
             .setRangeEnd(ByteString.copyFrom(new byte[] {0}))

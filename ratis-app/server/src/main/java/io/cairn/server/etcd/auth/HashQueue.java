@@ -12,9 +12,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A fair queue of the passwords that are waiting to be hashed. A client that logs in is not authenticated yet and can
- * open any number of connections, so fairness between clients is not enough. The queue serves the least recently served
- * group first, on three levels: between logins and new passwords, then between addresses, then between the connections
- * and the user names of one address.
+ * open any number of connections, so fairness between clients is not enough. The queue therefore chooses the next
+ * password in three steps, and in each step prefers the group that was served least recently. It first chooses between
+ * logins and new passwords, then between client addresses, and then between the connections and user names of the
+ * chosen address. For example, if one address has 1,000 waiting logins and another has 10, the queue alternates between
+ * the two addresses.
  *
  * <p>The owner bounds the queue with {@link #pollLongest}. Not thread-safe. Polling takes linear time, which is
  * negligible compared with one hash.
@@ -44,8 +46,8 @@ final class HashQueue<T> {
     }
 
     /**
-     * An item is delayed if either its connection or its user name was served recently, because an attacker can vary
-     * one of the two.
+     * The order in which items are served. An item is delayed if either its connection or its user name was served
+     * recently, because an attacker can vary one of the two.
      */
     private static final Comparator<Entry<?>> BY_TURN = Comparator.<Entry<?>>comparingLong(e -> e.kind().lastTurn)
             .thenComparingLong(e -> e.address().lastTurn)

@@ -37,11 +37,15 @@ final class JwtTokens implements Tokens {
     private static final Status VERIFY_ONLY =
             Status.UNKNOWN.withDescription("auth: token signing attempted with verify-only key");
 
-    /** Bounds parsing for unauthenticated clients. A token signed with a 4096-bit RSA key has about 800 characters. */
+    /**
+     * The maximum length of a token, which bounds the parsing work that an unauthenticated client can cause. A token
+     * signed with a 4096-bit RSA key has about 800 characters.
+     */
     static final int TOKEN_MAX_CHARS = 4096;
 
     /**
-     * Checking a signature takes far longer than a request, so the result is cached. A full cache takes about 10 MB.
+     * The maximum number of cached verification results. They are cached because checking a signature takes far longer
+     * than serving a request. A full cache takes about 10 MB.
      */
     private static final int VERIFIED_MAX = 10_000;
 

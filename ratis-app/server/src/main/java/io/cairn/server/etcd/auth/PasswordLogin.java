@@ -37,8 +37,9 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
     /**
      * Checks the password and issues a token, or fails with the client-facing error. The check sees every earlier
      * password change, made through any peer. As an exception, a peer that has no leader or whose state machine has
-     * stalled uses its local state, so that operators can diagnose an outage. A token for a former password is accepted
-     * only against a state in which that password was current, and never to change keys, users or members.
+     * stalled uses its local state, so that operators can diagnose an outage. Such a peer may issue a token for a
+     * password that has since been changed. That token works only against a state in which the old password is still
+     * current, and it can never change keys, users or members.
      */
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         Function<View, Credentials> query = view -> credentials(view, user);

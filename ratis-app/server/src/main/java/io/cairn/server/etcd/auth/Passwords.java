@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * {@link HashQueue} until it is served or its requester cancels. Thread-safe; never blocks.
  */
 public final class Passwords implements AutoCloseable {
-    /** bcrypt ignores bytes beyond this length. */
+    /** The maximum length of a password in bytes. bcrypt ignores bytes beyond this length. */
     private static final int MAX_BYTES = 72;
 
     /**
@@ -33,17 +33,21 @@ public final class Passwords implements AutoCloseable {
     static final int WAITING_MAX = 4096;
 
     /**
-     * Hashing uses at most half the cores, because guessing passwords or adding users must not slow down other clients.
+     * The number of hashing threads. Hashing uses at most half the cores, because guessing passwords or adding users
+     * must not slow down other clients.
      */
     private static final int THREADS = Math.max(1, Runtime.getRuntime().availableProcessors() / 2);
 
     private final int cost;
     private final PasswordHash decoy;
 
-    /** Guarded by itself. */
+    /** The passwords that are waiting to be hashed. Synchronize on this queue to access it. */
     private final HashQueue<Job<?>> queue = new HashQueue<>();
 
-    /** A task drains the queue, so one waiting task for each thread is enough. */
+    /**
+     * The hashing threads. Each of their tasks drains the whole password queue, so one waiting task for each thread is
+     * enough.
+     */
     private final ThreadPoolExecutor threads = new ThreadPoolExecutor(
             THREADS,
             THREADS,

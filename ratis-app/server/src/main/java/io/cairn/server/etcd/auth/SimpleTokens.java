@@ -21,9 +21,9 @@ import javax.crypto.spec.SecretKeySpec;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The default token: a timestamp, the user, and a signature over both and the password hash. Any peer can therefore
- * verify another peer's token, and a password change invalidates it. A token expires a fixed time after its last use on
- * this peer. Thread-safe.
+ * The default kind of token, which consists of a timestamp, the user name and a signature. The signature covers the
+ * timestamp, the user name and the password hash. Any peer can therefore verify another peer's token, and a password
+ * change invalidates it. A token expires a fixed time after its last use on this peer. Thread-safe.
  */
 public final class SimpleTokens implements Tokens {
     private static final String ALGORITHM = "HmacSHA256";

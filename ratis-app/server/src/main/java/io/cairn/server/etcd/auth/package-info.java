@@ -11,8 +11,8 @@
  * <h2>Hazards and their guards</h2>
  *
  * <ul>
- *   <li>The tools for an outage need a majority to log in. Guarded by {@code PasswordLogin} and {@code Login}. Tested
- *       by {@code AuthorizationIT}, {@code LoginIT} and {@code OutageAdviceIT}.
+ *   <li>An operator cannot diagnose an outage, because logging in requires a majority. Guarded by {@code PasswordLogin}
+ *       and {@code Login}. Tested by {@code AuthorizationIT}, {@code LoginIT} and {@code OutageAdviceIT}.
  * </ul>
  */
 @NullMarked

@@ -21,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class ExternalSort implements AutoCloseable {
     /**
-     * The heap size of one run. It exceeds the size limit of the lane for small reads, so that small sorts need no
-     * spool.
+     * The heap size of one run. It exceeds the size limit of a small read ({@code Workers.Lane.SMALL}), so that sorting
+     * a small read needs no spool.
      */
     static final long RUN_BYTES = 1 << 20;
 

@@ -45,8 +45,8 @@ public final class KvService extends KVGrpc.KVImplBase {
     private static final long PHYSICAL_WAIT_MINUTES = 10;
 
     /**
-     * A read up to this many revisions back is likely served from memory. A read of an older revision may take several
-     * disk reads.
+     * The number of latest revisions that count as recent. A read at a recent revision is likely served from memory. A
+     * read of an older revision may take several disk reads.
      */
     private static final long RECENT_REVISIONS = 1000;
 

@@ -20,7 +20,10 @@ import java.util.List;
  * nested transaction takes two. Without any limit, a hostile request would overflow the stack.
  */
 public final class NestedTxnParser implements MethodDescriptor.PrototypeMarshaller<TxnRequest> {
-    /** Two levels per transaction, plus headroom for the contents of the innermost. */
+    /**
+     * The maximum nesting depth of protobuf messages. It allows two levels per transaction, plus headroom for the
+     * contents of the innermost transaction.
+     */
     private static final int MESSAGE_DEPTH = 2 * TxnValidation.MAX_DEPTH + 44;
 
     /** Protobuf's message when the limit is exceeded; there is no dedicated exception type. */

@@ -27,10 +27,13 @@ import org.jspecify.annotations.Nullable;
  * not block compaction. If compaction overtakes the stream, the stream fails.
  */
 final class RangeStream {
-    /** The first chunk is small, so that it arrives quickly; the key limit then doubles with each chunk. */
+    /**
+     * The key limit of the first chunk. It is small, so that the first chunk arrives quickly. The limit doubles with
+     * each further chunk.
+     */
     private static final int FIRST_KEYS = 10;
 
-    /** A chunk ends with the key that brings it to this size. */
+    /** The target size of a chunk in bytes. A chunk ends with the key that brings it to this size. */
     private static final long CHUNK_BYTES = 3 << 19;
 
     private static final int MAX_KEYS = 1 << 16;

@@ -17,14 +17,20 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The keys that one branch of a transaction changes, and etcd's rule for them: no key is put twice, and no key is put
- * that the same branch deletes. A nested transaction counts with both its branches; the same put may occur in both,
- * since only one branch is taken. Nested deletes are checked against the nested transactions after them, and the puts
- * of the branch itself, but not the nested transactions before them. This matches etcd.
+ * that the same branch deletes. For example, a branch that puts {@code a} and also deletes the range from {@code a} to
+ * {@code c} is invalid.
+ *
+ * <p>The keys of both branches of a nested transaction count toward the enclosing branch. Those two branches may put
+ * the same key, because only one of them runs.
+ *
+ * <p>A delete in a nested transaction conflicts with the puts of the enclosing branch, and with the puts of later
+ * nested transactions. As in etcd, it does not conflict with the puts of earlier nested transactions.
  */
 final class TxnKeys {
     /**
-     * Bounds the work for unauthenticated clients: a nested put is checked once per enclosing transaction. etcd has no
-     * limit; 10,000 puts at maximum depth stay below this limit.
+     * The maximum number of key checks per request, which bounds the work that an unauthenticated client can cause. A
+     * nested put is checked once for each enclosing transaction. etcd has no such limit, but even 10,000 puts at the
+     * maximum depth stay below it.
      */
     private static final int CHECKS_MAX = 2_000_000;
 

@@ -23,7 +23,8 @@ final class TxnValidation {
      * Returns the error for an invalid transaction, or null if it is valid.
      *
      * @param maxOps etcd's max-txn-ops, which limits the length of each list and the sum of the lengths along each path
-     *     of nested transactions
+     *     of nested transactions. For example, with a limit of 128, a transaction whose longest list has 100 items
+     *     leaves 28 for each list of a transaction nested in it
      */
     static @Nullable EtcdError check(TxnRequest request, int maxOps) {
         EtcdError error = checkOps(request, maxOps, 1);

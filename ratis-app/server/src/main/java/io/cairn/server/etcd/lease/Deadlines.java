@@ -37,7 +37,10 @@ final class Deadlines {
             return attempts > 0;
         }
 
-        /** Returns whether the deadline is only this leader's assumption, with no renewal in this term. */
+        /**
+         * Returns whether this leader only assumed the deadline when it took over, and the lease has not been renewed
+         * since.
+         */
         boolean assumed() {
             return assumed;
         }

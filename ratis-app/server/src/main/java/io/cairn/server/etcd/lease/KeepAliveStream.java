@@ -33,7 +33,7 @@ final class KeepAliveStream implements StreamObserver<LeaseKeepAliveRequest> {
     private final Executor replier;
     private final Queue<Renewal> inProgress = new ConcurrentLinkedQueue<>();
     private volatile boolean halfClosed;
-    /** Confined to the replier. */
+    /** Whether the stream has been closed. Accessed only on the thread that sends the replies. */
     private boolean ended;
 
     KeepAliveStream(

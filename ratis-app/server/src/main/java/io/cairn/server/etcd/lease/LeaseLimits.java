@@ -8,9 +8,9 @@ final class LeaseLimits {
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /**
-     * Maximum in-flight expiries. A thousand expiries make up one Raft log entry and take a few milliseconds to apply:
-     * 10,000 leases that expire together are gone in about ten entries, and a client's write between them waits for one
-     * entry.
+     * Maximum in-flight expiries. A thousand expiries make up one Raft log entry and take a few milliseconds to apply.
+     * For example, 10,000 leases that expire together are revoked in about ten entries, and a client's write waits for
+     * only one of those entries.
      */
     static final int EXPIRING_MAX = 1000;
 
@@ -26,7 +26,8 @@ final class LeaseLimits {
     static final int CHANGES_MAX = 200_000;
 
     /**
-     * Maximum pending requests per peer; beyond it, a request of the client with the most pending requests is rejected.
+     * The maximum number of pending requests per peer. Beyond this limit, the peer rejects a request of the client that
+     * has the most pending requests.
      */
     static final int WAITING_MAX = 65_536;
 

@@ -29,7 +29,7 @@ final class LeaseQuota implements Proposals {
     private final Proposals proposals;
     private final AtomicBoolean warned = new AtomicBoolean();
 
-    /** Written by the apply thread. */
+    /** The number of leases in the store. Only the apply thread writes it. */
     private final AtomicLong leases = new AtomicLong();
 
     /** The index of the last entry that {@link #leases} includes; -1 before the first count. Apply thread only. */
@@ -69,8 +69,8 @@ final class LeaseQuota implements Proposals {
     }
 
     /**
-     * Updates the lease count. Call on the apply thread, once the entry is published. After a gap, such as an installed
-     * snapshot, scans all leases.
+     * Updates the lease count. Call on the apply thread, once the entry is published. If entries were skipped since the
+     * last count, for example because a snapshot was installed, this method counts all leases again.
      */
     void applied(long index, List<BatchResult> applied) {
         if (index == counted + 1) {

@@ -39,7 +39,7 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
     private final Lessor lessor;
     private final PeerCalls calls;
 
-    /** Guarded by itself. */
+    /** The requests that wait for the next call to the leader. Synchronize on this queue to access it. */
     private final FairQueue<PendingRequest> waiting = new FairQueue<>();
 
     /** Pending requests: queued, in a call, or about to be retried. */

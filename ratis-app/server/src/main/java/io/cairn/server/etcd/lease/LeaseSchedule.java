@@ -31,11 +31,13 @@ final class LeaseSchedule {
     private final LongSupplier currentTerm;
     private final LongSupplier millis;
     private final LeaseChanges changes;
-    /** Guarded by this, as are the next two fields. */
+    /** The lease deadlines of the tracked term. This object's lock guards this field and the next two fields. */
     private Deadlines deadlines = new Deadlines();
     /** The term being tracked; 0 while this peer is not tracking leases. */
     private long term;
-    /** Changes up to this index were included in the initial view. */
+    /**
+     * The index of the view from which the leases were loaded. The view already includes all changes up to this index.
+     */
     private long readAt;
     /** The last term that ended, kept for handover to the next leader. */
     private Ended ended = new Ended(0, new Deadlines(), 0);
@@ -201,13 +203,13 @@ final class LeaseSchedule {
     }
 
     /**
-     * Applies the previous leader's remaining TTLs, except for leases renewed since. A delayed response can only extend
-     * a lease, never shorten it.
+     * Applies the previous leader's remaining TTLs, except for leases renewed since. The remaining time is counted from
+     * now, so a delayed response makes a lease expire later, never too early.
      *
      * @param left remaining milliseconds, in the same order; negative if unknown
      * @param minMillis minimum remaining time, so that a client that got no response during the leader change can
-     *     renew. It is not added to the remaining TTL, because otherwise repeated leader changes would keep a lease
-     *     alive forever
+     *     renew. For example, with a minimum of 2 s, a lease with 1 s left gets 2 s, and a lease with 5 s left keeps 5
+     *     s. Adding the minimum instead would let repeated leader changes keep a lease alive forever
      */
     synchronized void takeOver(long leading, List<Lease> leases, List<Long> left, long minMillis) {
         drain();
@@ -227,8 +229,9 @@ final class LeaseSchedule {
     }
 
     /**
-     * Returns the remaining times of leases in the given term, for {@link #takeOver} by the next leader. Includes every
-     * renewal acknowledged in that term: nothing is acknowledged once a majority knows of a later term.
+     * Returns the remaining times of leases in the given term, for {@link #takeOver} by the next leader. The times
+     * include every renewal that was acknowledged in that term, because this peer cannot acknowledge a renewal once a
+     * majority knows of a later term.
      *
      * @param grants indexes of the grants, in the order of the ids
      * @return milliseconds left, negative where unknown; null if this peer tracked no leases in that term, or did so
@@ -270,8 +273,9 @@ final class LeaseSchedule {
     }
 
     /**
-     * Returns the results of {@link #restart}, with {@link #UNKNOWN} for leases that have been revoked since, because
-     * another peer may have acknowledged the revocation before the renewal began. Fails like {@link #restart}.
+     * Returns the results of {@link #restart}, but with {@link #UNKNOWN} for each lease that has been revoked since
+     * that call. Such a renewal must not succeed, because another peer may have acknowledged the revocation before the
+     * renewal began. Fails like {@link #restart}.
      */
     synchronized List<Long> confirmed(List<Long> ids, List<Long> results, long expected) {
         drain();

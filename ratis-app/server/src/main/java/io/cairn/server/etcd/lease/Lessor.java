@@ -55,8 +55,9 @@ final class Lessor implements AutoCloseable {
     /**
      * The lessor's sources of information about this peer's leadership.
      *
-     * @param termBefore a function from a term in which this peer leads to the latest earlier term with a Raft log
-     *     entry, or to 0 if that term is not known yet. Any leader in between never led a majority, and renewed nothing
+     * @param termBefore a function that takes a term in which this peer leads, and returns the latest earlier term that
+     *     has a Raft log entry, or 0 if that term is not known yet. For example, it maps 7 to 5 if term 6 has no entry.
+     *     A leader of term 6 then never led a majority, and renewed nothing
      */
     record Leadership(RaftState raft, Barrier barrier, LongUnaryOperator termBefore, Predecessor predecessor) {}
 

@@ -12,8 +12,9 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Restricts membership changes to administrators while authentication is on. The permission is not checked at apply
- * time, so it is checked against a linearizable view: local state may lack recent user changes.
+ * Restricts membership changes to administrators while authentication is on. The permission is not checked when the
+ * entry is applied, so this class checks it. The check uses a linearizable view, because the local state may lack
+ * recent changes to users.
  */
 public final class AuthorizedMembers implements MemberControl {
     private final MemberControl members;

@@ -13,7 +13,10 @@ import java.util.regex.Pattern;
 public final class MemberArguments {
     private static final Set<String> SCHEMES = Set.of("http", "https", "unix", "unixs");
 
-    /** {@link URI#getHost} does not support underscores, which occur in container host names. */
+    /**
+     * Matches the host and port of a URL. The pattern is needed because {@link URI#getHost} does not support
+     * underscores, which occur in container host names.
+     */
     private static final Pattern HOST_AND_PORT = Pattern.compile("(\\[[^\\]@]+\\]|[^\\[\\]:@]+):[1-9][0-9]{0,4}");
 
     private static final RandomGenerator IDS = new SecureRandom();

@@ -23,10 +23,13 @@ import java.security.NoSuchAlgorithmException;
  */
 final class SnapshotSender implements Streaming {
 
-    /** The same chunk size as in etcd. */
+    /** The size of a chunk, which is the same as in etcd. */
     private static final int CHUNK_BYTES = 32 << 10;
 
-    /** The limit is low because each stream pins a snapshot, and operators take one backup at a time. */
+    /**
+     * The maximum number of concurrent streams. The limit is low because each stream pins a snapshot, and operators
+     * take one backup at a time.
+     */
     private static final int STREAMS_MAX = 4;
 
     private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(

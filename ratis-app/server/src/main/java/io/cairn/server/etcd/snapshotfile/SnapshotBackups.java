@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
 /** Backups of the live state: a single file built from a view, or a snapshot that is pinned while it is read. */
 public final class SnapshotBackups implements BackupSource {
     /**
-     * Several attempts may be needed, because a concurrent snapshot may retire the newest snapshot before it is pinned.
+     * The maximum number of attempts to pin a snapshot. Several attempts may be needed, because a concurrent snapshot
+     * may retire the newest snapshot before it is pinned.
      */
     private static final int TRIES = 3;
 

@@ -30,7 +30,10 @@ import org.jspecify.annotations.Nullable;
  * compacted but not yet deleted; the next compaction removes them.
  */
 final class SnapshotFile implements Backup {
-    /** etcd 3.7 accepts the storage version of 3.6; 3.4 and 3.5 do not check it. */
+    /**
+     * The storage version that the file declares. etcd 3.7 accepts the version of 3.6, and etcd 3.4 and 3.5 do not
+     * check the version.
+     */
     private static final String STORAGE_VERSION = "3.6.0";
 
     private static final byte[] OFF = {0};

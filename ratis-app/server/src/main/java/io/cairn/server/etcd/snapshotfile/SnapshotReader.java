@@ -36,8 +36,8 @@ public final class SnapshotReader {
     private static final int BUFFER_BYTES = 1 << 20;
 
     /**
-     * The store is built on the same disk as the unpacked file, and other processes may use that disk too. The unpacked
-     * file may therefore take only half of the free space.
+     * The free disk space that is required for each byte of the unpacked file. The file may take only half of the free
+     * space, because the store is built on the same disk, and other processes may use that disk too.
      */
     private static final int SPACE_PER_UNPACKED_BYTE = 2;
 

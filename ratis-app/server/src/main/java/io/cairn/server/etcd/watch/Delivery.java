@@ -55,7 +55,8 @@ final class Delivery {
     }
 
     /**
-     * Delivers a cursor's batch and clears it. Ends early, between two revisions, if the previous values are large.
+     * Delivers a cursor's batch and clears it. If the previous values make the response too large, the delivery stops
+     * between two revisions.
      *
      * @param revision the revision for the response's header
      * @param previousAfter the revision up to which events have no previous value

@@ -10,9 +10,10 @@ import java.util.OptionalLong;
 import java.util.Set;
 
 /**
- * Delivers new events to caught-up cursors. Reads them page by page from the history of a published view, like any
- * reader: watches see what reads see, and an installed snapshot is just a longer page. A cursor whose stream is not
- * ready falls behind at that event, and the broadcaster continues.
+ * Delivers new events to caught-up cursors. The broadcaster reads the events page by page from the history of a
+ * published view, like any other reader. Watches therefore see the same data as reads, and an installed snapshot needs
+ * no special handling. If a cursor's stream is not ready for an event, the cursor falls behind at that event, and the
+ * broadcaster continues with the other cursors.
  */
 final class EventBroadcaster {
     private final WatchCursors cursors;
@@ -28,7 +29,7 @@ final class EventBroadcaster {
         this.window = new EventWindow(windowBytes);
     }
 
-    /** Returns the revision up to which all events have been dispatched. Thread-safe. */
+    /** Returns the head, which is the revision up to which all events have been dispatched. Thread-safe. */
     long head() {
         return head;
     }

@@ -27,7 +27,10 @@ final class EventsResponse implements WatchListener.Response {
     private final long fragmentBytes;
     private final Consumer<Spool> sink;
 
-    /** The fragments are sent together, since clients cannot tell the fragments of two watches apart. */
+    /**
+     * The encoded fragments of the response. They are sent together, since clients cannot tell the fragments of two
+     * watches apart.
+     */
     private final List<Spool> fragments = new ArrayList<>(1);
 
     /**

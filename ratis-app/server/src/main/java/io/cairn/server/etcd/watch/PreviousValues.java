@@ -9,7 +9,10 @@ import java.util.List;
  * small, while the values that they deleted can have any size. Pump thread only.
  */
 final class PreviousValues {
-    /** Enough for the watches that are sent the same page to share its values. */
+    /**
+     * The size above which the loaded values are dropped. It is large enough that the watches that receive the same
+     * page of events can share the previous values of that page.
+     */
     private static final long BYTES_MAX = 2 * WatchLimits.PAGE_BYTES;
 
     private final List<SharedEvent> loaded = new ArrayList<>();

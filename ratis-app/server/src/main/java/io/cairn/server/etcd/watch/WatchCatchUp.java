@@ -12,11 +12,13 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Catches lagging cursors up to the broadcaster's head. Each turn delivers one page of events to a cursor and to the
- * other cursors that the page covers. The turns alternate between the cursor that is furthest behind and the one that
- * has waited longest, so that a client that keeps watching from the oldest revision cannot starve the others. Many
- * watches resuming from the same revision thus share one pass over the history, and a long backlog delays other watches
- * by at most a page.
+ * Catches lagging cursors up to the broadcaster's head. The work is divided into short steps, called turns. Each turn
+ * picks a cursor, reads one page of events from its position, and also delivers that page to the other lagging cursors
+ * whose position is within the page. Many watches that resume from the same revision therefore share one pass over the
+ * history, and a long backlog delays other watches by at most one page.
+ *
+ * <p>The turns alternate between the cursor that is furthest behind and the cursor that has waited longest. A client
+ * that keeps watching from the oldest revision therefore cannot starve other clients.
  */
 final class WatchCatchUp {
     private final WatchCursors cursors;
@@ -93,7 +95,10 @@ final class WatchCatchUp {
                 : view.events(from, broadcaster.head(), WatchLimits.PAGE);
     }
 
-    /** Moves the first cursor and the later ones that the page covers from the catch-up queue into this turn. */
+    /**
+     * Moves cursors from the catch-up queue into this turn. It starts at the position of {@code first}, and takes the
+     * cursors whose next revision is within the page.
+     */
     private void gather(WatchCursor first, EventPage page) {
         while (turn.size() < WatchLimits.CURSORS_PER_TURN) {
             WatchCursor cursor = nextReady(() -> cursors.from(first));

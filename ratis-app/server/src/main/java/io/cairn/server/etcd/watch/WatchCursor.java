@@ -4,7 +4,10 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 
-/** The position and state of one watch. Pump thread only. */
+/**
+ * The position of one watch in the history of revisions, and its state. It is unrelated to the cursors of logs. Pump
+ * thread only.
+ */
 final class WatchCursor {
     /** Orders the cursor that is furthest behind first, so that no cursor starves; ties go to the oldest cursor. */
     static final Comparator<WatchCursor> FURTHEST_BEHIND =
@@ -89,7 +92,7 @@ final class WatchCursor {
         }
     }
 
-    /** Returns whether the cursor is in the current catch-up turn. */
+    /** Returns whether the cursor receives the page that {@link WatchCatchUp} is currently delivering. */
     boolean inTurn() {
         return inTurn;
     }

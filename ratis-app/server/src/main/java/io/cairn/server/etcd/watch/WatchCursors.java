@@ -21,7 +21,7 @@ final class WatchCursors {
     private final CursorIndex index = new CursorIndex();
     private final TreeSet<WatchCursor> unsynced = new TreeSet<>(WatchCursor.FURTHEST_BEHIND);
 
-    /** The same cursors, in the order in which they were last queued. */
+    /** The cursors of the catch-up queue, in the order in which they were last queued. */
     private final Set<WatchCursor> waiting = new LinkedHashSet<>();
 
     private final Set<WatchStream> streams = new LinkedHashSet<>();
@@ -150,7 +150,10 @@ final class WatchCursors {
         return waiting.isEmpty() ? null : waiting.iterator().next();
     }
 
-    /** Returns the cursor that is furthest behind among the given one and those ahead of it. */
+    /**
+     * Returns the first cursor in the catch-up queue that does not sort before the given cursor, or null if there is
+     * none. The queue is sorted with the cursor that is furthest behind first.
+     */
     @Nullable
     WatchCursor from(WatchCursor first) {
         return unsynced.ceiling(first);

@@ -13,7 +13,10 @@ import java.util.Map;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The pump thread's logic: handles stream requests and advances their cursors each turn. */
+/**
+ * Handles the requests of watch streams and advances their cursors. The thread of the {@link WatchPump} calls it in a
+ * loop, and each iteration of that loop is called a turn.
+ */
 final class WatchDispatcher {
     private final Supplier<View> views;
     private final WatchCursors cursors;

@@ -11,7 +11,7 @@ import java.time.Duration;
  * without delay only to peers that have recently requested one.
  */
 public final class WatchHeartbeat implements AutoCloseable {
-    /** Less than half of the time for which the leader remembers a request. */
+    /** The interval between requests. It is less than half of the time for which the leader remembers a request. */
     private static final Duration INTERVAL = Duration.ofSeconds(1);
 
     private final Scheduler timer = new TimerScheduler();

@@ -4,17 +4,20 @@ import io.cairn.store.model.Events;
 
 /** Limits on how long one watch can delay the others. The limits on the memory of watches are in the memory plan. */
 final class WatchLimits {
-    /** Same as etcd's batch size. */
+    /** The maximum number of revisions in a page of events, which equals etcd's batch size. */
     static final int PAGE_REVISIONS = 1000;
 
-    /** A stalled reader costs about one page: the data written to its stream before backpressure set in. */
+    /**
+     * The size limit of a page of events. A client that stops reading costs about one page of memory, which is the data
+     * that was written to its stream before backpressure set in.
+     */
     static final long PAGE_BYTES = 512 << 10;
 
     static final Events.Limits PAGE = new Events.Limits(PAGE_REVISIONS, PAGE_BYTES);
 
     /**
-     * New events are sent once this much is collected for all watches together. The size is far below the message limit
-     * of clients.
+     * The number of bytes of new events, summed over all watches, at which the collected events are sent. The size is
+     * far below the message limit of clients.
      */
     static final long COLLECTED_BYTES_GOAL = 256 << 10;
 
@@ -28,14 +31,18 @@ final class WatchLimits {
     static final int EVENT_BYTES = 256;
 
     /**
-     * Maximum cursors per catch-up turn, as in etcd; serving all lagging cursors in one turn would delay new events.
+     * The maximum number of cursors that one step of {@link WatchCatchUp} serves, as in etcd. Serving all lagging
+     * cursors in one step would delay new events.
      */
     static final int CURSORS_PER_TURN = 512;
 
     /** Requests handled between two checks for new events. */
     static final int REQUESTS_PER_TURN = 256;
 
-    /** Keeps streams opened together from sending progress in lockstep: 10%, as in etcd. */
+    /**
+     * The maximum random fraction that is added to a stream's progress interval, as in etcd. It keeps streams that were
+     * opened together from sending their notifications at the same time.
+     */
     static final double PROGRESS_JITTER = 0.1;
 
     private WatchLimits() {}

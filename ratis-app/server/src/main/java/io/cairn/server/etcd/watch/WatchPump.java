@@ -30,8 +30,8 @@ public final class WatchPump implements PublishListener, AutoCloseable {
     private final WatchDispatcher dispatcher;
     private final FailStop failStop;
     /**
-     * Holds at most a few requests for each stream, because a stream's caller sends the next request only when the
-     * previous request is done.
+     * The requests that wait for the pump thread. The queue holds at most a few requests for each stream, because a
+     * stream's caller sends the next request only when the previous request is done.
      */
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
 
@@ -134,7 +134,7 @@ public final class WatchPump implements PublishListener, AutoCloseable {
         }
     }
 
-    /** Rejects streams that were opened while the last turn ran. */
+    /** Rejects streams that were opened during the last iteration of the pump's loop. */
     private void rejectRemaining() {
         for (Request request = requests.poll(); request != null; request = requests.poll()) {
             dispatcher.delivery().send(request.stream(), WatchListener::stopped);

@@ -25,10 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Serves etcd's and Cairn's paths below /v3/ and, for old clients, /v3beta/. Thread-safe. */
 public final class Gateway implements HttpHandler, AutoCloseable {
-    /** These threads only convert between JSON and messages, and never block. */
+    /** The number of gateway threads. They only convert between JSON and messages, and never block. */
     private static final int THREADS = 4;
 
-    /** A call has at most one task for its request and one for its responses. */
+    /** The capacity of each task queue. A call has at most one task for its request and one for its responses. */
     private static final int TASKS_MAX = 2 * (OpenCalls.WORKING_MAX + OpenCalls.WAITING_MAX);
 
     private static final int LARGE_REQUEST_BYTES = 4 << 10;
@@ -128,12 +128,15 @@ public final class Gateway implements HttpHandler, AutoCloseable {
 
     /** A bounded set of in-flight calls. */
     static final class OpenCalls {
-        /** Each call may hold a large body and a large response. */
+        /**
+         * The maximum number of concurrent calls, not counting those that may wait indefinitely. Each call may hold a
+         * large body and a large response.
+         */
         static final int WORKING_MAX = 1024;
 
         /**
-         * Calls that wait for something to happen, such as watches and locks, each hold a connection and little else.
-         * They are counted separately, so that they cannot crowd out reads and writes.
+         * The maximum number of concurrent calls that may wait indefinitely, such as watches and locks. Each holds a
+         * connection and little else. They are counted separately, so that they cannot crowd out reads and writes.
          */
         static final int WAITING_MAX = 16 * 1024;
 

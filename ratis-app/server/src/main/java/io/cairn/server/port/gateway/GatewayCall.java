@@ -43,7 +43,9 @@ final class GatewayCall extends ClientCall.Listener<Response> {
 
     private static final int UNARY_MESSAGES = 2;
 
-    /** Printing more than this takes long enough to delay other calls. */
+    /**
+     * The size above which a response is printed on a separate executor, because printing it would delay other calls.
+     */
     private static final long LARGE_BYTES = 1 << 20;
 
     private static final int TEXT_CHARS = 1 << 10;

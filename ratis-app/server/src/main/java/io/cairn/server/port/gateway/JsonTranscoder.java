@@ -19,7 +19,10 @@ import org.jspecify.annotations.Nullable;
 final class JsonTranscoder {
     private static final int SMALL_BYTES = 16 << 10;
 
-    /** A multiple of three, so that the pieces need no padding in base64. */
+    /**
+     * The number of bytes of a bytes field that are encoded at a time. It is a multiple of three, so that the pieces
+     * need no padding in base64.
+     */
     private static final int CHUNK_BYTES = 12 << 10;
 
     private final CodedInputStream in;

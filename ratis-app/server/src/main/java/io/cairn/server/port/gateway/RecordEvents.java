@@ -14,8 +14,8 @@ import java.util.regex.Pattern;
 
 /**
  * Streams log records to a subscriber as server-sent events, as in section 9.2 of the HTML standard. The query has the
- * fields of a {@link ReadRequest}. Each record is an event whose ID is its sequence number, a dash, and
- * {@code checked}.
+ * fields of a {@link ReadRequest}. Each record is an event. The event's ID is the record's sequence number, a dash, and
+ * the response's {@code checked} field (see {@code log.proto}), for example {@code 42-57}.
  */
 final class RecordEvents {
     static final String CONTENT_TYPE = "text/event-stream";

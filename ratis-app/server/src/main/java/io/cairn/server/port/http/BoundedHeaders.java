@@ -10,7 +10,7 @@ import io.netty.handler.codec.http.TooLongHttpHeaderException;
  * of heap.
  */
 final class BoundedHeaders implements HttpHeadersFactory {
-    /** The same limit as in Apache httpd and Tomcat. */
+    /** The maximum number of headers per request, which is the same as in Apache httpd and Tomcat. */
     private static final int HEADERS_MAX = 100;
 
     @Override

@@ -17,7 +17,10 @@ import java.util.function.Predicate;
 
 /** Checks whether this peer can serve linearizable or local reads. */
 record Health(PeerInfo peer, Reads reads) implements Page.Source {
-    /** Probes time out after a few seconds, and the thread must be free again by then. */
+    /**
+     * The timeout of the linearizable read of a health check. Probes time out after a few seconds, and the thread must
+     * be free again by then.
+     */
     private static final long READ_DEADLINE_MILLIS = 3000;
 
     private static final int OK = 200;

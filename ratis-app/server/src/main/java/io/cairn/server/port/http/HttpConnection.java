@@ -40,8 +40,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final int AHEAD_MAX = 128;
 
     /**
-     * A connection with no pending response is closed when no request begins or ends within this time. Go's clients
-     * drop idle connections after 90 s, and must do so first, or they might send a request on a closing connection.
+     * The interval of the check for idle connections. A connection with no pending response is closed if no request has
+     * begun or ended during an interval. Go's clients drop idle connections after 90 s, and they must do so before the
+     * server does, or they might send a request on a closing connection.
      */
     static final long REQUEST_SECONDS = 120;
 
@@ -83,7 +84,10 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     /** Bytes read since the last request ended, except for a body that the request budget has admitted. */
     private long headBytes;
 
-    /** The decoder keeps buffers for the longest head that it has seen. */
+    /**
+     * The size of the longest request head that has been charged so far. The decoder keeps buffers for the longest head
+     * that it has seen.
+     */
     private long headBytesCharged;
 
     HttpConnection(HttpHandler handler, ConnectionMemory memory, int bodyBytesMax) {

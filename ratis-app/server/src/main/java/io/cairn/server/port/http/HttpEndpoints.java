@@ -53,7 +53,10 @@ public final class HttpEndpoints {
     /** Non-blocking handlers, by path. */
     private final Map<String, HttpHandler> nonBlocking = new HashMap<>(BrowserFile.all());
 
-    /** Each port has its own threads, so that the callers of the client port cannot make a liveness probe fail. */
+    /**
+     * The threads of the metrics port. Each port has its own threads, so that the callers of the client port cannot
+     * make a liveness probe fail.
+     */
     private final FairPool metricsPortThreads = new FairPool("cairn-http", THREADS, WAITING);
 
     private final FairPool clientPortThreads = new FairPool("cairn-client-http", THREADS, WAITING);

@@ -29,7 +29,10 @@ import java.util.concurrent.TimeUnit;
 
 /** An HTTP/1 server for its own port and for connections handed over by another port. */
 final class HttpServer {
-    /** Tokens may be long; the client port has the same limit for gRPC. */
+    /**
+     * The maximum total size of a request's headers. It is large because tokens may be long. The client port has the
+     * same limit for gRPC.
+     */
     private static final int HEADERS_MAX_BYTES = 64 << 10;
 
     /** How long remaining connections get to close after the deadline. */
@@ -38,8 +41,8 @@ final class HttpServer {
     private final ChannelGroup connections = new DefaultChannelGroup(GlobalEventExecutor.INSTANCE, true);
 
     /**
-     * The event loop never blocks, so one thread is enough. It is separate from gRPC's loops, so that health checks do
-     * not depend on them.
+     * The server's event loop. It never blocks, so one thread is enough. It is separate from gRPC's loops, so that
+     * health checks do not depend on them.
      */
     private final EventLoopGroup loop = new MultiThreadIoEventLoopGroup(
             1, new DefaultThreadFactory("cairn-http-io", true), NioIoHandler.newFactory());

@@ -12,10 +12,13 @@ import org.jspecify.annotations.Nullable;
  * read until the request budget has admitted the body. Event loop only.
  */
 final class RequestBody {
-    /** Up to this size a body never waits; it is charged with its call. */
+    /** The size up to which a body does not wait for the request budget. Such a body is charged with its call. */
     static final int SMALL_BYTES = 16 << 10;
 
-    /** A body is also held as text, as parsed JSON and as a message. */
+    /**
+     * The factor by which a body's size is multiplied when it is charged. In addition to its bytes, a body is held as
+     * text, as parsed JSON and as a message.
+     */
     static final int COPIES = 4;
 
     private final Channel channel;

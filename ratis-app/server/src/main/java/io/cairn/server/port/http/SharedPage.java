@@ -16,10 +16,15 @@ import org.slf4j.LoggerFactory;
 final class SharedPage implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPage.class);
 
-    /** Fresh enough for users, and negligible load for the peer. */
+    /**
+     * How long the JSON is reused before it is built again. This is fresh enough for users, and causes negligible load.
+     */
     static final Duration MAX_AGE = Duration.ofSeconds(1);
 
-    /** Longer than the source needs even with unresponsive peers, and shorter than browser timeouts. */
+    /**
+     * The timeout for building the JSON. It is longer than the source needs even with unresponsive peers, and shorter
+     * than browser timeouts.
+     */
     private static final long BUILD_TIMEOUT_SECONDS = 3;
 
     private final Supplier<CompletableFuture<String>> source;

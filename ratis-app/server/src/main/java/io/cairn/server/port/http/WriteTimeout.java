@@ -13,7 +13,10 @@ import java.util.concurrent.TimeUnit;
  * this one only requires progress.
  */
 final class WriteTimeout extends ChannelOutboundHandlerAdapter {
-    /** Responses are written in pieces of at most this size, and a client must read one every {@link #SECONDS}. */
+    /**
+     * The maximum size of the pieces in which a response is written. A client must read at least one piece every
+     * {@link #SECONDS} seconds.
+     */
     static final int CHUNK_BYTES = 32 << 10;
 
     static final long SECONDS = 5;

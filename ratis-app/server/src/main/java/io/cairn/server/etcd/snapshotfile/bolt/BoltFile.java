@@ -18,12 +18,14 @@ import org.jspecify.annotations.Nullable;
  * untrusted: corruption is reported as an {@link IOException}. Not thread-safe.
  */
 public final class BoltFile implements AutoCloseable {
-    /** The range of page sizes that bbolt itself probes, since the page size depends on the machine. */
+    /**
+     * The smallest page size to try. bbolt probes the same range of sizes, since the page size depends on the machine.
+     */
     private static final int SMALLEST_PAGE = 1024;
 
     private static final int LARGEST_PAGE = 16 << 20;
 
-    /** A branch page has at least two children, so no file could hold a deeper tree. */
+    /** The maximum depth of a tree. A branch page has at least two children, so no file could hold a deeper tree. */
     private static final int DEPTH_MAX = 64;
 
     private final Path file;

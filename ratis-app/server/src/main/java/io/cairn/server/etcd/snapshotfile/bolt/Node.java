@@ -7,7 +7,10 @@ import java.util.List;
 
 /** A tree page under construction. An element larger than a page spills into overflow pages. */
 final class Node {
-    /** With one child per branch, levels would not shrink and the tree would never reach a root. */
+    /**
+     * The minimum number of children before a branch page counts as full. With one child per branch, levels would not
+     * shrink and the tree would never reach a root.
+     */
     private static final int CHILDREN_MIN = 2;
 
     private final boolean leaf;
