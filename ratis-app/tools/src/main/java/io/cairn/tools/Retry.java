@@ -9,7 +9,9 @@ import java.util.function.Supplier;
 
 /** Retries calls on transient failures and reports why. Not thread-safe. */
 public final class Retry {
-    /** Long enough to start the peers of a cluster manually, or to replace a machine. */
+    /**
+     * How long a call is retried. It is long enough to start the peers of a cluster manually, or to replace a machine.
+     */
     private static final Duration RETRY_TIMEOUT = Duration.ofMinutes(10);
 
     private static final Duration PAUSE = Duration.ofMillis(200);

@@ -18,8 +18,8 @@ import java.util.regex.Pattern;
  */
 public final class Rejection extends RuntimeException {
     /**
-     * The maximum length of a reason, in characters. The reason is sent in a gRPC trailer of at most 8 KiB, in which
-     * one character can take nine bytes.
+     * The maximum length of a reason, in characters. The reason is sent in a gRPC trailer of at most 8 KiB. The
+     * trailer's encoding can take up to nine bytes per character.
      */
     public static final int REASON_LENGTH_MAX = 500;
 

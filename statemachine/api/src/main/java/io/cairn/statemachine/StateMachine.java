@@ -32,8 +32,9 @@ public interface StateMachine {
      * <p>If this method throws, the command's changes are rolled back, and the submitter receives the failure. The
      * method must throw identically on every peer.
      *
-     * <p>A call that takes more than ten seconds or throws a {@link VirtualMachineError} counts as stalled rather than
-     * failed. If the call stalls on every peer, it changes nothing, and the cluster suspends the state machine.
+     * <p>A call is stalled if it takes more than ten seconds or throws a {@link VirtualMachineError}. Cairn does not
+     * treat a stall as a failed command, because other peers may complete the same call. If the call stalls on every
+     * peer, it changes nothing, and the cluster suspends the state machine.
      *
      * @param command the command as it was submitted
      * @param transaction access to the state, which is valid only during this call
@@ -76,10 +77,10 @@ public interface StateMachine {
     }
 
     /**
-     * Returns the version of this state machine, which is at least 1. An embedded state machine must increase its
-     * version whenever the effect of a command changes, as described in {@link Transaction#version}. Code that is
-     * loaded from a file need not do so, because each command runs with the code that was active at its index in the
-     * Raft log.
+     * Returns the version of this state machine, which is at least 1. An embedded state machine is one that the
+     * application passes to its peer as an object. Such a state machine must increase its version whenever the effect
+     * of a command changes, as described in {@link Transaction#version}. Code that is loaded from a file can keep its
+     * version, because each command runs with the code that was active at its index in the Raft log.
      */
     default int version() {
         return 1;

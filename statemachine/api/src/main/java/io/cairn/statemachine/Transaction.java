@@ -18,7 +18,8 @@ import java.time.Instant;
  * read or write these keys, and the keys have no history. For the keys that clients use, see {@link #shared}.
  *
  * <p>A command whose changes exceed the memory limit of a Raft log entry is rejected as a whole, even if the command
- * catches the exception. A command that reads more than a sixth of that limit fails in the same way.
+ * catches the exception. A command also fails if it reads more than a sixth of that limit, whether or not it catches
+ * the exception. For example, with a limit of 24 MiB, a command may read 4 MiB.
  */
 public interface Transaction extends MutableKeys {
     /**
@@ -43,13 +44,14 @@ public interface Transaction extends MutableKeys {
 
     /**
      * Returns the name of the authenticated user who submitted the command. The name is empty if the submitter is not
-     * authenticated, for commands that the embedding application submits, and for timers.
+     * authenticated. It is also empty in timers, and in commands that the embedding application submits.
      */
     String user();
 
     /**
      * Returns the {@link StateMachine#version} that is active in the cluster. New embedded code must behave as the old
-     * code did until the active version has been raised.
+     * code did until the active version has been raised. For example, if version 2 adds a fee to transfers, the code
+     * must charge the fee only when this method returns at least 2.
      */
     int version();
 

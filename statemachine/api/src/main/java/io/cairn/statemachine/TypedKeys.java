@@ -18,7 +18,9 @@ import java.util.function.BiPredicate;
  * BALANCES.put(transaction, "ana", BALANCES.get(transaction, "ana").orElse(0L) + 10);
  * }</pre>
  *
- * @param prefix the prefix of all keys in this view. It must not begin with the prefix of another set of keys.
+ * @param prefix the prefix of all keys in this view. It must not begin with the prefix of another view. For example,
+ *     with the prefixes {@code user/} and {@code user/email/}, a scan of the first view would also visit the keys of
+ *     the second.
  * @param names the codec for the names
  * @param values the codec for the values
  * @param <K> the type of the names

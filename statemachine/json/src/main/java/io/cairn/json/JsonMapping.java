@@ -58,7 +58,10 @@ final class JsonMapping {
         }
     }
 
-    /** Whether the class belongs to the JDK, whose modules are all in the two built-in class loaders. */
+    /**
+     * Returns whether the class belongs to the JDK, which means that the bootstrap or the platform class loader loaded
+     * it.
+     */
     static boolean isJdk(Class<?> type) {
         return type.getClassLoader() == null || type.getClassLoader().equals(ClassLoader.getPlatformClassLoader());
     }
@@ -94,8 +97,9 @@ final class JsonMapping {
         private static final long serialVersionUID = 1L;
 
         /**
-         * The result of a state machine has no declared type and is not stored. It may hide some fields, but hiding all
-         * of them indicates a bug.
+         * Rejects a class that has fields but would be written as an empty object. This is the only such check for the
+         * result of a {@link JsonMachine}, which has no declared type and is not stored. A result may hide some of its
+         * fields, but hiding all of them indicates a bug.
          */
         @Override
         public List<BeanPropertyWriter> changeProperties(
@@ -136,8 +140,8 @@ final class JsonMapping {
     }
 
     /**
-     * A method such as {@code isEmpty()} is written as a property. It is derived from the others, so even a strict
-     * codec ignores it.
+     * Ignores derived properties when reading. Jackson writes a method such as {@code isEmpty()} as a property,
+     * although that property cannot be set. A strict codec would otherwise reject it as unknown.
      */
     private static final class DerivedProperties extends ValueDeserializerModifier {
         private static final long serialVersionUID = 1L;

@@ -19,8 +19,8 @@ final class NamedRecords {
     private final SortedMap<String, JsonCodec<?>> codecs = new TreeMap<>();
 
     /**
-     * The codec for a request without a name. It is null unless there is only one record, which implements no sealed
-     * interface.
+     * The codec for a request whose JSON does not name its record. It is set only if there is exactly one record and
+     * that record implements no sealed interface.
      */
     private @Nullable JsonCodec<?> unnamed;
 

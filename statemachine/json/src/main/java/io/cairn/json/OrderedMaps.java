@@ -30,7 +30,10 @@ import tools.jackson.databind.module.SimpleModule;
  * written in the order of their JSON.
  */
 final class OrderedMaps extends ValueSerializer<Map<?, ?>> {
-    /** Whether keys of this type have no text form of their own. */
+    /**
+     * Returns whether Jackson has no string form for map keys of this type. That applies to {@link Bytes}, and to
+     * records and sealed interfaces that the application has not customized.
+     */
     static boolean isComposite(Class<?> key) {
         return key == Bytes.class
                 || (key.isRecord() || key.isInterface() && Variants.isVariant(key)) && !TypeCheck.hasCustomForm(key);
@@ -99,7 +102,7 @@ final class OrderedMaps extends ValueSerializer<Map<?, ?>> {
                 .findFirst();
     }
 
-    /** Reads the keys that Jackson cannot. */
+    /** A module that reads the map keys that Jackson cannot read by default. */
     static final class KeyModule extends SimpleModule {
         private static final long serialVersionUID = 1L;
 
@@ -112,7 +115,10 @@ final class OrderedMaps extends ValueSerializer<Map<?, ?>> {
         }
     }
 
-    /** Jackson writes a year beyond 9999 without the sign that it then requires. */
+    /**
+     * Reads a {@code YearMonth} key. Jackson writes a year beyond 9999 without a plus sign, but its own parser requires
+     * that sign.
+     */
     private static final class YearMonthKey extends KeyDeserializer {
         @Override
         public Object deserializeKey(String key, DeserializationContext context) {

@@ -32,8 +32,8 @@ final class RecordIntrospector extends JacksonAnnotationIntrospector {
     }
 
     /**
-     * Jackson would prefer {@code getOwner()} to {@code owner()}, although it may return something else. An explicit
-     * name takes precedence.
+     * Makes Jackson use a record's accessor, such as {@code owner()}. Jackson would otherwise prefer a method
+     * {@code getOwner()}, which may return a different value. A name that an annotation declares takes precedence.
      */
     @Override
     public @Nullable PropertyName findNameForSerialization(MapperConfig<?> config, Annotated annotated) {

@@ -11,7 +11,10 @@ final class Requests {
     /** The minimum heap usage per JSON token. An empty object has two tokens, and a number has one. */
     private static final int TOKEN_BYTES = 16;
 
-    /** A command up to this size fits even the lowest limit, since it has at most one token for each byte. */
+    /**
+     * The size up to which a command is decoded without counting its tokens. A command has at most one token per byte,
+     * so a command of this size fits even the lowest memory limit.
+     */
     private static final int UNCHECKED_BYTES_MAX = 64 << 10;
 
     private Requests() {}
@@ -35,8 +38,9 @@ final class Requests {
         try {
             return transaction.memoryLimit();
         } catch (NoSuchMethodError onCairn10) {
-            // This library is stored with the state machine, so it runs on older peers during an upgrade. Newer peers
-            // also have no limit until the upgrade is finalized.
+            // This library is stored with the state machine's code, so during an upgrade it also runs on Cairn 1.0,
+            // which lacks this method. Returning no limit matches the newer peers, which have no limit until the
+            // upgrade is finalized.
             return Long.MAX_VALUE;
         }
     }
@@ -61,8 +65,8 @@ final class Requests {
                 if (cause instanceof Rejection byConstructor) {
                     throw byConstructor;
                 }
-                // Jackson also wraps these errors. They must not become a rejection, because they may occur on one peer
-                // only.
+                // Jackson also wraps JVM errors such as OutOfMemoryError. They must not become a rejection, because
+                // they may occur on one peer only.
                 if (cause instanceof VirtualMachineError error) {
                     throw error;
                 }

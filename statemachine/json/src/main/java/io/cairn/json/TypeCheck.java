@@ -49,10 +49,10 @@ import tools.jackson.databind.introspect.BeanPropertyDefinition;
 import tools.jackson.databind.introspect.ClassIntrospector;
 
 /**
- * Finds the parts of a type that would not survive a round trip through JSON. Most are known from the type alone. A
- * component that is declared as {@code Object}, or as a class that may have subclasses, is checked in each value
- * instead. Types that an application has customized with Jackson's annotations are not checked. Immutable once it is
- * created.
+ * Finds the parts of a type that would not survive a round trip through JSON. Most such parts can be found from the
+ * declared type alone. A component that is declared as {@code Object}, or as a class that may have subclasses, is
+ * checked in each value instead. Types that an application has customized with Jackson's annotations are not checked.
+ * Immutable once it is created.
  */
 final class TypeCheck {
     /**
@@ -107,7 +107,8 @@ final class TypeCheck {
     /** @throws IllegalArgumentException with the name of the first component that would not survive a round trip */
     TypeCheck(JavaType root) {
         this.root = root;
-        // A codec for Object only writes, as a state machine does with its results.
+        // A codec for Object is used only to write, for example a state machine's results, so there is no round trip to
+        // check.
         if (!root.isJavaLangObject()) {
             check(root, root.getRawClass().getSimpleName());
         }
@@ -263,8 +264,9 @@ final class TypeCheck {
     }
 
     /**
-     * A getter and a setter may have another name than their field, so the fields are counted as well as compared by
-     * name.
+     * Rejects a class that has more fields than properties that survive a round trip. The check compares counts,
+     * because a getter and a setter may be named differently from their field. The names only identify the lost field
+     * in the message.
      */
     static void requireAllFields(BeanDescription bean, List<String> kept, String path) {
         Class<?> type = bean.getBeanClass();

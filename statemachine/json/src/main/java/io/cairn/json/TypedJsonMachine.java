@@ -9,9 +9,10 @@ import java.util.stream.Stream;
 
 /**
  * A {@link StateMachine} whose commands, queries and timers are records that contain their own code. The compiler can
- * therefore check the result type of each command and query. Each record is sent with its name, as in {@code
- * {"Increment": {"name": "visits"}}}. Clients may omit the name if there is only one command or only one query, unless
- * the record implements a sealed interface. Invalid input is rejected in the same way as by a {@link JsonMachine}.
+ * therefore check the result type of each command and query. Each record is sent with its name, as in
+ * {@code {"Increment": {"name": "visits"}}}. If the state machine has only one command, clients may omit its name and
+ * send {@code {"name": "visits"}}. The same applies if it has only one query. A record that implements a sealed
+ * interface always needs its name. Invalid input is rejected in the same way as by a {@link JsonMachine}.
  *
  * <pre>{@code
  * public final class Counter extends TypedJsonMachine {

@@ -16,7 +16,10 @@ import tools.jackson.databind.jsontype.TypeSerializer;
 final class Variants {
     private Variants() {}
 
-    /** Types of the JDK do not count, although String and the numbers implement sealed interfaces. */
+    /**
+     * Returns whether the type is a sealed interface of the application, or implements such an interface. Types of the
+     * JDK do not count, although String and the numbers implement sealed interfaces.
+     */
     static boolean isVariant(Class<?> type) {
         return !type.getName().startsWith("java.")
                 && ((type.isInterface() && type.isSealed())
@@ -24,8 +27,8 @@ final class Variants {
     }
 
     /**
-     * The classes that implement a sealed interface, directly or through others. Any other type is its own only
-     * variant.
+     * Returns the classes that implement a sealed interface, directly or through nested sealed interfaces. For a type
+     * that is not a sealed interface, returns only that type.
      */
     static List<Class<?>> of(Class<?> type) {
         return type.isInterface() && type.isSealed()
@@ -36,7 +39,7 @@ final class Variants {
                 : List.of(type);
     }
 
-    /** The key of the object that wraps the variant. */
+    /** Returns the key of the JSON object that wraps the variant. */
     static String nameOf(Class<?> variant) {
         JsonTypeName declared = variant.getAnnotation(JsonTypeName.class);
         return declared == null ? variant.getSimpleName() : declared.value();

@@ -51,7 +51,10 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.Predicate;
 
-/** Runs one entry against its overlay: first the timers that are due, then each command of its batches. Each command is atomic. */
+/**
+ * Runs one entry against its {@link Overlay}, which holds the entry's pending changes. The timers that are due run
+ * first, followed by each command of the entry's batches. Each command is atomic.
+ */
 final class Execution {
     private final Context entry;
     private final Overlay state;
@@ -172,7 +175,10 @@ final class Execution {
         return command instanceof UserCommand userCommand ? userCommand.command() : command;
     }
 
-    /** Checks sessions before alarms, so that a retry gets the original outcome even if space has since run out. */
+    /**
+     * Runs a command, unless its session shows that it has already run. Sessions are checked before alarms, so that a
+     * retry gets the original outcome even if space has since run out.
+     */
     private Outcome runOnce(Command command, Sender sender) {
         if (command instanceof SessionWrite once) {
             return rules.sessions().write(once, sender.user(), () -> steps.orAborted(() -> run(once.write(), sender)));

@@ -43,7 +43,9 @@ final class LiveDatabase {
         this.database = database;
     }
 
-    /** Opens or creates the live database, and deletes what an interrupted install has left. */
+    /**
+     * Opens or creates the live database, and deletes the files that an interrupted snapshot install has left behind.
+     */
     static LiveDatabase open(Path directory, StoreOptions options) throws IOException {
         Generations generations = Generations.open(directory);
         boolean create = !Generations.hasTables(generations.live());

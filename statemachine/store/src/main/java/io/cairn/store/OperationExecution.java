@@ -40,8 +40,8 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
     }
 
     /**
-     * Runs the commands in order. Stops at the first command that exceeds the entry's remaining budget, so that no
-     * later command overtakes it.
+     * Runs the commands in order. Stops at the first command that exceeds the entry's remaining memory budget, so that
+     * the commands after it do not run out of order.
      */
     private Outcome submitAll(List<Operation.Submit> commands) {
         List<Outcome> outcomes = new ArrayList<>(commands.size());

@@ -66,7 +66,8 @@ public final class Store implements ReplicatedState {
     private StoreMetadata metadata;
 
     private Access access;
-    // Every entry needs these values and few entries change them, so they are kept in memory.
+    // The memory limit of the next entry. This field and the next four cache stored values, because every entry needs
+    // them and few entries change them.
     private volatile EntryLimit entryLimit;
     private volatile long nextDueMillis;
     private MachineState machine;
@@ -167,8 +168,9 @@ public final class Store implements ReplicatedState {
     }
 
     /**
-     * Applies an entry only until a timer or command has reached the target. The rest of the entry is lost, so the
-     * store can then seed a new cluster, but cannot apply further entries of this Raft log. Runs on the apply thread.
+     * Applies an entry, but stops after the timer or command that reaches the target. The rest of the entry is never
+     * applied. Afterwards the store can be the initial state of a new cluster, but it cannot apply further entries of
+     * this Raft log. Runs on the apply thread.
      */
     public void applyUpTo(ReplayTarget target, EntryId entryId, long timeMillis, List<Batch> batches) {
         apply(entryId, timeMillis, batches, target::isReachedBy);
@@ -263,8 +265,8 @@ public final class Store implements ReplicatedState {
         StoreMetadata written = writer.write(database.get(), state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
         if (machineAfter.isDiverged() && !machine.isDiverged()) {
-            // Flush now, because a replay after a crash would rerun nondeterministic commands. It might then not
-            // reproduce the copy of the data that an operator chooses.
+            // Flush now, because a replay after a crash would rerun nondeterministic commands. The replay might produce
+            // different data, and the copy that an operator chooses to keep would then be lost.
             database.flush();
         }
         boolean membershipChanged = after.clusterMetadata() != metadata.clusterMetadata();

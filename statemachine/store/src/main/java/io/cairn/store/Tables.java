@@ -50,8 +50,8 @@ public final class Tables {
 
     /**
      * Returns the bytes that count against the quota: the uncompacted keys, on disk and in memtables, and the live
-     * {@link Store#usage}. Excludes the "latest" column family, which only speeds up reads and may hold second copies
-     * of values, so that a quota holds as much data as in etcd. This call is cheap.
+     * {@link Store#usage}. The "latest" column family is excluded, because it only speeds up reads and may hold second
+     * copies of values. A given quota therefore holds as much data as in etcd. This call is cheap.
      */
     public long bytes() {
         return quotaBytes(TABLE_BYTES);
@@ -112,9 +112,9 @@ public final class Tables {
      * Deletes the record files whose chunks have been trimmed. Only one call may run at a time, but it may run
      * concurrently with any other method.
      *
-     * @param pause called repeatedly while a view of an older state, which may still read those chunks, is open. It
-     *     either waits briefly and returns true, or returns false to proceed and skip the files that such a view can
-     *     read.
+     * @param pause called repeatedly while a view of an older state, which may still read those chunks, is open. To
+     *     keep waiting for that view, it sleeps briefly and returns true. If it returns false, the collection proceeds
+     *     and skips the files that the view can read.
      */
     public RecordFileCollector.Result collectRecordFiles(RecordFileCollector.Scope scope, BooleanSupplier pause) {
         try (PinnedView view = store.pinned()) {
@@ -161,7 +161,8 @@ public final class Tables {
     }
 
     /**
-     * Like {@link #collectGarbage(int)}, but does nothing while events of compacted revisions are still unread.
+     * Like {@link #collectGarbage(int)}, but does nothing until the events up to the compacted revision have been read
+     * for delivery to watches.
      *
      * @param delivered the revision up to which events have been read
      * @return the number of rows examined, or -1 if events of compacted revisions are still unread

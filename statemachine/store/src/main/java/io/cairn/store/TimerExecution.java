@@ -61,7 +61,10 @@ final class TimerExecution {
         this.isLast = entry.isLast();
     }
 
-    /** Returns the earliest time at which {@link #fireDue} has work to do, or {@link Timers#NEVER}. The two methods must agree. */
+    /**
+     * Returns the earliest time at which {@link #fireDue} has work to do, or {@link Timers#NEVER}. This method must
+     * apply the same conditions as {@link #fireDue}.
+     */
     static long nextDueMillis(RowTable table, ClusterMetadata clusterMetadata, MachineState machine) {
         if (!AlarmRules.allowsTimers(clusterMetadata)) {
             return Timers.NEVER;

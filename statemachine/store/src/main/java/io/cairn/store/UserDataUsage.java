@@ -98,7 +98,7 @@ public record UserDataUsage(
     private byte[] encode() {
         ByteWriter out = new ByteWriter().writeVarint(logs).writeVarint(records).writeVarint(recordBytes);
         out.writeVarint(machineKeys).writeVarint(timers).writeVarint(machineBytes);
-        // Both are 0 before cluster version 7, so Cairn 1.0 can read the row until then.
+        // The two optional fields are 0 before cluster version 7, so Cairn 1.0 can read the row until then.
         if (failedTimers != 0 || idempotencyBytes != 0) {
             out.writeVarint(failedTimers).writeVarint(idempotencyBytes);
         }

@@ -103,9 +103,9 @@ public interface View extends AutoCloseable {
     Outcome branch(Txn txn, Runnable examined);
 
     /**
-     * Returns why this view's users and roles deny access, or null if access is allowed or authentication is off. Also
-     * denies access to the keys and logs that are fenced while the state machine is suspended. No other method checks
-     * permissions.
+     * Returns why this view's users and roles deny access, or null if access is allowed or authentication is off. While
+     * the state machine is suspended, this method also denies access to the keys and logs that may differ between
+     * peers. No other method checks permissions.
      *
      * @param principal the caller, or null if it is not authenticated
      */
@@ -117,8 +117,8 @@ public interface View extends AutoCloseable {
     }
 
     /**
-     * Returns a token that identifies this version of the users and roles. The token is replaced by another object
-     * whenever they may have changed. This call is cheap.
+     * Returns an opaque object that identifies this version of the users and roles. A later view returns a different
+     * object if the users or roles may have changed. This call is cheap.
      */
     Object usersAndRoles();
 
@@ -172,7 +172,7 @@ public interface View extends AutoCloseable {
     /** Returns the keys of the state machine, for a query. They must not be used once the view is closed. */
     Keys machineKeys();
 
-    /** Returns the code, timers and notes of the state machine, usable until the view is closed. */
+    /** Returns the state machine's code, timers and failure messages, usable until the view is closed. */
     MachineRows machine();
 
     /** Returns which code of the state machine is active, and whether it is suspended. This call is cheap. */
@@ -181,8 +181,8 @@ public interface View extends AutoCloseable {
     Versions versions();
 
     /**
-     * Returns the events between two revisions, up to the limits. The cost is proportional to the result. At the
-     * compacted revision itself, only events that are still the newest for their key may remain.
+     * Returns the events between two revisions, up to the limits. The cost is proportional to the result. If the range
+     * includes the compacted revision, those of its events that a later change has superseded may be missing.
      *
      * @param from the first revision; yields {@link Events.Compacted} if some of its events may already be deleted
      * @param to the last revision, inclusive; capped at {@link #revision}
@@ -193,8 +193,8 @@ public interface View extends AutoCloseable {
     void events(long revision, Consumer<Event> visitor);
 
     /**
-     * Returns the key-value as it was before the revision of an event of this view, or null if the key did not exist or
-     * that version is compacted. Costs two lookups.
+     * Returns the key-value as it was just before an event that was read from this view. Returns null if the key did
+     * not exist then, or if that version is compacted. Costs two lookups.
      */
     @Nullable
     KeyValue previous(Event event);

@@ -21,22 +21,27 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Copies committed Raft entries to the {@link Archive}. The archiver resumes where the archive ends, so it persists no
- * state of its own. If entries were purged before they were read, it continues after the gap and requests a backup. One
- * thread runs the archiver; any other thread may call the methods of {@link BackupLoop.Archiving}.
+ * state of its own. If entries were purged before they were read, the archive has a gap. The archiver then continues
+ * with the oldest available entry, and requests a new backup. One thread runs the archiver; any other thread may call
+ * the methods of {@link BackupLoop.Archiving}.
  */
 final class Archiver implements BackupLoop.Archiving {
     /**
-     * How often a file is written. Writes are promised to be archived within 5 s, so this leaves 3 s for a hung peer
-     * and for the upload.
+     * How often a file is written. Cairn promises to archive each write within 5 s, so this interval leaves 3 s for a
+     * hung peer and for the upload.
      */
     static final Duration FILE_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * Polling more often than files are written keeps the archiver near the end of the Raft log, well ahead of purging.
+     * How often the archiver requests new entries. Polling more often than files are written keeps the archiver near
+     * the end of the Raft log, well ahead of purging.
      */
     static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
-    /** A file is written early at this size, which bounds the memory use of the archiver and of a restore. */
+    /**
+     * The size at which a file is written without waiting for {@link #FILE_INTERVAL}. It bounds the memory use of the
+     * archiver and of a restore.
+     */
     static final int FILE_BYTES = 8 << 20;
 
     /** How often a persistent failure is logged again. */
@@ -61,7 +66,7 @@ final class Archiver implements BackupLoop.Archiving {
     private final Clock clock;
     private final Consumer<String> steps;
 
-    /** The Raft log is archived without a gap after this entry. */
+    /** The entry after which the Raft log is archived without a gap. */
     private volatile RaftPosition runStart = new RaftPosition(0, 0);
 
     /** The Raft index of the newest good backup. */
@@ -92,13 +97,13 @@ final class Archiver implements BackupLoop.Archiving {
     /** Whether another cluster with the same ID has replaced the cluster that is being archived. */
     private volatile boolean replaced;
 
-    /** Every write that was acknowledged before this time has been read. */
+    /** The time, on the monotonic clock, before which every acknowledged write has been read from the cluster. */
     private OptionalLong readNanos = OptionalLong.empty();
 
-    /** Every write that was acknowledged before this time can be restored. */
+    /** The time, on the monotonic clock, before which every acknowledged write can be restored. */
     private OptionalLong archivedNanos = OptionalLong.empty();
 
-    /** Null unless archiving is failing. */
+    /** The rate limit for logging a failure, or null unless archiving is failing. */
     private @Nullable LogInterval failureLogInterval;
 
     /** @param store a store that only this archiver uses */

@@ -24,7 +24,8 @@ import java.util.function.Consumer;
 
 /**
  * Takes a backup whenever one is due, then rechecks older backups and applies the retention rule. Deletes nothing until
- * a newer good backup exists. Not thread-safe.
+ * a newer good backup exists. A backup is good if it was verified, is not stale, and has no known corruption. Not
+ * thread-safe.
  */
 final class BackupLoop {
     /** The initial backoff, which doubles with each failure. */
@@ -40,7 +41,10 @@ final class BackupLoop {
 
     static final int ONCE_ATTEMPTS = 6;
 
-    /** How often to recheck while waiting: clocks jump, clusters get restored, and the archive gets gaps. */
+    /**
+     * How often the loop checks whether a backup is due while it waits. A backup can become due early if the clock
+     * jumps, the cluster is restored, or entries are missing from the archive.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(5);
 
     /**
@@ -50,15 +54,21 @@ final class BackupLoop {
     static final Duration AUDIT_INTERVAL = Duration.ofMinutes(5);
 
     /**
-     * How long a restorable range before a gap in the archive is kept, so that there is time to notice an operator
-     * error made in that range.
+     * How long the backup and the archive files before a gap in the archive are kept. This leaves time to notice an
+     * operator error that was made before the gap.
      */
     private static final Duration RANGE_KEPT_FOR = Duration.ofDays(1);
 
-    /** Limits the number of ranges kept before gaps, because an archiver that cannot keep up leaves gap after gap. */
+    /**
+     * The maximum number of restorable ranges that are kept before gaps. It is bounded because an archiver that cannot
+     * keep up leaves many gaps.
+     */
     static final int KEPT_RANGES_MAX = 24;
 
-    /** A backup is due soon if at most 1/SOON of the interval is left. */
+    /**
+     * The divisor that gives the part of the interval in which a backup counts as due soon. For example, an hourly
+     * backup is due soon during the last 6 minutes.
+     */
     private static final int SOON = 10;
 
     /** The cluster that is backed up. Its methods may also throw {@link CairnException} and {@link ToolException}. */
@@ -248,9 +258,10 @@ final class BackupLoop {
     }
 
     /**
-     * Returns the outdated backups that may be deleted. The first backup of a restorable range is needed to restore any
-     * point in time before the second backup, so it is retained as long as its period is. It is also retained for a day
-     * if its whole range would otherwise be deleted.
+     * Returns the outdated backups that may be deleted. The first backup of a {@link RestorableRange} is needed to
+     * restore any point in time before the second backup. The first backup is therefore kept as long as the retention
+     * rule keeps its hour, day or week. If all backups of the range are outdated, the first is also kept until it is a
+     * day old.
      */
     private List<StoredBackup> deletable(BackupInventory backups) throws IOException {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));

@@ -34,7 +34,8 @@ import java.util.concurrent.CompletableFuture;
  */
 public record BackupSaver(CairnClient client, Duration timeout, Staging staging, ToolListener listener) {
     /**
-     * Longer than a peer waits for a linearizable read, and than a busy machine takes to load the network libraries.
+     * The timeout for a peer to confirm that it has every acknowledged write. It exceeds both the time that a peer
+     * waits for a linearizable read and the time that a busy machine takes to load the network libraries.
      */
     private static final Duration CONFIRM_TIMEOUT = Duration.ofSeconds(15);
 
@@ -95,8 +96,8 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     }
 
     /**
-     * Returns the first endpoint that serves a linearizable read. Unlike a read of keys, this one works on learners
-     * too.
+     * Returns the first endpoint that serves a linearizable read. It reads Raft entries instead of keys, because that
+     * also works on learners.
      */
     String currentEndpoint() {
         List<String> endpoints = client.endpoints();

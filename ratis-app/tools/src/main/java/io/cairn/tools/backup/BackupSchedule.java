@@ -19,7 +19,10 @@ import java.util.TreeSet;
  * @param keep the retention rule
  */
 public record BackupSchedule(Duration every, RetentionRule keep) {
-    /** Clocks of two machines may differ by this much. */
+    /**
+     * The tolerated difference between the clocks of two machines. A backup that is dated further in the future is
+     * ignored.
+     */
     private static final Duration MAX_CLOCK_SKEW = Duration.ofMinutes(1);
 
     /** @throws IllegalArgumentException for an interval that is not positive */

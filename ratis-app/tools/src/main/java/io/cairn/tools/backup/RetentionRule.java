@@ -17,8 +17,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * The retention rule: keeps the last backup in each of the given number of hours, days and weeks (UTC). Only periods
- * with backups count, in backup order, so neither an outage nor a clock jump expires all backups at once.
+ * The retention rule: keeps the last backup in each of the given number of hours, days and weeks (UTC). For example,
+ * {@code daily = 7} keeps the last backup of each of the seven most recent days that have a backup. Periods without a
+ * backup do not count, and the backups are ordered by revision before time. Neither an outage nor a clock jump
+ * therefore expires all backups at once.
  */
 public record RetentionRule(int hourly, int daily, int weekly) {
     /** @throws IllegalArgumentException if a count is negative or the rule would keep nothing */

@@ -22,10 +22,10 @@
  * bounded response. A partitioned peer therefore fails the call instead of appearing idle, and no write waits for the
  * archiver.
  *
- * <p>The peer retains the entries that the archiver has not read yet, within the size limit of its Raft log, until the
- * archiver has been silent for 10 s. It reads them directly from the segment files, because Ratis would load a whole
- * segment into its cache for one entry. A backup does not purge the Raft log, because each purge would leave a gap in
- * the archive.
+ * <p>The peer retains the entries that the archiver has not read yet. It stops retaining them if its Raft log reaches
+ * the size limit, or if the archiver has been silent for 10 s. The peer reads the entries directly from the segment
+ * files, because Ratis would load a whole segment into its cache for one entry. A backup does not purge the Raft log,
+ * because each purge would leave a gap in the archive.
  *
  * <p>Archive files are never merged, since merging broke point-in-time recovery in Litestream. The cost is many small
  * files.

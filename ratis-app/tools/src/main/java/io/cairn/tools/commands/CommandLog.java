@@ -34,7 +34,7 @@ import java.util.function.Consumer;
  * that only advance the time or open a session are left out. Each method blocks.
  */
 public final class CommandLog {
-    /** Bounds the memory that the result takes. */
+    /** The maximum number of commands that can be requested, which bounds the memory of the result. */
     public static final int LIMIT_MAX = 100_000;
 
     private final int limit;
@@ -118,7 +118,7 @@ public final class CommandLog {
     }
 
     /**
-     * Reads the commands in the data directory of a stopped peer, and changes nothing. The last ones may never have
+     * Reads the commands in the data directory of a stopped peer, and changes nothing. The last commands may never have
      * been committed.
      *
      * @param problems receives a line if the Raft log is corrupt, in which case the result ends there

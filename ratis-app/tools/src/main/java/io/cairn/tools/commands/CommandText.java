@@ -17,10 +17,13 @@ import java.util.stream.Collectors;
  * Describes a command in one line. Each printed field is selected explicitly, so that no secret is printed by accident.
  */
 final class CommandText {
-    /** Enough for the JSON of a typical command. */
+    /**
+     * The maximum number of bytes that are shown of a key, value or command. It is enough for the JSON of a typical
+     * command.
+     */
     private static final int BYTES_SHOWN = 400;
 
-    /** A transaction can have thousands of operations. */
+    /** The maximum number of operations that are shown for each branch of a transaction, which can have thousands. */
     private static final int OPERATIONS_SHOWN = 8;
 
     private CommandText() {}

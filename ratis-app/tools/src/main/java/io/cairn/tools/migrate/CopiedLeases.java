@@ -22,15 +22,18 @@ import java.util.concurrent.TimeUnit;
 final class CopiedLeases implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
-    /** A lease is renewed after a third of its TTL. The shortest TTLs are a few seconds. */
+    /**
+     * The divisor that gives the renewal interval from a lease's TTL. For example, a lease of 30 s is renewed every 10
+     * s. The shortest TTLs are a few seconds.
+     */
     private static final int RENEW_AT_PART = 3;
 
     /** TTL for leases that are gone from the old cluster but whose keys still have to be replayed. */
     private static final long ENDED_TTL_SECONDS = 600;
 
     /**
-     * The ID of the lease that an import creates to keep all other leases from expiring: {@code Lease.MIGRATION} of the
-     * state machine.
+     * The ID of the lease that an import creates to keep all other leases from expiring. It equals the ID of the
+     * store's {@code Lease.MIGRATION}.
      */
     private static final long MIGRATION = 0x6d696772617465L;
 

@@ -19,7 +19,10 @@ record CopyCheck(MigrationEndpoints clusters) {
     /** The number of keys per page. It is small because a value can be several megabytes. */
     private static final int PAGE = 100;
 
-    /** Hashing scans the whole store, at a few hundred thousand keys per second. */
+    /**
+     * The timeout for one member to return its hash. Hashing scans the whole store, at a few hundred thousand keys per
+     * second.
+     */
     private static final Duration HASH_TIMEOUT = Duration.ofMinutes(5);
 
     /**
@@ -41,8 +44,9 @@ record CopyCheck(MigrationEndpoints clusters) {
     }
 
     /**
-     * Returns whether both clusters have the same hash. Also false if the comparison is inconclusive: etcd releases
-     * hash differently, or cannot hash at a compacted revision.
+     * Returns whether both clusters have the same hash. A result of false does not prove that the data differs.
+     * Different etcd releases may compute different hashes, and a cluster may be unable to hash at a compacted
+     * revision.
      */
     private boolean sameHash(long revision) throws InterruptedException {
         try {

@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * arrive in any order and be retried after a lost response. Not thread-safe.
  */
 final class Replay {
-    /** Roughly the number of transactions that a cluster batches into one Raft entry; a higher limit gains nothing. */
+    /**
+     * The maximum number of transactions in flight. A cluster batches roughly this many into one Raft entry, so a
+     * higher limit gains nothing.
+     */
     private static final int IN_FLIGHT_MAX = 64;
 
     /** The servers' default limit on operations per transaction. */
@@ -156,9 +159,9 @@ final class Replay {
     }
 
     /**
-     * Writes a change that fitted the old cluster's request limit but leaves no room for conditions. Nothing else is in
-     * flight, so the revision shows whether an attempt was applied. If a delayed attempt is applied as well, writing
-     * the next change detects it.
+     * Writes a change without conditions, because they would make the request exceed the new cluster's limits. No other
+     * write is in flight, so the cluster's revision shows whether an attempt was applied. If a delayed attempt is
+     * applied a second time, the write of the next change detects the extra revision.
      */
     private void writeWithoutConditions(Change change) throws InterruptedException {
         try {
@@ -236,7 +239,11 @@ final class Replay {
         return Txn.when(conditions.toArray(Compare[]::new)).then(ops.toArray(Op[]::new));
     }
 
-    /** Returns the first key the change put, which proves it was applied. An absent key may just not be written yet. */
+    /**
+     * Returns the first key that the change put. That key's modification revision proves whether the change was
+     * applied. A deleted key cannot prove this, because the key may be absent only because an earlier change has not
+     * been written yet.
+     */
     private static Optional<KeyValue> put(Change change) {
         return change.events().stream()
                 .filter(event -> !event.deleted())

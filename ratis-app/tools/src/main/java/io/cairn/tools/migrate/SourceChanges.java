@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
  * drained. Not thread-safe.
  */
 final class SourceChanges implements AutoCloseable {
-    /** About a second of a busy cluster's writes. May be exceeded by one revision. */
+    /**
+     * The maximum size of the changes that are read ahead, which is about a second of a busy cluster's writes. It may
+     * be exceeded by one revision.
+     */
     private static final long AHEAD_BYTES_MAX = 64L << 20;
 
     private final MigrationEndpoints clusters;
@@ -68,7 +71,8 @@ final class SourceChanges implements AutoCloseable {
 
     /**
      * Restarts the watch if it has failed. A watch ends if its token becomes invalid, for example when the issuing
-     * member stops. Any other call logs in again, so one is made before the restart.
+     * member stops. Calls other than a watch log in again automatically, so this method reads the revision before it
+     * restarts the watch.
      */
     private void restartIfFailed() throws InterruptedException {
         CairnException why = ahead.failure;

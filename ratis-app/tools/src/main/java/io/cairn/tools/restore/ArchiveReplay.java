@@ -39,7 +39,7 @@ record ArchiveReplay(
         Source source, long files, ReplayTarget last, long lastMillis, boolean compare, Consumer<Store> observer) {
     static final long NO_LIMIT = Long.MAX_VALUE;
 
-    /** Bounds the memory for deleting compacted history. */
+    /** The number of history rows that one garbage collection step examines, which bounds its memory. */
     private static final int COLLECTED_ROWS = 10_000;
 
     /** The replay does not pass through the position that it is to stop at. */
@@ -83,7 +83,10 @@ record ArchiveReplay(
         }
     }
 
-    /** The entries that the archive marks as skipped. The peers have applied all others. */
+    /**
+     * The entries that the archive marks as skipped. In a skipped entry, a call of the state machine stalled, so no
+     * peer ran the entry's calls. The peers have applied all other entries normally.
+     */
     private record Skipped(Set<Long> indexes, boolean compare) implements ReplayDriver.History {
         @Override
         public @Nullable String skipReason(long index) {

@@ -36,9 +36,9 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
      * @param source one backup, a snapshot file, or a location of backups. For a location, the newest backup is
      *     verified.
      * @throws ToolException if the backup is corrupt
-     * @throws IOException if the backup cannot be read. Also thrown if the archive after the backup is corrupt, has a
-     *     gap, does not continue from the backup, or needs state machine code that the caller has not approved or
-     *     provided.
+     * @throws IOException if the backup cannot be read. It is also thrown if the archive after the backup cannot be
+     *     replayed. The archive may be corrupt, lack entries, or not continue from the backup, or the replay may need
+     *     state machine code that the caller has not approved or provided.
      */
     public VerifiedBackup verify(String source) throws IOException {
         return verify(source, true);
@@ -121,7 +121,10 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         });
     }
 
-    /** Checksums show that the files are intact, but only a replay shows that they continue the backup's history. */
+    /**
+     * Replays the plan's archive files onto a scratch copy of the backup. Checksums show that the files are intact, but
+     * only a replay shows that they continue the backup's history.
+     */
     private void replay(BackupStore store, BackupAddress address, RestorePlan plan) throws IOException {
         if (plan.files().isEmpty()) {
             return;

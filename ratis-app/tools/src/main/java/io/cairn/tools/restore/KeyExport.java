@@ -54,8 +54,8 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
     }
 
     /**
-     * Reads the history of a later backup if that has the point in time, and otherwise replays the archive onto an
-     * earlier one.
+     * Writes the keys as of a point in time. If a later backup still has that point in its history, the keys are read
+     * from that backup. Otherwise the archive is replayed onto an earlier backup.
      */
     private long writeMoment(String source, BackupAddress address, PointInTime point, KeyRange range, Path file)
             throws IOException {

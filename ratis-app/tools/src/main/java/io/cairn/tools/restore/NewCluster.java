@@ -14,8 +14,8 @@ import java.util.OptionalLong;
  * @param directories the empty or missing data directories to fill on this machine, by member name; either for all
  *     members or for one
  * @param token the cluster token; the peers must be started with the same {@code --initial-cluster-token}
- * @param bumpRevision the exact amount by which to raise the revision, which may reuse revisions; if empty, the cluster
- *     begins above every revision of earlier clusters
+ * @param bumpRevision the exact amount by which to raise the revision. With a small amount, the new cluster may reuse
+ *     revisions of the old cluster. If empty, the new cluster begins above every revision of earlier clusters.
  * @param markCompacted whether earlier revisions count as compacted, so that watchers resynchronize
  */
 public record NewCluster(

@@ -16,8 +16,9 @@ import java.util.stream.Collectors;
 
 /**
  * Checks that {@code LOG@POSITION} identifies exactly one record. A log that is deleted and written again has the same
- * positions twice. Backups do not list their logs, so this takes a replay of the newest archive, and of all archives if
- * the log was deleted within them. Use an instance only once.
+ * positions twice. Backups do not list their logs, so the check replays the archive after the newest backup. If the log
+ * was deleted at any time since the oldest backup, the check also replays the archives after all other backups. Use an
+ * instance only once.
  */
 final class PositionCheck {
     private final PointInTime.Position position;
@@ -25,7 +26,8 @@ final class PositionCheck {
     private final Path scratch;
 
     /**
-     * The logs of that name that have had the position, by their ID, with the time of that append if an archive has it.
+     * The logs of that name that have contained the position, by log ID. Each value is the time at which the record was
+     * appended, or empty if no archive contains that append.
      */
     private final SortedMap<Long, Optional<Instant>> candidates = new TreeMap<>();
 
@@ -47,7 +49,7 @@ final class PositionCheck {
         try {
             scan(plans);
         } catch (IOException | ToolException unreadable) {
-            // What comes after the position must not keep an operator from restoring it.
+            // Unreadable data after the position must not keep an operator from restoring to that position.
             String problem = "cannot check whether " + position.log() + " was deleted and written again: "
                     + unreadable.getMessage();
             if (replayer.address().backup().isEmpty()) {

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param file the operator's own copy of the state machine. It is enough for a replay if the cluster ran only that
  *     file, or an embedded state machine
- * @param runsKeptCode whether the code that the cluster kept may run. If not, the new cluster runs it once its peers
- *     are started with the same file, or once an operator activates it
+ * @param runsKeptCode whether the code that is stored in the backup may run. If false, the new cluster runs that code
+ *     only once its peers are started with the same file, or once an operator activates it
  */
 public record ReplayMachine(Optional<Path> file, boolean runsKeptCode) {
     /** No code may run. */

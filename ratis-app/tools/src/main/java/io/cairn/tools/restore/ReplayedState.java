@@ -73,7 +73,9 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         }
     }
 
-    /** Snapshots the open store: a failed flush is reported here, but not when RocksDB flushes on close. */
+    /**
+     * Takes a snapshot of the open store. Closing the store would also flush it, but would not report a failed flush.
+     */
     private static ReplayedState write(Store store, Path scratch, long cluster) throws IOException {
         SnapshotInfo info = new SnapshotInfo(
                 store.lastEntry().term(),

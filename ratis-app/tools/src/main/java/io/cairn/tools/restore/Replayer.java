@@ -27,8 +27,8 @@ record Replayer(
     /**
      * Replays the first of the plans that passes through the point in time.
      *
-     * @param plans one, unless the point in time is a position: the end of a backup's logs is unknown until the backup
-     *     is opened
+     * @param plans the plans to try. There are several only if the point in time is a log position, because the end of
+     *     a backup's logs is unknown until the backup is opened
      * @param scratch a working directory that does not exist yet
      */
     <T> T replay(List<RestorePlan> plans, Path scratch, Use<T> use) throws IOException {

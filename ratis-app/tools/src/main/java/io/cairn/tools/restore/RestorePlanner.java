@@ -213,7 +213,10 @@ final class RestorePlanner {
         }
     }
 
-    /** Fails if a backup already has the revision, and logs changed while the revision stayed the same. */
+    /**
+     * Fails if the revision does not identify one state. That happens if the backup is already at the revision, and
+     * records were appended later while the revision stayed the same.
+     */
     private void requireOneState(StoredBackup backup, PointInTime revision) throws IOException {
         long sequence = backups.stream()
                 .filter(other -> other.manifest().isPresent()

@@ -175,9 +175,9 @@ public record Archive(long clusterId, BackupStore store) {
     }
 
     /**
-     * Deletes the files that end at or before the given index, a day after the first call that covers them, because a
-     * restore may still be reading them. An empty marker file records that call, so that any process can finish the
-     * work.
+     * Expires the files that end at or before the given index. The first call that covers a file only writes an empty
+     * marker file, because a restore may still be reading the file. A call at least a day later, from any process,
+     * deletes the file.
      *
      * @return the number of files that were deleted
      */

@@ -25,8 +25,9 @@ public final class BackupChoice {
     }
 
     /**
-     * Returns the backup with the highest revision, provided that its cluster has replaced all other clusters in the
-     * location.
+     * Returns the backup with the highest revision, provided that its cluster is the latest in the location. That is, a
+     * restore must have created that cluster after the last backup of every other cluster there, and all those clusters
+     * must be related to it through restores.
      *
      * @throws IOException if there is no backup, the newest is corrupt, or another cluster's backup may be meant
      */

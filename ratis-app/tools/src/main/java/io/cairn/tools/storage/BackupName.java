@@ -35,7 +35,7 @@ public record BackupName(String text, long revision, Instant time) implements Co
         }
     }
 
-    /** Revisions are zero-padded, so text order is revision order. */
+    /** Compares the names as text. Revisions are zero-padded, so text order is revision order. */
     @Override
     public int compareTo(BackupName other) {
         return text.compareTo(other.text);

@@ -14,7 +14,10 @@ import java.util.function.Consumer;
  * thread-safe. Every failure is an {@link IOException} with a one-line message for the operator.
  */
 public interface BackupStore extends AutoCloseable {
-    /** Longer than any backup takes, so older leftovers come from a killed process. */
+    /**
+     * The age after which an unfinished backup counts as abandoned. No backup takes this long, so older leftovers come
+     * from a killed process.
+     */
     Duration ABANDONED_AFTER = Duration.ofDays(1);
 
     /** @param location a local path or {@code s3://bucket/prefix} */

@@ -117,7 +117,10 @@ public final class BucketBackups implements BackupStore {
         }
     }
 
-    /** A backup is saved and verified locally, and only then uploaded, so that a slow store never holds up a peer. */
+    /**
+     * Returns the local upload directory. A backup is saved and verified locally, and only then uploaded, so that a
+     * slow store never holds up a peer.
+     */
     @Override
     public Path stage(Path staging) throws IOException {
         if (uploads == null) {
@@ -176,8 +179,8 @@ public final class BucketBackups implements BackupStore {
     }
 
     /**
-     * Rewrites the backup's intent from its manifest if the intent is corrupt. Returns false if neither is intact; the
-     * backup's data files are then unknown, and are not deleted.
+     * Rewrites the backup's {@linkplain BucketObjects#INTENT intent} from its manifest if the intent is corrupt.
+     * Returns false if neither is intact; the backup's data files are then unknown, and are not deleted.
      */
     private boolean ensureIntent(String name) throws IOException {
         if (objects.readManifest(name, BucketObjects.INTENT).isPresent()) {

@@ -11,8 +11,9 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Deletes what remains of backups that have an intent but no manifest. A data file is deleted only if such an intent
- * lists it, which proves that Cairn wrote it, and if no other backup or upload of any cluster lists it. Use an instance
+ * Deletes the remaining objects of backups that have an {@linkplain BucketObjects#INTENT intent} but no manifest. Such
+ * a backup was either deleted or never fully uploaded. A data file is deleted only if the intent lists it, which proves
+ * that Cairn wrote it. The file is kept if any other backup or upload, of any cluster, also lists it. Use an instance
  * only once.
  */
 final class BucketSweep {

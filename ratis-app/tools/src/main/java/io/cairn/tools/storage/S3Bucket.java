@@ -49,7 +49,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
     /** Base timeout per attempt, excluding transfer time. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(1);
 
-    /** A store that is slower than this counts as broken. */
+    /** The lowest transfer rate that a request's timeout allows for. A slower store counts as broken. */
     private static final long BYTES_PER_SECOND_MIN = 64 << 10;
 
     private static final String NO_BUCKET = "NoSuchBucket";

@@ -26,7 +26,10 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
      */
     static final String ALL_FILES = DataFile.DIRECTORY;
 
-    /** This limit and {@link #REASON_MAX} keep the file below the 4 KiB that every build accepts in a restore. */
+    /**
+     * The maximum number of corrupt files that the record lists. This limit and {@link #REASON_MAX} keep the
+     * {@code verified} file below the 4 KiB that every build accepts in a restore.
+     */
     private static final int CORRUPT_FILES_MAX = 16;
 
     private static final int REASON_MAX = 160;

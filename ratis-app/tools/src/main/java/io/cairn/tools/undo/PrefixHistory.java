@@ -45,8 +45,9 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
     }
 
     /**
-     * Checks the write permission up front, so that a revert is not denied halfway. Servers check the permissions of
-     * both branches of a transaction, and without conditions the failure branch, which deletes the range, never runs.
+     * Checks the write permission up front, so that a revert is not denied halfway. The check sends a transaction
+     * without conditions whose failure branch deletes the range. That branch never runs, but servers check the
+     * permissions of both branches.
      */
     void requireWritePermission() {
         permitted("write", () -> client.kv().commit(Txn.when().otherwise(Op.delete(range(), DeleteOptions.DEFAULTS))));

@@ -27,9 +27,15 @@ import java.util.Map;
  * has changed meanwhile does not block the other keys, and resending a transaction is harmless. Not thread-safe.
  */
 final class Reverter {
-    /** Below the servers' default --max-txn-ops, which the nested operations count against too. */
+    /**
+     * The maximum number of keys per transaction. It is below the servers' default {@code --max-txn-ops}, which the
+     * nested operations count against too.
+     */
     private static final int BATCH_KEYS = 100;
-    /** Below the servers' default --max-request-bytes. */
+    /**
+     * The maximum size of the keys and values in a transaction. It is below the servers' default
+     * {@code --max-request-bytes}.
+     */
     private static final long BATCH_BYTES = 1 << 20;
 
     private final Kv kv;

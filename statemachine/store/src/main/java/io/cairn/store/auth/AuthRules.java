@@ -101,7 +101,7 @@ public final class AuthRules {
         throw new FaultException("unsupported command or operation: " + command.getClass());
     }
 
-    /** As in etcd, disabling increments the auth revision, but enabling does not. */
+    /** Enables authentication. As in etcd, disabling increments the auth revision, but enabling does not. */
     private @Nullable Reason enable(EnableAuth enable) {
         if (table.tokenKey() != null) {
             return null;

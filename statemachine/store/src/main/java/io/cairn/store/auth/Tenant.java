@@ -16,12 +16,15 @@ public record Tenant(Kind kind, String user) {
     public static final Tenant ANONYMOUS = new Tenant(Kind.ANONYMOUS, "");
 
     /**
-     * The limit divided by this number is reserved for administrators. Unauthenticated callers may hold the same
-     * amount.
+     * The divisor that gives the part of a limit that is reserved for administrators, such as 128 of 1,024.
+     * Unauthenticated callers may together hold at most the same amount.
      */
     private static final int RESERVE_DIVISOR = 8;
 
-    /** A user must leave the available amount divided by this number unused, so that some remains for the next user. */
+    /**
+     * The divisor that gives the part of the available amount that a user must leave for other users. For example, if
+     * 896 are available, a user must leave 224.
+     */
     private static final int HEADROOM_DIVISOR = 4;
 
     /** The classes of callers. */

@@ -52,7 +52,8 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
 
     /**
      * Returns the range that a permission covers. A permission for all keys begins at the key 0x00, because no key is
-     * empty. From cluster version 7 on, it is extended to cover the empty prefix of logs too.
+     * empty. From cluster version 7 on, the returned range begins at the empty key instead, so that it also covers the
+     * empty prefix, which selects all logs.
      */
     private static KeyRange range(Permission permission, Versions versions) {
         KeyRange range = KeyRange.of(permission.key(), permission.end());

@@ -10,12 +10,13 @@
  * <h2>Each user's share of a limit adapts to the other users</h2>
  *
  * <p>A fixed quota per user would need a setting, or would waste most of a limit in a cluster with one application.
- * Instead, an eighth of each limit is reserved for administrators, and a user may take three quarters of what the other
- * users have left of the rest ({@code Tenant}). For example, of 1,024 cursors, the first user can create 672 and the
- * second 168.
+ * Instead, an eighth of each limit is reserved for administrators. Of the remainder, a user may take three quarters of
+ * the amount that other users do not hold ({@code Tenant}). For example, of 1,024 cursors, the first user can create
+ * 672 and the second 168.
  *
  * <p>Connections without a login cannot be limited by rejecting them, because an administrator's next login arrives on
- * such a connection. They may therefore use the free capacity, and they are the first to be closed.
+ * such a connection. Such connections may therefore use all free capacity, but a peer closes them first when it needs
+ * room.
  */
 @NullMarked
 package io.cairn.store.auth;

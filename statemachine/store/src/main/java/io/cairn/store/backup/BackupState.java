@@ -15,7 +15,7 @@ import java.util.List;
  * @param compactedRevision the compacted revision of the files; -1 before the first compaction
  * @param hash etcd's HashKV at the revision
  * @param lineage the restores that led to the cluster, newest first
- * @param timeMillis a time, by the clock of the Raft log, after which the files hold no changes; 0 if unknown
+ * @param timeMillis an upper bound on the cluster time of the changes in the files, or 0 if it is unknown
  * @param sequence the last sequence number of the logs
  * @param stale whether the backup may lack writes that were acknowledged before it was requested
  */

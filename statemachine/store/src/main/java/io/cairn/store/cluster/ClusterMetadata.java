@@ -46,8 +46,9 @@ public record ClusterMetadata(
 
     /**
      * Returns the metadata with a row for every participant of the old and the new configuration. Existing rows keep
-     * their published data. Only a stable configuration removes rows, since a joint one can still be rolled back. A
-     * departing member's invitation and alarms are removed too, as nothing else would clear them.
+     * their published data. Rows are not removed during Raft's joint consensus, because that configuration change can
+     * still be rolled back. A departing member's invitation and alarms are removed too, as nothing else would clear
+     * them.
      */
     public ClusterMetadata with(Configuration next) {
         Map<Long, Participant> participants = new LinkedHashMap<>();
@@ -119,7 +120,10 @@ public record ClusterMetadata(
         return new ClusterMetadata(configuration, members, invitations, alarms, backups, status, spareTable);
     }
 
-    /** Returns the metadata with this spare table, without the marks that no longer apply to any member. */
+    /**
+     * Returns the metadata with this spare table, without the spare and maintenance marks that no longer apply, for
+     * example because the member has left.
+     */
     ClusterMetadata with(SpareTable next) {
         return new ClusterMetadata(
                 configuration, members, invitations, alarms, backups, checks, next.among(allMembers()));

@@ -56,8 +56,8 @@ public record ClusterRules(ClusterMetadata clusterMetadata, Outcome outcome) {
     }
 
     /**
-     * Adds a member's report to the current check. If the report completes the check, clears the alarm that an earlier
-     * check raised because no majority agreed on a hash.
+     * Adds a member's report to the current check. If all members have now reported the same hash, this method also
+     * clears {@link CheckStatus#DISPUTE}. An earlier check raises that alarm if no majority agrees on a hash.
      */
     private static ClusterMetadata report(ClusterMetadata before, ReportCheck command) {
         CheckStatus checks = before.checks();

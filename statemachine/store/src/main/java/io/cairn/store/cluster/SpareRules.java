@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Applies the commands that manage spares. If an operator's command races with a takeover, their order in the Raft log
- * decides.
+ * Applies the commands that manage spares. A takeover is the replacement of a voter by a spare. If an operator's
+ * command races with a takeover, the command that comes first in the Raft log wins.
  */
 final class SpareRules {
     private SpareRules() {}

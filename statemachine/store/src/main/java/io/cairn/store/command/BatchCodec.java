@@ -54,8 +54,8 @@ import java.util.List;
  */
 public final class BatchCodec {
     /**
-     * Maximum transaction nesting; each level uses stack to decode and execute. etcd's limit of 128 operations per path
-     * allows 128 nested txns, plus an empty innermost one.
+     * The maximum nesting depth of transactions. It is bounded because decoding and executing each level uses stack
+     * space. etcd's limit of 128 operations per path allows 128 nested txns, plus an empty innermost one.
      */
     public static final int MAX_TXN_DEPTH = 129;
 

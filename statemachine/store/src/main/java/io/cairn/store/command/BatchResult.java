@@ -16,7 +16,10 @@ public sealed interface BatchResult {
         COVERED,
         /** This sequence number, or a later one, was executed before. */
         DUPLICATE,
-        /** A later incarnation of the origin has been seen. */
+        /**
+         * The proposing peer has restarted since it created this batch, and a batch from after that restart was already
+         * executed.
+         */
         OLD_INCARNATION,
         /** The origin is not in the Raft configuration. */
         UNKNOWN_ORIGIN,

@@ -22,8 +22,8 @@ public sealed interface ClusterCommand extends Command {
     }
 
     /**
-     * Claims an invitation for a data directory. The last claim wins until the ID is in the Raft configuration; after
-     * that, only the same directory may repeat its claim.
+     * Claims an invitation for a data directory. Until the ID is in the Raft configuration, a new claim replaces any
+     * earlier claim. After that, a claim from a different directory is rejected.
      *
      * @param claim the random ID of the data directory, never 0
      */
@@ -42,7 +42,7 @@ public sealed interface ClusterCommand extends Command {
     /**
      * Raises or clears an alarm. Idempotent.
      *
-     * @param active false to clear. An automatic clear does not affect an alarm raised by an operator
+     * @param active false to clear. A peer's own monitoring cannot clear an alarm that an operator raised
      */
     record SetAlarm(Alarm alarm, boolean active) implements ClusterCommand {}
 
@@ -76,7 +76,8 @@ public sealed interface ClusterCommand extends Command {
     record SetMaintenance(long id, boolean active) implements SpareCommand {}
 
     /**
-     * Begins a takeover. Rejected if the voter is under maintenance, or another takeover is in progress.
+     * Begins a takeover, which is the replacement of a voter by a spare. Rejected if the voter is under maintenance, or
+     * another takeover is in progress.
      *
      * @param voter the voter that a spare is to replace; 0 abandons the takeover in progress
      */

@@ -58,8 +58,8 @@ public sealed interface Command
     record LeaseRevoke(long id) implements Command {}
 
     /**
-     * Expires a lease. Like {@link LeaseRevoke}, but valid only in an entry of the term in which the leader detected
-     * the expiry: a later leader may have renewed the lease.
+     * Expires a lease. It has the effect of a {@link LeaseRevoke}, but only if its entry has the term in which the
+     * leader detected the expiry. In any other term it is rejected, because a later leader may have renewed the lease.
      *
      * @param granted the index of the entry that granted the lease; a later lease with the same ID is unaffected
      * @param term the term in which the expiry was detected

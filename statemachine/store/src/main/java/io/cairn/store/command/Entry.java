@@ -10,8 +10,8 @@ import java.util.List;
 public record Entry(long timeMillis, List<Batch> batches) {
 
     /**
-     * Returns whether clients of the given peer may be waiting for this entry, because it contains their commands or
-     * appends records to a log that they may be subscribed to.
+     * Returns whether clients of the given peer may be waiting for this entry. That is the case if the entry contains a
+     * batch from that peer, or if it appends records while the peer has subscribers.
      *
      * @param hasReaders false if no client of that peer is subscribed to a log
      */

@@ -56,8 +56,8 @@ public final class GrowthEstimate {
 
     /**
      * Returns whether the command is a transaction that moves a cursor and writes nothing unless the cursor moves. Such
-     * a command may add data while the store is full, because a retention that waits for the cursor can then free
-     * space.
+     * a command may add data even while the store is full. Moving the cursor can free space, because a log's retention
+     * may be waiting for that cursor.
      */
     public static boolean isCursorCommit(Command command) {
         if (command instanceof UserCommand userCommand) {

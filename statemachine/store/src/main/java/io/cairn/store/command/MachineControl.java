@@ -25,7 +25,8 @@ public sealed interface MachineControl extends Command {
     record ActivateCode(MachineCode code, boolean automatic) implements MachineControl {}
 
     /**
-     * Suspends the state machine because the peers' data differs, or widens the fence of such a suspension.
+     * Suspends the state machine because the peers' data differs, or adds keys and logs to those that an existing
+     * suspension blocks.
      *
      * @param index the entry after which the data was compared. The command is ignored if the peers have since agreed
      *     on one copy of the data

@@ -126,8 +126,9 @@ public sealed interface Operation {
     /** Changes a log. Logs are not keys: they have no history, and leave the revision as it is. */
     sealed interface LogWrite extends Command, Operation {
         /**
-         * Returns the name of the log; see {@link LogInfo#checkName}. Appending requires permission to write the key
-         * with the same name. The other writes remove records, and require permission to read it too.
+         * Returns the name of the log; see {@link LogInfo#checkName}. Permissions treat a log as the key with the same
+         * name. For example, appending to the log {@code orders} requires write permission for the key {@code orders}.
+         * The other writes can remove records, and also require read permission for that key.
          */
         String log();
     }
@@ -176,7 +177,7 @@ public sealed interface Operation {
     /**
      * Removes a log with its records and its retention. The outcome describes the log as it was.
      *
-     * @param forced false to reject the deletion while a cursor has not passed the log's last record
+     * @param forced false to reject the deletion if a cursor has not yet consumed the log's last record
      */
     record DeleteLog(String log, boolean forced) implements LogWrite {
         public DeleteLog {
@@ -190,8 +191,8 @@ public sealed interface Operation {
     }
 
     /**
-     * Makes the caller the cursor's only consumer. A new cursor starts before the oldest record. Fails with
-     * {@link Outcome.Gap} if records that the cursor has not passed were removed, unless the cursor is reset.
+     * Makes the caller the cursor's only consumer. A new cursor starts before the oldest record. Unless the cursor is
+     * reset, the command fails with {@link Outcome.Gap} if records were removed before the cursor consumed them.
      *
      * @param resetAfter the sequence number to reset the cursor to, or empty to leave the cursor where it is
      */
@@ -239,8 +240,8 @@ public sealed interface Operation {
     }
 
     /**
-     * A guard of a transaction: true when it holds for every key of the range. An empty range counts as one missing
-     * key, whose numbers are all 0 and whose value matches nothing.
+     * A guard of a transaction: true when it holds for every key of the range. A range without keys is compared as one
+     * missing key. The version, revisions and lease of a missing key are 0, and every comparison of its value is false.
      *
      * @param number what VERSION, CREATE, MOD and LEASE are compared with
      * @param value what VALUE is compared with

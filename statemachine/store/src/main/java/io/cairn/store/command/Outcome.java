@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /** The result of a command, computed identically on every peer. */
 public sealed interface Outcome {
     /**
-     * The placeholder for a sequence number before {@link ClusterVersion#V1_1}, when sessions and idempotency keys
-     * cannot store sequence numbers.
+     * The value that an outcome has instead of a sequence number before {@link ClusterVersion#V1_1}. At older versions,
+     * sessions and idempotency keys cannot store sequence numbers.
      */
     long NO_SEQUENCE = -1;
 
@@ -89,7 +89,10 @@ public sealed interface Outcome {
     /** The cursor was acquired by another consumer, deleted, or restored. The command changed nothing. */
     record Fenced(long revision) implements Outcome {}
 
-    /** The cursor cannot continue without missing records. The command changed nothing. */
+    /**
+     * The cursor cannot continue, because it would miss records, for example records that were trimmed before it
+     * consumed them. The command changed nothing.
+     */
     record Gap(long revision, LogGap gap) implements Outcome {}
 
     /**
@@ -120,8 +123,8 @@ public sealed interface Outcome {
     record SessionOpened(long revision, long slot) implements Outcome {}
 
     /**
-     * The session is gone, belongs to another user, or has moved past this write. This attempt changed nothing, but an
-     * earlier one may have.
+     * The session no longer exists, belongs to another user, or has already applied a later write. This attempt changed
+     * nothing, but an earlier attempt of the same write may have been applied.
      */
     record SessionExpired(long revision) implements Outcome {}
 
@@ -208,7 +211,7 @@ public sealed interface Outcome {
          * between peers.
          */
         MACHINE_SUSPENDED,
-        /** The state of the state machine has changed since the {@link MachineControl} was created. */
+        /** The state machine's code or suspension has changed since the {@link MachineControl} was created. */
         MACHINE_CHANGED,
         /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
         INTERNAL,

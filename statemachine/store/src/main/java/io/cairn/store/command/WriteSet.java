@@ -13,7 +13,8 @@ import java.util.stream.Stream;
 
 /**
  * The shared keys and the logs that the state machine has written. As in permissions, a log counts as the key with the
- * same name. The set may cover more than was added, since it merges neighbors to stay small. Immutable.
+ * same name. The set may cover more keys than were added, because it merges neighboring ranges to stay small. For
+ * example, it may replace the keys {@code seat/1A} and {@code seat/2B} with the prefix {@code seat/}. Immutable.
  *
  * @param ranges sorted and disjoint
  */
@@ -27,7 +28,10 @@ public record WriteSet(List<KeyRange> ranges) {
      */
     static final int RANGES_MAX = 32;
 
-    /** A longer key is represented by its prefix, which bounds the size of the set. */
+    /**
+     * The maximum length of a key in the set. A longer key is represented by its prefix of this length, which bounds
+     * the size of the set.
+     */
     private static final int KEY_BYTES_MAX = 256;
 
     public WriteSet {

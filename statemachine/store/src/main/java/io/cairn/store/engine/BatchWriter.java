@@ -25,7 +25,8 @@ import org.rocksdb.WriteOptions;
  */
 public final class BatchWriter implements AutoCloseable {
     /**
-     * A cleared batch keeps its native memory, so a batch that has grown beyond the size of a usual entry is replaced.
+     * The size up to which the write batch is reused for the next entry. A larger batch is replaced, because a cleared
+     * batch keeps its native memory.
      */
     private static final long KEPT_BATCH_BYTES_MAX = 4 << 20;
 
@@ -62,9 +63,9 @@ public final class BatchWriter implements AutoCloseable {
     }
 
     /**
-     * Appends the entry's bulk chunks to a record file, and returns the pointers to store instead of those chunks.
-     * Appends nothing before cluster version 7, because Cairn 1.0 cannot read record files. Also appends nothing for a
-     * change outside an entry, which has no new index to name a file after.
+     * Appends the entry's large, incompressible chunks of log records to a record file, and returns the pointers to
+     * store instead of those chunks. Appends nothing before cluster version 7, because Cairn 1.0 cannot read record
+     * files. Also appends nothing for a change outside an entry, which has no new index to name a file after.
      */
     private Map<Bytes, byte[]> appendBulkChunks(
             Database database, Overlay state, StoreMetadata before, StoreMetadata after) throws RocksDBException {

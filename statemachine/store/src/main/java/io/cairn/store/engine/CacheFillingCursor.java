@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Reads from RocksDB, and offers the {@link RangeCache} each run of keys whose values the reader has loaded. */
+/**
+ * Reads from RocksDB, and offers the {@link RangeCache} each run of consecutive keys whose values the reader has
+ * loaded.
+ */
 final class CacheFillingCursor implements State.Cursor {
     private final RangeCache cache;
     private final State.Cursor stored;
@@ -28,7 +31,8 @@ final class CacheFillingCursor implements State.Cursor {
     /**
      * Wraps a cursor over RocksDB.
      *
-     * @param reserved whether the range is in a reserved page, which can only be filled as a whole
+     * @param reserved whether the range lies in a page that the cache has reserved but not filled. Such a page can only
+     *     be filled as a whole.
      */
     CacheFillingCursor(RangeCache cache, State.Cursor stored, KeyRange range, long revision, boolean reserved) {
         this.cache = cache;

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class CachedCursor implements State.Cursor {
     /**
-     * Each read of an empty range leaves a page in the cache, and each part may cost a RocksDB iterator. After this
-     * many empty parts, the rest of the range is read from RocksDB in a single scan.
+     * The number of empty parts after which the cursor reads the rest of the range from RocksDB in a single scan. Each
+     * read of an empty range leaves a page in the cache, and each part may cost a RocksDB iterator.
      */
     private static final int EMPTY_PARTS_MAX = 16;
 

@@ -12,14 +12,15 @@ record Counts(Spans spans) {
     static final Counts NONE = new Counts(Spans.NONE);
 
     /**
-     * Adjacent spans are joined up to this multiple of the mean count, which at least halves the number of spans in a
-     * contiguous sequence.
+     * The maximum number of keys in a joined span, as a multiple of the mean per span. For example, with a mean of 256
+     * keys, adjacent spans are joined up to 1,024 keys. This at least halves the number of spans in a contiguous
+     * sequence.
      */
     private static final int JOINED_MEANS = 4;
 
     /**
-     * Adds newly found counts. Drops the old counts that they overlap, and all old counts if joining spans does not
-     * free enough memory.
+     * Adds newly found counts. Old counts that overlap the new counts are dropped. If the result exceeds the memory
+     * limit even after joining spans, all old counts are dropped.
      */
     Counts with(Counts found) {
         Spans all = spans.with(found.spans);

@@ -45,7 +45,9 @@ public final class Database {
      */
     private static final int FLUSH_ATTEMPTS_MAX = 32;
 
-    /** An optional flush is postponed when level 0 has this many tables. RocksDB slows down writes at 20 tables. */
+    /**
+     * The number of tables in level 0 at which an optional flush is postponed. RocksDB slows down writes at 20 tables.
+     */
     private static final int LEVEL_0_TABLES_MAX = 10;
 
     private final RocksDB rocks;
@@ -166,9 +168,10 @@ public final class Database {
      * Blocks until everything that was written before the call is in the tables. Writes may continue meanwhile. Closing also
      * flushes, but does not report failures.
      *
-     * <p>RocksDB 11.8.1 can return from a flush of several families when only an earlier flush has ended, so its result is
-     * checked. Under continuous writes there may always be an immutable memtable. Flushes end in order, so it is also
-     * enough that an entry which was applied after the call has reached the tables.
+     * <p>RocksDB 11.8.1 can return from a flush of several families when only an earlier flush has ended. This method
+     * therefore flushes again until no immutable memtable is left. Under continuous writes that may never happen, so
+     * the method also returns once an entry that was applied after the call has reached the tables. That is sufficient
+     * because flushes end in order.
      */
     public void flush() throws RocksDBException {
         requestFlush(true);

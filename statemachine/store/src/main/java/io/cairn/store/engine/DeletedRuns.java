@@ -15,7 +15,10 @@ final class DeletedRuns {
     /** The minimum number of deletes between two gap searches in a family. */
     private static final int DELETES_MIN = 128;
 
-    /** A deleted row leaves a tombstone and its versions, of which RocksDB visits at most nine. */
+    /**
+     * The number of skips that a gap search may spend per deleted row. A deleted row leaves a tombstone and its old
+     * versions, of which RocksDB visits at most nine.
+     */
     private static final int SKIPS_PER_DELETE = 12;
 
     /** The deletes since the last search. */

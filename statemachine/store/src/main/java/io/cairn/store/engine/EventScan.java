@@ -21,8 +21,9 @@ public final class EventScan {
     private static final int EVENT_OVERHEAD_BYTES = 64;
 
     /**
-     * The maximum bytes of one revision in a page, unless the revision has a single event or the limits allow more.
-     * Larger than the default request size limit.
+     * The size above which a revision is reported as {@link Events.Large} instead of being returned in a page. It is
+     * larger than the default request size limit. A higher byte limit of the call takes precedence, and a revision with
+     * a single event is always returned in a page.
      */
     private static final long REVISION_BYTES_MAX = 2 << 20;
 

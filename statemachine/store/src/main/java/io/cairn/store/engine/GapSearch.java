@@ -5,12 +5,15 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.row.Family;
 import org.jspecify.annotations.Nullable;
 
-/** Finds the {@link Gaps} of one family in a snapshot, and adds them to its {@link ScanHints}. */
+/**
+ * Finds the {@link Gaps} of one column family in a snapshot, and adds them to the snapshot's {@link ScanHints}. A gap
+ * is a range that has many tombstones and no live rows.
+ */
 record GapSearch(ReadSnapshot snapshot, Family family) {
     /**
-     * A run of this many tombstones and old versions, about 32 deleted rows, counts as a gap. Stepping over the run
-     * costs as much as a few seeks. Overwritten rows stay below this limit, since RocksDB itself seeks after eight
-     * versions.
+     * The number of consecutive tombstones and old versions that count as a gap, which equals about 32 deleted rows.
+     * Stepping over the run costs as much as a few seeks. Overwritten rows stay below this limit, since RocksDB itself
+     * seeks after eight versions.
      */
     static final long SKIPS_MAX = 64;
 
@@ -42,8 +45,8 @@ record GapSearch(ReadSnapshot snapshot, Family family) {
     }
 
     /**
-     * Looks for a gap that begins at a deleted row. Stops at an unknown part that takes more than {@code skipsMax}
-     * skips.
+     * Looks for a gap that begins at a deleted row. The search seeks over known gaps, and stops where it would have to
+     * skip more than {@code skipsMax} tombstones and old versions in a row.
      */
     void explore(Bytes deleted, long skipsMax) {
         KeyRange gap = measure(new KeyRange(deleted, null), skipsMax);

@@ -47,8 +47,8 @@ final class HistoricalCounts {
     }
 
     /**
-     * Derives the counts at a recent revision by undoing the later changes in the current counts, if that saves more
-     * than a short scan.
+     * Derives the counts at a recent revision from the current counts, by undoing the changes since that revision.
+     * Returns no counts if there are too many changes, or if the range is so short that a scan is cheap.
      */
     private static Counts rewind(Rows rows, KeyRange range, long revision, Counts current) {
         if (rows.revision() - revision > RECENT.revisions()

@@ -16,8 +16,9 @@ import org.rocksdb.WriteOptions;
  * Deletes history that a compaction made unreachable. A pass scans the rows between the previous and the current
  * compacted revision, and deletes all but each key's newest row in that range. When the pass reaches a key's newest
  * row, it deletes the key's rows from before the range. It also deletes the newest row if that row is a tombstone below
- * the compacted revision. Keys unchanged in the range are not visited, so the cost depends on the changes since the
- * last pass, not on the store's size.
+ * the compacted revision. For example, suppose that a key was put at revisions 3, 7 and 9, and the compacted revision
+ * rises from 5 to 10. The pass deletes the rows of revisions 3 and 7, and keeps the row of revision 9. Keys unchanged
+ * in the range are not visited, so the cost depends on the changes since the last pass, not on the store's size.
  *
  * <p>The collector takes its own RocksDB snapshot, since a published snapshot would not show the last call's progress.
  * Only rows that no new reader can reach are deleted. Each scan of the index covers one key up to the target revision.

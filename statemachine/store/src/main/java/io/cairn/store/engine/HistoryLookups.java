@@ -11,7 +11,10 @@ import org.jspecify.annotations.Nullable;
  * history rows, and a step to the next row costs a fraction of a lookup.
  */
 final class HistoryLookups implements AutoCloseable {
-    /** An iterator costs about as much as this many lookups, and many cursors read only a key or two. */
+    /**
+     * The number of point lookups after which an iterator is opened instead. An iterator costs about as much as this
+     * many lookups, and many cursors read only a key or two.
+     */
     private static final int LOOKUPS_BEFORE_SCAN = 4;
 
     private final Rows rows;

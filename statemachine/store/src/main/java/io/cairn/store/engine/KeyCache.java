@@ -10,10 +10,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Caches the most recently read small keys in decoded form, because reading a value from RocksDB takes two lookups.
  *
- * <p>Each key maps to one slot. A slot holds one key-value and the last revision that changed any key of the slot. If
- * that revision is no later than the revisions of two published states, the key has the same value in both states. A
- * write therefore does not have to evict anything, and does not race with a reader that adds the value that it has
- * read. Thread-safe and non-blocking.
+ * <p>Each key maps to one slot. A slot holds one key-value and the last revision that changed any key of the slot. The
+ * cached value is valid for a reader if that revision is no later than both the reader's revision and the revision at
+ * which the value was read. For example, if the slot last changed at revision 5, a value that was read at revision 7 is
+ * valid at revisions 6 and 9. A write therefore does not have to evict anything, and does not race with a reader that
+ * adds the value that it has read. Thread-safe and non-blocking.
  */
 final class KeyCache {
     /** The number of slots. With values of {@link #BYTES_MAX}, the cache takes about 600 KiB of heap. */

@@ -15,11 +15,12 @@ import org.jspecify.annotations.Nullable;
  */
 public final class KeyPrecounter {
     /**
-     * A client's count scans the spans at both ends of its range. Up to this span size, that takes a few milliseconds.
+     * The number of keys above which a span is divided again. A client's count scans the spans at both ends of its
+     * range, which takes a few milliseconds for spans of this size.
      */
     static final int SPAN_KEYS_MAX = 8192;
 
-    /** Limits one step to a few milliseconds. */
+    /** The maximum number of spans that one step counts, which limits a step to a few milliseconds. */
     private static final int SPANS_PER_STEP = 32;
 
     private KeyPrecounter() {}
@@ -36,8 +37,8 @@ public final class KeyPrecounter {
     }
 
     /**
-     * Returns the first range that is not counted or whose span has grown too large. A span must also have doubled
-     * since its last scan, because not every span can be divided.
+     * Returns the first range that is not counted or whose span has grown too large. A large span is returned only if
+     * it has doubled since its last scan. Otherwise a span that cannot be divided would be scanned repeatedly.
      */
     private static @Nullable KeyRange firstToScan(Counts counts) {
         Bytes reached = Bytes.EMPTY;

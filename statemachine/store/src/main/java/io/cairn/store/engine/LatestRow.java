@@ -19,7 +19,10 @@ import java.util.function.UnaryOperator;
  * </pre>
  */
 public final class LatestRow {
-    /** A value up to this size is copied, because the copy takes about as much space as the key and saves a lookup. */
+    /**
+     * The maximum size of a value that is copied into the latest row. Small values are copied because the copy takes
+     * about as much space as the key and saves a lookup.
+     */
     public static final int COPIED_BYTES_MAX = 64;
 
     private static final int REFERENCE = 0;

@@ -15,7 +15,10 @@ import java.util.stream.Stream;
 public final class LineageRow {
     public static final byte[] KEY = Bytes.utf8("lineage").unsafeArray();
 
-    /** Older restores are dropped, so that the lineage fits into the small {@code state} file of a backup. */
+    /**
+     * The maximum number of restores in the row. Older restores are dropped, so that the lineage fits into the small
+     * {@code state} file of a backup.
+     */
     private static final int RESTORES_MAX = 32;
 
     private LineageRow() {}

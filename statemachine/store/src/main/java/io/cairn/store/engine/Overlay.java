@@ -96,7 +96,7 @@ public final class Overlay implements State {
         compactedRevision = savepoint.compactedRevision();
     }
 
-    /** Returns the revision, which includes that of the current command as soon as the command has changed a key. */
+    /** Returns the revision. It increases as soon as the current command changes its first key. */
     @Override
     public long revision() {
         return revision;

@@ -15,25 +15,27 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The current keys and values of ranges that are read repeatedly, decoded and in disjoint pages. In RocksDB, each key
- * costs a step over each of its recent versions and a lookup of its value.
+ * Caches the current keys and values of ranges that are read repeatedly. They are kept in decoded form, in pages that
+ * do not overlap. Without the cache, each key costs a RocksDB step over each of its recent versions and a lookup of its
+ * value.
  *
- * <p>The first read of a range only reserves its page, so listing a range that does not fit into the cache creates
- * little garbage. The second read fills the page. Each entry is applied to the pages before its state is published, so
- * a page is valid for every published state from the page's revision on. Reserved pages are updated too, so they show
- * whether the keys that a reader offers are still current.
+ * <p>The first read of a range only reserves its page, which records the range but no keys. As a result, listing a
+ * range that does not fit into the cache creates little garbage. The second read fills the page. Each entry is applied
+ * to the pages before its state is published, so a page is valid for every published state from the page's revision on.
+ * Reserved pages are updated too, so they show whether the keys that a reader offers are still current.
  *
  * <p>Thread-safe and non-blocking.
  */
 final class RangeCache {
     /**
-     * Pages are small, because a change copies its page, and a reader of an older state then has to read that page's
-     * range from RocksDB.
+     * The number of keys with which a page is created. Pages are small, because a change copies its page, and a reader
+     * of an older state then has to read that page's range from RocksDB.
      */
     static final int PAGE_KEYS = 64;
 
     /**
-     * A page is dropped after this many changes, so that writes do not keep paying for a range that is no longer read.
+     * The number of changes after which a page is dropped, so that writes do not keep paying for a range that is no
+     * longer read.
      */
     static final int PAGE_CHANGES_MAX = 4 * PAGE_KEYS;
 
@@ -42,7 +44,10 @@ final class RangeCache {
 
     private static final int PAGES_MIN = 8;
 
-    /** Heap for a page and for a key-value, without the bytes of their keys and values. */
+    /**
+     * The heap overhead of a page in bytes, excluding its keys and values. The next constant is the overhead of a
+     * key-value.
+     */
     private static final int PAGE_BYTES = 256;
 
     private static final int KEY_VALUE_BYTES = 128;

@@ -15,8 +15,8 @@ final class RangeCounter {
     static final int STRIDE = 256;
 
     /**
-     * A long scan reports its spans in parts, since counts that are reported too late do not reach the newest
-     * {@link ScanHintsCache}.
+     * The number of spans after which a long scan reports what it has found. It does not wait until its end, since
+     * counts that are reported too late do not reach the newest {@link ScanHintsCache}.
      */
     private static final int SPANS_PER_REPORT = 128;
 
@@ -27,8 +27,8 @@ final class RangeCounter {
     static final int BOUNDARY_BYTES_MAX = 8 << 10;
 
     /**
-     * If a range omits at most this many keys at the start of a span, the omitted keys are counted and subtracted,
-     * instead of counting the rest of the span.
+     * The maximum number of keys at the start of a span that are counted in order to subtract them. For example, if a
+     * range begins at the fourth key of a span of 256 keys, the counter steps over 3 keys instead of 253.
      */
     private static final int SKIPPED_MAX = 16;
 

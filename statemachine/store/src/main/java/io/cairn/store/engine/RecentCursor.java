@@ -17,13 +17,16 @@ import org.jspecify.annotations.Nullable;
  * has to skip old versions.
  */
 final class RecentCursor implements State.Cursor {
-    /** With more changes than this, a {@link HistoricalCursor} is faster for a page of 500 keys. */
+    /**
+     * The maximum number of changes since the revision for which this cursor pays off. With more changes, a
+     * {@link HistoricalCursor} is faster for a page of 500 keys.
+     */
     static final int CHANGES_MAX = 2048;
 
     /** The equivalent of {@link #CHANGES_MAX} in bytes, for large values. Also bounds the heap for the changed keys. */
     static final int CHANGES_BYTES_MAX = 4 << 20;
 
-    /** Reading this many bytes costs as much as one more change. */
+    /** The number of bytes that cost as much to read as one more change. */
     private static final int BYTES_PER_CHANGE = CHANGES_BYTES_MAX / CHANGES_MAX;
 
     /** The heap for an element of a set, without the key's bytes. */

@@ -77,7 +77,10 @@ final class RowChanges {
         return bytes;
     }
 
-    /** Encodes a row only when it is read: the {@link EntryBudget} has no room for another copy of each key. */
+    /**
+     * A list of index rows that encodes a row only when it is read, because the {@link EntryBudget} has no room for
+     * another copy of each key.
+     */
     private static final class IndexRows extends AbstractList<Bytes> implements RandomAccess {
         private record Row(Bytes key, long main, long sub) {}
 

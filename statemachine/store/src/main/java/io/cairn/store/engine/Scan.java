@@ -8,7 +8,10 @@ import java.util.Arrays;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
-/** A bounded iterator over one family, which seeks over {@link Gaps}. Errors are thrown, never mistaken for the end. */
+/**
+ * A bounded iterator over one family, which seeks over long runs of tombstones ({@link Gaps}). Errors are thrown, never
+ * mistaken for the end.
+ */
 public final class Scan implements AutoCloseable {
     /**
      * The number of steps that {@link #advance} tries before it seeks. A seek costs about ten steps, so a few wasted
@@ -17,8 +20,8 @@ public final class Scan implements AutoCloseable {
     private static final int STEPS_BEFORE_SEEK = 2;
 
     /**
-     * Recording a short gap costs more than stepping over it, so a scan doubles its minimum gap length each time it has
-     * found this many gaps.
+     * The number of gaps after which a scan doubles the minimum length of a gap. Recording a short gap costs more than
+     * stepping over it.
      */
     private static final int GAPS_BEFORE_DOUBLING = 16;
 

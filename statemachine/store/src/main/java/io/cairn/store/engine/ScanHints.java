@@ -17,7 +17,9 @@ record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
     static final ScanHints UNKNOWN = new ScanHints(Map.of(), Counts.NONE);
 
     /**
-     * The families whose gaps are tracked; {@link RowChanges} must report each row that is added to them. The history and the records are scanned only above their deleted rows or as a whole, and the meta family has hardly any deleted rows.
+     * The families whose gaps are tracked; {@link RowChanges} must report each row that is added to them. The other
+     * families gain nothing from gaps. Scans of the history and the records either begin after the deleted rows or read
+     * the whole family, and the meta family has hardly any deleted rows.
      */
     static final Set<Family> FAMILIES = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.INDEX, Family.LEASE);
 

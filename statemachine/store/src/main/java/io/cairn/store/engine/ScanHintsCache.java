@@ -48,8 +48,8 @@ final class ScanHintsCache {
      */
     static final class Chain {
         /**
-         * The heap limit for the changes in all links, enough for about 20,000 puts. Hints that readers of older
-         * snapshots find are not passed on.
+         * The heap limit for the changes in all links, enough for about 20,000 puts. Beyond this limit the oldest links
+         * are dropped, so hints that readers of those snapshots find no longer reach the newest snapshot.
          */
         static final long BYTES_MAX = 4 << 20;
 

@@ -21,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StateHash {
     /**
-     * An open iterator keeps tables on disk that compactions have replaced, so it is reopened after this many bytes.
+     * The number of bytes after which the iterator is reopened. An open iterator keeps tables on disk even after
+     * compactions have replaced them.
      */
     private static final long PART_BYTES = 8 << 20;
 

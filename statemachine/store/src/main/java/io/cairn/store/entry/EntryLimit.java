@@ -83,8 +83,9 @@ public record EntryLimit(long bytes) {
     }
 
     /**
-     * Returns the part of the limit that the revocation or expiry of a lease may use. The same bound applies to all
-     * commands of one user who is not an administrator. The rest is reserved for the other commands in the entry.
+     * Returns the part of the limit that the revocation or expiry of a lease may use, such as 21 MiB of 24 MiB. The
+     * commands of one user who is not an administrator may together use the same amount. The rest is reserved for the
+     * other commands in the entry.
      */
     public long sharedBytes() {
         return bytes - bytes / 8;

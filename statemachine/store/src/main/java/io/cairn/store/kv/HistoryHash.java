@@ -15,9 +15,11 @@ import java.util.zip.CRC32C;
 
 /**
  * etcd's HashKV: CRC-32C over the word "key" and the history rows in order. A change at or before the compacted
- * revision is included only if it is a put and still its key's newest change at the hashed revision, so the hash is
- * independent of garbage collection progress. If no key is live at the hashed revision, etcd hashes whatever its
- * garbage collection left; this does the same, as if collection had completed.
+ * revision is included only if it is a put that is still the key's current version at the hashed revision. The hash
+ * therefore does not depend on the progress of garbage collection.
+ *
+ * <p>If no key is live at the hashed revision, etcd hashes the rows that its garbage collection has left. This class
+ * then hashes the rows that a completed collection would leave.
  */
 public final class HistoryHash {
     private static final byte[] BUCKET = "key".getBytes(StandardCharsets.US_ASCII);

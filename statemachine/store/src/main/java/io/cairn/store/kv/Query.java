@@ -19,8 +19,8 @@ public final class Query {
     private static final int FIRST_KEYS_MAX = 2;
 
     /**
-     * A request for the first key counts up to this many keys with its own cursor, because opening another cursor for
-     * the count costs more than these steps.
+     * The number of keys that a request for the first key of a range counts with its own cursor. Opening another cursor
+     * for the count costs more than these steps.
      */
     private static final int STEPPED_KEYS_MAX = 16;
 

@@ -22,9 +22,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * Records the second in which each revision was created, according to the time of its entry.
  *
- * <p>The first entry of each second writes a row of the meta family: "time." and the next revision with all bits flipped,
- * then the second as a varint. If no key changes, the next second overwrites that row. So the first row at or after a
- * revision's key holds its second. The row of revision 0 holds the second in which recording began.
+ * <p>The first entry of each second writes a row of the meta family. The row's key is "time." followed by the next
+ * revision with all bits flipped, so newer revisions sort first. Its value is the second as a varint. If no key
+ * changes, the next second overwrites that row. A seek to a revision's key therefore finds the row with its second. For
+ * example, with rows for revisions 10 and 25, a seek for revision 17 finds the row of revision 10. The row of revision
+ * 0 holds the second in which recording began.
  */
 public final class RevisionTimes {
     private static final Bytes PREFIX = Bytes.utf8("time.");
@@ -94,8 +96,9 @@ public final class RevisionTimes {
     }
 
     /**
-     * Returns the start of the second in which a revision was created. Empty if the revision does not exist yet or
-     * predates the recording of times, and possibly if it is compacted. Costs one seek.
+     * Returns the start of the second in which a revision was created. The result is empty if the revision does not
+     * exist yet, or is older than the first recorded time. It may also be empty if the revision is compacted. Costs one
+     * seek.
      */
     public Optional<Instant> timeOf(long revision) {
         return covering(rows.meta(), revision)

@@ -10,8 +10,8 @@ import io.cairn.store.timer.Timers;
 /** Adds and removes the chunks of logs, together with their {@link ChunkIndex} rows. */
 final class Chunks {
     /**
-     * A trim of at least this size writes one range tombstone. Smaller trims delete their rows individually, which is
-     * cheap, because many range tombstones would slow down reads.
+     * The minimum size of a trim that is written as one range tombstone. Smaller trims delete their rows individually,
+     * which is cheap, because many range tombstones would slow down reads.
      */
     private static final long DISCARD_BYTES_MIN = 1 << 20;
 

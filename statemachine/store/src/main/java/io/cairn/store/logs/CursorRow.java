@@ -25,7 +25,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param epoch the sequence number at which its consumer acquired it
  * @param after the sequence number of the last record that was consumed
- * @param missed the last removal of records that the cursor has not passed; null if there is none
+ * @param missed the last trim or deletion that removed records before the cursor consumed them, or null if there is
+ *     none
  */
 record CursorRow(
         CursorId id,
@@ -121,7 +122,7 @@ record CursorRow(
         return (missed == null ? out : missed.write(out)).toArray();
     }
 
-    /** Returns the gap that blocks the cursor, or null if there is none. */
+    /** Returns the reason why the cursor cannot continue without missing records, or null if it can continue. */
     @Nullable
     LogGap gap() {
         return missed == null ? null : missed.gap();
@@ -133,8 +134,8 @@ record CursorRow(
     }
 
     /**
-     * Returns the cursor at a new sequence number. Moving past removed records clears the gap, because the consumer may
-     * have received those records before they were removed.
+     * Returns the cursor at a new sequence number. If that number is at or after the last removed record,
+     * {@link #missed} is cleared, because the consumer may have received those records before they were removed.
      */
     CursorRow movedTo(long sequence) {
         return new CursorRow(

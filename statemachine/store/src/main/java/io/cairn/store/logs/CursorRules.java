@@ -23,8 +23,8 @@ final class CursorRules {
     static final int COUNT_MAX = 1024;
 
     /**
-     * If a log has more cursors than this, a timer trims it instead of each append. A trim reads every cursor on the
-     * log, and may rewrite each of them.
+     * The maximum number of cursors with which a log is still trimmed during each append. A log with more cursors is
+     * trimmed by a timer. A trim reads every cursor on the log, and may rewrite each of them.
      */
     private static final int FEW = 8;
 
@@ -57,8 +57,8 @@ final class CursorRules {
     }
 
     /**
-     * Returns the owner of a cursor that is being acquired. The cursor holds retention once a user who may write its
-     * logs has acquired it.
+     * Returns the owner of a cursor that is being acquired. A cursor can delay the retention of its logs only after a
+     * user who may write those logs has acquired it.
      */
     private Owner owner(@Nullable CursorRow cursor, Tenant tenant, boolean isWriter) {
         if (cursor != null) {
@@ -96,8 +96,8 @@ final class CursorRules {
     }
 
     /**
-     * Moves a cursor forward. A restore fences every consumer, because the restore may have lost moves that the
-     * consumer has made.
+     * Moves a cursor forward. The move is rejected if the consumer acquired the cursor before the last restore, because
+     * that restore may have lost some of the consumer's moves.
      */
     private CursorRow move(MoveCursor move, @Nullable CursorRow cursor) {
         if (cursor == null || cursor.epoch() != move.epoch() || cursor.epoch() < Sequences.origin(rows.table())) {
@@ -122,8 +122,8 @@ final class CursorRules {
     }
 
     /**
-     * Returns the cursor that is furthest behind among the cursors that hold this log's retention. A cursor that is
-     * blocked by a gap counts too.
+     * Returns the cursor that is furthest behind among the cursors that can delay this log's retention. These include
+     * cursors that are blocked because they have missed records.
      */
     Optional<CursorRow> slowest(String log) {
         return on(log).stream()
@@ -131,7 +131,7 @@ final class CursorRules {
                 .min(Comparator.comparingLong(CursorRow::after));
     }
 
-    /** Records a gap in each cursor that misses records because of this removal. */
+    /** Records the removal in each cursor that had not consumed the removed records. */
     void removed(LogRemoval removal) {
         for (CursorRow cursor : on(removal.gap().log())) {
             CursorRow marked = cursor.missing(removal);

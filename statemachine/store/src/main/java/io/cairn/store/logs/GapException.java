@@ -2,7 +2,10 @@ package io.cairn.store.logs;
 
 import io.cairn.store.model.LogGap;
 
-/** A read cannot continue without missing records. */
+/**
+ * Thrown when a read would miss records if it continued, for example because they were trimmed. {@link LogGap} gives
+ * the reason.
+ */
 public final class GapException extends RuntimeException {
     private static final long serialVersionUID = 1L;
 

@@ -10,7 +10,8 @@ import io.cairn.store.row.UserDataRows;
 
 /**
  * The row that describes a log. It holds the numeric fields as varints, followed by the retention. An offset is the sum
- * of the lengths of all records before a position, trimmed ones included.
+ * of the lengths of all records before a position, including trimmed records. For example, after records of 10 and 20
+ * bytes, position 3 has the offset 30.
  *
  * @param id the sequence number at which the log was created, which distinguishes it from deleted logs with the same
  *     name, or 0 if the log does not exist

@@ -9,7 +9,7 @@ import io.cairn.store.model.LogSelector;
  * A trim or the deletion of a log.
  *
  * @param through the sequence number of the last removed record
- * @param gap the gap to report to a reader that missed the removed records
+ * @param gap the error to report to a reader that missed the removed records
  * @param timeMillis the time of the last removed record, or 0 if there is none or it was removed before cluster version
  *     7
  */

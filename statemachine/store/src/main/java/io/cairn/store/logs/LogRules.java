@@ -30,7 +30,10 @@ import java.util.function.Supplier;
 
 /** Applies one entry's writes to logs and cursors, and enforces the logs' retention. */
 public final class LogRules {
-    /** Expired records are trimmed at most this often, so that a busy log does not need a Raft log entry per record. */
+    /**
+     * The minimum interval between two trims of a log's expired records, so that a busy log does not need a Raft log
+     * entry per record.
+     */
     private static final long EXPIRY_INTERVAL_MILLIS = 1000;
 
     /**

@@ -35,8 +35,8 @@ public final class LogView {
      * The state of a named cursor.
      *
      * @param after the sequence number of the last consumed record
-     * @param gap the gap that blocks the cursor, or null if there is none
-     * @param holdsRetention whether a retention that waits for cursors waits for this cursor
+     * @param gap the reason why the cursor cannot continue without missing records, or null if it can continue
+     * @param holdsRetention whether this cursor delays the trimming of a log whose retention is set to wait for cursors
      */
     public record Cursor(CursorId id, long after, @Nullable LogGap gap, boolean holdsRetention) {}
 

@@ -20,7 +20,10 @@ final class PrefixReader extends LogReader {
     /** The maximum number of index rows that one read examines, which takes a few milliseconds. */
     private static final int ROWS_PER_READ_MAX = 8192;
 
-    /** With at most this many logs, looking up the next record of each log is about as fast as one read. */
+    /**
+     * The maximum number of logs under the prefix for which {@link #skip} looks up the next record of each log. For
+     * this many logs, the lookups take about as long as one read.
+     */
     private static final int FEW_LOGS = 128;
 
     private final LogSelector prefix;
@@ -36,8 +39,8 @@ final class PrefixReader extends LogReader {
     }
 
     /**
-     * Scans can only go forward, so this method counts the records in windows that double in size as they move back
-     * from the end.
+     * Returns the sequence number before the last {@code records} records. Scans can only go forward, so this method
+     * counts the records in windows that double in size as they move back from the end.
      */
     @Override
     long beforeLast(long records, Runnable examined) {
@@ -154,8 +157,8 @@ final class PrefixReader extends LogReader {
     }
 
     /**
-     * Skips the records of other logs. Returns a sequence number such that the prefix has no record above {@code after}
-     * and up to that number.
+     * Skips the records of other logs. Returns a sequence number from which a read can continue without missing any
+     * record of the prefix that follows {@code after}.
      */
     private long skip(long after) {
         List<Map.Entry<Bytes, byte[]>> heads = table.first(KeyRange.prefix(LogHead.key(prefix.text())), FEW_LOGS + 1);

@@ -26,7 +26,10 @@ public final class Sequences {
     private static final Bytes LAST = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("l"));
     private static final Bytes JUMPS = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("j"));
 
-    /** No cluster derived a number from the clock before this date. */
+    /**
+     * The time that corresponds to the sequence number 0 when a restore derives a number from the clock. No cluster did
+     * so before this date.
+     */
     private static final long EPOCH_MILLIS =
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
@@ -93,7 +96,8 @@ public final class Sequences {
     }
 
     /**
-     * Returns the gap that explains why the number is not part of this cluster's history, or null if it is part of it.
+     * Returns why this cluster never allocated the number, which is either that it lies beyond the last number or that
+     * a restore skipped it. Returns null if the number is part of this cluster's history.
      */
     static @Nullable LogGap gapAt(RowTable table, long sequence) {
         long last = last(table);

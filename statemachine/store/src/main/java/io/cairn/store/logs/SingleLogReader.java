@@ -106,8 +106,8 @@ final class SingleLogReader extends LogReader {
     }
 
     /**
-     * Returns the log's last chunk if the log has records after the sequence number and all of them are in that chunk,
-     * and null otherwise. This saves two scans for a reader that is caught up.
+     * Returns the log's last chunk if it contains all of the log's records after the sequence number. Returns null if
+     * there are no such records, or if they span several chunks. This saves two scans for a reader that is caught up.
      */
     private @Nullable Chunk onlyChunkAfter(long after) {
         long behind = log.lastSequence() - after;

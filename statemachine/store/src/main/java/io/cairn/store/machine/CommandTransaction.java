@@ -29,7 +29,7 @@ public final class CommandTransaction implements Transaction {
     /** The number of heap copies of a shared value: the original, the row buffered here, and the entry's row. */
     private static final long VALUE_COPIES = 3;
 
-    /** Up to a thousand due timers are loaded at a time, so their IDs must be small. */
+    /** The maximum length of a timer's ID. It is small because up to a thousand due timers are loaded at a time. */
     private static final int TIMER_ID_BYTES_MAX = 1024;
 
     private static final Instant NEVER = Instant.ofEpochMilli(Timers.NEVER);

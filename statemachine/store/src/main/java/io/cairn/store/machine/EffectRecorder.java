@@ -13,8 +13,8 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records the effects of the state machine in one entry, so that peers can compare them and fence the keys and logs
- * that may differ.
+ * Records the effects of the state machine in one entry, so that peers can compare them and block access to the keys
+ * and logs that may differ.
  */
 final class EffectRecorder {
     private static final int ABSENT = -1;

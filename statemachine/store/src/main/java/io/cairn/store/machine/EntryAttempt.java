@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One execution of an entry that may call the state machine. It changes nothing until the store writes its result, so
- * it can be abandoned and repeated. One thread runs it, and any other may observe or abandon it.
+ * it can be abandoned and repeated. One thread runs the attempt, and any other thread may observe or abandon it.
  */
 public final class EntryAttempt<T> {
     /** The number of bytes of a command that a message shows, which is enough to recognize the command. */

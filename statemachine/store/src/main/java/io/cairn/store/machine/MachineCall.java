@@ -23,7 +23,7 @@ import org.slf4j.LoggerFactory;
 final class MachineCall {
     private static final Logger LOG = LoggerFactory.getLogger(MachineCall.class);
 
-    /** Bounds the search through an exception's causes, which can form a cycle. */
+    /** The maximum number of an exception's causes that are examined. The causes can form a cycle. */
     private static final int CAUSES_MAX = 32;
 
     private @Nullable CommandRejectedException rejection;

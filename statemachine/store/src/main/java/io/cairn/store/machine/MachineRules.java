@@ -73,8 +73,8 @@ public final class MachineRules {
     }
 
     /**
-     * Raises the versions. An embedded state machine never replaces code that is stored in the cluster, except after a
-     * restore.
+     * Raises the versions. An embedded state machine does not replace stored code that is active. It can replace stored
+     * code that came from a restore and has not been activated.
      */
     public void upgrade(Command.Upgrade upgrade) {
         Versions.Machine embedded = state.source() == Source.KEPT ? null : upgrade.machine();

@@ -87,7 +87,11 @@ public record MachineState(
         return suspension != null && suspension.diverged();
     }
 
-    /** Returns whether a difference between peers after this entry is known and needs no further action. */
+    /**
+     * Returns whether a difference in the peers' data after this entry has already been handled. That is the case if
+     * the state machine is suspended because of a divergence, or if the peers agreed on one copy of the data at a later
+     * entry.
+     */
     public boolean explainsDifferenceAfter(long index) {
         return isDiverged() || index < agreedIndex;
     }

@@ -21,8 +21,9 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
     public static final BackupStatus NONE = new BackupStatus(ALL, 0, 0, false);
 
     /**
-     * The maximum number of schedules, which are stored in the cluster metadata. Peers reject a further schedule. If
-     * one is applied nevertheless, it replaces the most overdue schedule.
+     * The maximum number of schedules, which are stored in the cluster metadata. Peers reject a request to add more
+     * schedules. If such a request reaches the Raft log nevertheless, the new schedule replaces the most overdue
+     * schedule.
      */
     public static final int SCHEDULES_MAX = 16;
 

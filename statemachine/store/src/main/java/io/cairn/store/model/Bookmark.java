@@ -4,7 +4,8 @@ package io.cairn.store.model;
  * The progress of a reader.
  *
  * @param after the sequence number up to which the reader needs no more records
- * @param checked the sequence number up to which trims and deletions have been checked or accepted
+ * @param checked the sequence number up to which trims and deletions are known not to affect the reader, or are
+ *     deliberately ignored
  */
 public record Bookmark(long after, long checked) {
     /**

@@ -37,7 +37,9 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
      * @param note a message for the operator; may be empty, and is truncated to 500 characters
      */
     public record Report(long member, boolean damaged, int hash, String note) {
-        /** Enough for RocksDB's description of a bad block, with the file's path. */
+        /**
+         * The maximum length of a note, which is enough for RocksDB's description of a bad block, with the file's path.
+         */
         private static final int NOTE_LENGTH_MAX = 500;
 
         public Report {

@@ -5,8 +5,9 @@ import java.time.Instant;
 
 /**
  * A period in which the cluster time did not advance, because the peers' clocks were behind the time of an earlier
- * entry. Either that entry's time or the clocks were wrong, so it is unknown which writes precede a given time in the
- * period.
+ * entry. For example, if a leader whose clock is an hour ahead writes an entry, the cluster time stays at that entry's
+ * time until the correct clocks reach it. Cairn cannot know which clock was wrong, so it cannot determine which writes
+ * precede a given time in the period.
  *
  * @param stoppedMillis the time that was assigned to all entries of the period
  * @param earliestMillis the earliest time that the clocks showed during the period

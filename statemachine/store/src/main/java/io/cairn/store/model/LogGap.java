@@ -1,7 +1,8 @@
 package io.cairn.store.model;
 
 /**
- * The reason why a reader cannot continue without missing records.
+ * A gap in a log, which is the reason why a reader cannot continue without missing records. For example, a reader needs
+ * position 5, but the log has been trimmed and now begins at position 9.
  *
  * @param log the name of the log, or empty if the kind concerns no particular log
  * @param number see {@link Kind}

@@ -11,7 +11,7 @@ import io.cairn.common.Bytes;
  * @param bytes sum of the lengths of the records from {@code first} on
  */
 public record LogInfo(String name, long first, long next, long bytes, Retention retention) {
-    /** The maximum length of a log's name, which is repeated in the key of each of the log's rows. */
+    /** The maximum length of a log's name, which is repeated in the index row of each of the log's chunks. */
     public static final int NAME_BYTES_MAX = 255;
 
     /**

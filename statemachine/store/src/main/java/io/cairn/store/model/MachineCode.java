@@ -15,7 +15,9 @@ import java.util.HexFormat;
  *     unverified, so it must never be shown or used to decide that the jar may run.
  */
 public record MachineCode(String name, int version, String checksum, Bytes digest, int bytes, String claimedChecksum) {
-    /** The jar is stored in chunks of this size, so that no single write delays other writes. */
+    /**
+     * The size of the chunks in which a jar is stored. Chunks are small, so that no single write delays other writes.
+     */
     public static final int CHUNK_BYTES = 256 << 10;
 
     /** The length of an abbreviated checksum, which is enough to distinguish the builds of one state machine. */
@@ -46,8 +48,8 @@ public record MachineCode(String name, int version, String checksum, Bytes diges
     }
 
     /**
-     * Returns whether the code claims to come from the file with this checksum. The claim is enough to run that file
-     * instead of the stored jar.
+     * Returns whether the code claims to come from the file with this checksum. If so, that file may run instead of the
+     * stored jar, although the claim is unverified.
      */
     public boolean claimsToBeFrom(String fileChecksum) {
         return fileChecksum.equals(claimedChecksum.isEmpty() ? checksum : claimedChecksum);

@@ -6,7 +6,7 @@ package io.cairn.store.model;
  * @param records the maximum number of records
  * @param bytes the maximum total length of the records
  * @param ageMillis the maximum time since a record was appended
- * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have passed it
+ * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have consumed it
  */
 public record Retention(long records, long bytes, long ageMillis, boolean waitsForCursors) {
     /** Keeps everything. */

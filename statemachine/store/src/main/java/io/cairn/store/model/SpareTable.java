@@ -78,7 +78,7 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
                 spares, maintenance, voter, voter == 0 ? 0 : now.voterIds().size(), replaced);
     }
 
-    /** Drops the marks of members that have left, and those of spares that have become voters. */
+    /** Returns the table without the members that have left, and without the spares that have become voters. */
     public SpareTable among(List<Member> members) {
         Set<Long> all = members.stream().map(Member::id).collect(Collectors.toSet());
         Set<Long> learners = members.stream()
@@ -94,8 +94,8 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
     }
 
     /**
-     * Returns the table after a configuration change, which may advance a takeover. Once the voter has left, the
-     * vacancy closes when the cluster has as many voters as before, or no spare is left to fill it.
+     * Returns the table after a configuration change, which may advance a takeover. Once the replaced voter has left,
+     * the takeover ends when the cluster has as many voters as before. It also ends if no spare is left.
      */
     public SpareTable after(Configuration before, Configuration next) {
         if (vacancy == 0 || next.includes(vacancy)) {

@@ -51,7 +51,10 @@ public final class StoreImport implements AutoCloseable {
      */
     private static final long BATCH_BYTES = 1 << 20;
 
-    /** The old cluster's Raft log is not imported, so the state counts as the first entry of a new Raft log. */
+    /**
+     * The entry ID of the imported state. The old cluster's Raft log is not imported, so the state counts as the first
+     * entry of a new Raft log.
+     */
     private static final EntryId POSITION = new EntryId(1, 1);
 
     private static final byte[] FIRST_ROW = {};

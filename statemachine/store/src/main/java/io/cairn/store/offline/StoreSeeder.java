@@ -35,7 +35,10 @@ import org.rocksdb.RocksDBException;
 
 /** Creates a store from another store's files, to inspect a copy or to seed a new cluster. Not thread-safe. */
 public final class StoreSeeder {
-    /** Ratis treats a peer whose last entry has term 0 as empty and disregards it in elections. */
+    /**
+     * The term of a new cluster's last entry. It is not 0, because Ratis treats a peer whose last entry has term 0 as
+     * empty and disregards it in elections.
+     */
     private static final long FIRST_TERM = 1;
 
     private StoreSeeder() {}
@@ -89,10 +92,12 @@ public final class StoreSeeder {
     }
 
     /**
-     * Converts the store for a new cluster: keeps keys, leases, logs and users, skips sequence numbers, pauses overdue
-     * timers and retention, and resets members, invitations, alarms and batch deduplication state. The index is kept
-     * and the term is reset to 1, so the new Raft log must start after that index: a peer without this state cannot
-     * rebuild it from the Raft log and needs a snapshot.
+     * Converts the store for a new cluster. Keys, leases, logs and users are kept. Sequence numbers jump ahead, and
+     * overdue timers and retention are paused. Members, invitations, alarms and the deduplication state of batches are
+     * reset.
+     *
+     * <p>The index of the last entry is kept and its term is reset to 1, so the new Raft log must start after that
+     * index. A peer without this state cannot rebuild it from the Raft log, and needs a snapshot.
      *
      * @return the new last entry ID and revisions
      */
@@ -146,7 +151,7 @@ public final class StoreSeeder {
         }
     }
 
-    /** The changes are flushed before this returns. */
+    /** Converts an open database for a new cluster, and flushes the changes. */
     static StoredState initialize(Database database, Path live, NewCluster cluster) throws IOException {
         try (BatchWriter writer = new BatchWriter();
                 ReadOptions lookups = new ReadOptions()) {

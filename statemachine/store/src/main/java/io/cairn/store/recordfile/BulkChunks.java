@@ -14,7 +14,10 @@ final class BulkChunks {
      */
     static final int CHUNK_BYTES_MIN = 4 << 10;
 
-    /** An append to a record file costs an fsync, which takes about as long as RocksDB needs for this many bytes. */
+    /**
+     * The minimum total size of an entry's chosen chunks. An append to a record file costs an fsync, which takes about
+     * as long as RocksDB needs for this many bytes.
+     */
     static final int ENTRY_BYTES_MIN = 128 << 10;
 
     /** The number of evenly spaced samples that are used to estimate whether a chunk is compressible. */
@@ -23,8 +26,9 @@ final class BulkChunks {
     private static final int SAMPLE_BYTES = 64;
 
     /**
-     * Compressed or encrypted data has 162 different values among these 256 bytes on average, with a standard deviation of 5. Text has
-     * fewer than 100, and most binary formats have many zeros.
+     * The number of distinct values among the 256 sampled bytes from which a chunk counts as incompressible. Compressed
+     * or encrypted data has 162 distinct values on average, with a standard deviation of 5. Text has fewer than 100,
+     * and most binary formats have many zeros.
      */
     private static final int DISTINCT_BYTES_MIN = 140;
 

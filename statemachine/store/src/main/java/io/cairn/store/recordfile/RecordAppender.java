@@ -17,17 +17,24 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Appends to the newest record file until it is full or another thread seals it. The apply thread never waits for the
- * sealing thread. The sealing thread waits for the append in progress, but not for its fsync.
+ * Appends to the newest record file until it is full or another thread seals it. A sealed file never changes again. The
+ * apply thread never waits for the sealing thread. The sealing thread waits for the append in progress, but not for its
+ * fsync.
  */
 final class RecordAppender {
-    /** A file is deleted as a whole, so its size is the granularity at which a log with a retention frees disk space. */
+    /**
+     * The size at which a record file is full. A file is deleted as a whole, so its size is the granularity at which a
+     * log with a retention frees disk space.
+     */
     static final long FILE_BYTES = 32L << 20;
 
-    /** Large enough to amortize system calls, and small enough to stay in the CPU cache. */
+    /**
+     * The size of the write buffer. It is large enough to amortize system calls, and small enough to stay in the CPU
+     * cache.
+     */
     private static final int BUFFER_BYTES = 256 << 10;
 
-    /** If a write takes this long, the disk is assumed to hang. */
+    /** How long a sealing thread waits for an append in progress before it assumes that the disk hangs. */
     private static final Duration APPEND_TIMEOUT = Duration.ofMinutes(10);
 
     private sealed interface State {}

@@ -49,7 +49,7 @@ public final class RecordFileCollector {
      */
     public record Result(boolean complete, boolean deletedRows) {}
 
-    /** Bounds the native memory of a batch. */
+    /** The size at which a write batch is written, which bounds its native memory. */
     private static final int BATCH_BYTES_MAX = 1 << 20;
 
     private final RecordFiles files;

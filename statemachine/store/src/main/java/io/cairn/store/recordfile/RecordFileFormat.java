@@ -18,7 +18,10 @@ import org.jspecify.annotations.Nullable;
  */
 public final class RecordFileFormat {
 
-    /** Large enough to amortize system calls, and small enough to stay in the CPU cache. */
+    /**
+     * The size of the read buffer. It is large enough to amortize system calls, and small enough to stay in the CPU
+     * cache.
+     */
     private static final int BUFFER_BYTES = 64 << 10;
 
     private RecordFileFormat() {}

@@ -193,8 +193,8 @@ public final class RecordFiles {
     }
 
     /**
-     * Returns the CRC-32C of each file that this process has written, by name. It is final for the files that a
-     * checkpoint has linked.
+     * Returns the CRC-32C of each file that this process has written, by name. The checksum of a file no longer changes
+     * once a checkpoint has linked that file.
      */
     public Map<String, Integer> checksums() {
         Map<String, Integer> checksums = new HashMap<>();

@@ -35,7 +35,10 @@ final class BlobFileFormat {
 
     private static final int RECORD_HEADER_BYTES = RECORD_FIELDS_BYTES + 2 * Integer.BYTES;
 
-    /** Large enough to amortize system calls, small enough to stay in cache. */
+    /**
+     * The size of the read buffer. It is large enough to amortize system calls, and small enough to stay in the CPU
+     * cache.
+     */
     private static final int BUFFER_BYTES = 128 << 10;
 
     private BlobFileFormat() {}

@@ -111,7 +111,8 @@ public final class Generations {
     }
 
     /**
-     * Call once the live database is locked. Checks that it is still current, and removes all other generations.
+     * Checks that the live database is still the current generation, and removes all other generations. Call once the
+     * live database is locked.
      *
      * @throws IOException when another process installed a new generation just before
      */

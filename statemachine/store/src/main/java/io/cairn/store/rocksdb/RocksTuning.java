@@ -23,8 +23,9 @@ import org.rocksdb.LRUCache;
 /** RocksDB options for one database. Closed once the database is open, since RocksDB keeps its own references. */
 public final class RocksTuning implements AutoCloseable {
     /**
-     * One flush at a time, and one compaction, leaving resources for the Raft log and for clients. RocksDB begins a second
-     * compaction only when writes would otherwise stall, as they would behind a long rewrite of blob files.
+     * The number of RocksDB's background jobs. RocksDB normally runs one flush and one compaction at a time, which
+     * leaves resources for the Raft log and for clients. RocksDB begins a second compaction only when writes would
+     * otherwise stall, as they would behind a long rewrite of blob files.
      */
     private static final int BACKGROUND_JOBS = 3;
 
@@ -35,20 +36,24 @@ public final class RocksTuning implements AutoCloseable {
     public static final int MAX_OPEN_FILES = 1024;
 
     /**
-     * Each shard of the table cache has its own share of the open files. With RocksDB's default of 64 shards, tables
-     * are reopened long before the limit is reached.
+     * The base-2 logarithm of the number of shards in the table cache. Each shard has its own share of the open files.
+     * With RocksDB's default of 64 shards, tables are reopened long before the limit is reached.
      */
     private static final int OPEN_FILES_SHARD_BITS = 2;
 
     /**
-     * Manifests are copied into every checkpoint and RocksDB's info log files are rarely read, so both are kept small.
+     * The size at which RocksDB starts a new MANIFEST. The next two constants limit its info log. Manifests are copied
+     * into every checkpoint and RocksDB's info log files are rarely read, so both are kept small.
      */
     private static final long MAX_MANIFEST_BYTES = 4L << 20;
 
     private static final long MAX_INFO_LOG_BYTES = 1L << 20;
     private static final int INFO_LOGS_KEPT = 2;
 
-    /** Gives a false positive rate of about 1%, each costing a needless block read. */
+    /**
+     * The number of Bloom filter bits per key. It gives a false positive rate of about 1%, and each false positive
+     * costs a needless block read.
+     */
     private static final double BLOOM_BITS_PER_KEY = 10;
 
     /**
@@ -63,25 +68,28 @@ public final class RocksTuning implements AutoCloseable {
      */
     private static final double MEMTABLE_FILTER_SHARE = 0.004;
 
-    /** Memtables grow, and count against the quota, in these steps. With RocksDB's default, one key counts as 3 MiB. */
+    /**
+     * The size of the steps in which memtables grow and count against the quota. With RocksDB's default, one key counts
+     * as 3 MiB.
+     */
     private static final long ARENA_BLOCK_BYTES = 8L << 10;
 
     /**
-     * A checkpoint flushes even while another flush runs. With RocksDB's default of two memtables, writes would stop
-     * until the running flush ends.
+     * The maximum number of memtables per family. A checkpoint flushes even while another flush runs. With RocksDB's
+     * default of two memtables, writes would stop until the running flush ends.
      */
     private static final int MEMTABLES = 3;
 
     /**
-     * History tables do not overlap, so they move to the last level without being rewritten. There RocksDB would
-     * rewrite each table immediately, only to clear its sequence numbers. Within this delay, most tables are compacted
-     * or deleted anyway.
+     * How long RocksDB waits before it rewrites a history table on the last level. History tables do not overlap, so
+     * they move to the last level without being rewritten. There RocksDB would rewrite each table immediately, only to
+     * clear its sequence numbers. Within this delay, most tables are compacted or deleted anyway.
      */
     private static final Duration LAST_LEVEL_REWRITE_DELAY = Duration.ofDays(1);
 
     /**
-     * Chunks of records from this size on go to blob files, which compactions do not rewrite. Smaller ones stay in the
-     * tables, where they are compressed together and read without a system call each.
+     * The minimum size of a chunk of records that goes to a blob file, which compactions do not rewrite. Smaller chunks
+     * stay in the tables, where they are compressed together and read without a system call each.
      */
     private static final long BLOB_BYTES_MIN = 1 << 10;
 
@@ -91,7 +99,10 @@ public final class RocksTuning implements AutoCloseable {
      */
     static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
 
-    /** Trimming frees a blob file once all its records are gone. Only a rewrite makes files larger than a memtable. */
+    /**
+     * The maximum size of a blob file. Trimming frees a blob file once all its records are gone. Only a rewrite makes
+     * files larger than a memtable.
+     */
     private static final long BLOB_FILE_BYTES = 64L << 20;
 
     /**
@@ -157,7 +168,8 @@ public final class RocksTuning implements AutoCloseable {
     }
 
     /**
-     * Sets the rewrite delay by name, because the option has no setter in Java and older versions of RocksDB lack it.
+     * Returns the options of the history family. The rewrite delay is set by name, because the option has no setter in
+     * Java and older versions of RocksDB lack it.
      */
     private static ColumnFamilyOptions appendOnly() {
         Properties named = new Properties();

@@ -26,7 +26,10 @@ public record RocksVersion(int major, int minor) {
     /** RocksDB's default table format, which peers wrote before Cairn pinned the format. */
     private static final int NEWEST_FORMAT = 7;
 
-    /** A table ends with its format (4 bytes, little-endian) and a magic number (8). */
+    /**
+     * The offset of the format from the end of a table file. A table ends with its format (4 bytes, little-endian) and
+     * a magic number (8 bytes).
+     */
     private static final int FORMAT_FROM_END = 12;
 
     /** Returns the version that this process has loaded. */

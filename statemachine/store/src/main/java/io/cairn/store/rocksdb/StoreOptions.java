@@ -9,10 +9,16 @@ package io.cairn.store.rocksdb;
  * @param memtableBytes bytes written before a flush starts; up to three times as much is held during flushes
  */
 public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableBytes) {
-    /** Sized for three peers on a laptop: the cache holds a small working set, the page cache the rest. */
+    /**
+     * The default cache size, which suits three peers on a laptop. The cache holds a small working set, and the
+     * operating system's page cache holds the rest.
+     */
     public static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
-    /** Large enough that a flush is a rare, sequential write; small enough to be flushed within a checkpoint. */
+    /**
+     * The default memtable size. It is large enough that a flush is a rare, sequential write, and small enough to be
+     * flushed within a checkpoint.
+     */
     public static final long DEFAULT_MEMTABLE_BYTES = 32L << 20;
 
     public static final StoreOptions DEFAULTS = new StoreOptions(DEFAULT_CACHE_BYTES, DEFAULT_MEMTABLE_BYTES);

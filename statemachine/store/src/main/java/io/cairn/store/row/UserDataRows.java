@@ -101,7 +101,7 @@ public enum UserDataRows {
         return LOG_CHUNK.includes(key) ? Family.RECORDS : Family.USER_DATA;
     }
 
-    /** Returns encodes a number, which must not be negative, as eight bytes that sort in numeric order. */
+    /** Encodes a number, which must not be negative, as eight bytes that sort in numeric order. */
     public static Bytes sortable(long number) {
         return Bytes.unsafeWrap(new ByteWriter(Long.BYTES).writeFixed64(number).toArray());
     }

@@ -46,10 +46,7 @@ public final class IdempotencyKeys {
      */
     public static final Duration RETENTION = Duration.ofHours(24);
 
-    /**
-     * Expiry times are rounded up to a multiple of this step, so that an idle cluster does not write an entry for each
-     * key.
-     */
+    /** The step to which expiry times are rounded up, so that an idle cluster does not write an entry for each key. */
     private static final long EXPIRY_STEP_MILLIS = Duration.ofMinutes(1).toMillis();
 
     private static final int DIGEST_BYTES = 16;
@@ -218,8 +215,8 @@ public final class IdempotencyKeys {
     }
 
     /**
-     * Schedules the removal of a key. Timers are always set for the maximum retention, and a shorter retention makes
-     * them fire earlier.
+     * Schedules the removal of a key. The stored due time always assumes the maximum retention of 24 hours. With a
+     * retention of 6 hours, for example, each timer fires 18 hours before its stored time.
      */
     private void scheduleExpiry(Bytes name, long nowMillis) {
         expiries.schedule(name, ((nowMillis + RETENTION.toMillis()) / EXPIRY_STEP_MILLIS + 1) * EXPIRY_STEP_MILLIS);

@@ -36,8 +36,9 @@ final class OutcomeCodec {
     private static final int APPENDED_WITH_SEQUENCE = 20;
     private static final int RESULT_WITH_SEQUENCE = 21;
 
-    // Only unreleased builds wrote these tags. Version 1.0.0 restores their backups without rewriting the sessions, and
-    // a session stays until its slot is reused, so any cluster with such an origin can still hold them.
+    // The first of three tags that only unreleased builds wrote. Cairn 1.0.0 restores the backups of those builds
+    // without rewriting the sessions, and a session stays until its slot is reused. A cluster that was restored from
+    // such a backup can therefore still contain these tags.
     private static final int OLD_TRIMMED = 6;
     private static final int OLD_REJECTED = 9;
     private static final int OLD_FAILED = 10;

@@ -130,8 +130,8 @@ public final class Sessions {
 
     /**
      * Applies a write that calls the state machine. The outcome is stored in one of the {@link LocalRows}, whose size
-     * may differ between peers and therefore must not count against the budget. The budget is charged first, because
-     * the commands of a {@link Operation.SubmitAll} cannot be rolled back together.
+     * may differ between peers and therefore must not count against the budget. The session's own row is charged before
+     * the write runs, because the commands of a {@link Operation.SubmitAll} cannot be rolled back together.
      */
     private Outcome submit(SessionWrite write, String user, Supplier<Outcome> apply) {
         RequestId id = write.id();

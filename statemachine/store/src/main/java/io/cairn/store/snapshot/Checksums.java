@@ -20,7 +20,10 @@ import java.util.function.Supplier;
  */
 final class Checksums {
 
-    /** Keyed by device and inode. Both links still exist, so the inode cannot have been reused. */
+    /**
+     * The checksums of the files in earlier snapshots, keyed by device and inode. The earlier snapshots still link
+     * these files, so the inode cannot have been reused.
+     */
     private final Map<Object, FileSum> known = new HashMap<>();
 
     private final Supplier<Map<String, Integer>> fromSource;

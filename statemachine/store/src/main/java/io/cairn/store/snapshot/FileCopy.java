@@ -33,7 +33,10 @@ public final class FileCopy {
         default void written(Path file) throws IOException {}
     }
 
-    /** Large enough to amortize system calls, small enough to stay in cache. */
+    /**
+     * The size of the copy buffer. It is large enough to amortize system calls, and small enough to stay in the CPU
+     * cache.
+     */
     private static final int BUFFER_BYTES = 512 << 10;
 
     private final ByteBuffer buffer = ByteBuffer.allocateDirect(BUFFER_BYTES);

@@ -67,7 +67,7 @@ public final class IncomingSnapshot implements AutoCloseable {
      * that both share are kept.
      *
      * @param directory created if necessary, along with its parent
-     * @param tasks a new group, which runs the verification of complete files, which blocks
+     * @param tasks a new task group, which runs the blocking verification of each complete file
      * @throws IOException also if the directory contains unrelated files
      */
     public static IncomingSnapshot begin(Path directory, Manifest manifest, FileCheck blocks, TaskGroup tasks)
@@ -129,8 +129,8 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
         DurableFiles.sync(files);
         CrashPoint.INSTALL_VERIFIED.reached();
-        // The next snapshot reuses the checksum of a file only if that file is older than its manifest, so write it
-        // again.
+        // The next snapshot reuses the checksum of a file only if that file is older than its manifest, so the manifest
+        // is written again.
         DurableFiles.write(directory.resolve(UNVERIFIED), manifest.encode());
         DurableFiles.rename(directory.resolve(UNVERIFIED), directory.resolve(Manifest.NAME));
         CrashPoint.INSTALL_RENAMED.reached();
@@ -173,7 +173,10 @@ public final class IncomingSnapshot implements AutoCloseable {
         }
     }
 
-    /** Keeps files, even partial ones, listed with the same name, size and checksum; they are verified again. */
+    /**
+     * Starts the transfer of a different snapshot. A complete or partial file is kept if both manifests list it with
+     * the same name, size and checksum. Such files are verified again.
+     */
     private void startOver() throws IOException {
         Manifest earlier = earlier(directory);
         // The manifests are deleted first, so that a crash cannot leave a manifest next to another snapshot's files.

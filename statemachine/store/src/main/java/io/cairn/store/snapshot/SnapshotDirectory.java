@@ -29,7 +29,10 @@ final class SnapshotDirectory {
     private static final String TMP = ".tmp";
     private static final String CORRUPT = ".corrupt";
 
-    /** Enough for diagnosis; more would hold disk space for files that the store dropped long ago. */
+    /**
+     * The maximum number of quarantined snapshots that are kept. It is enough for diagnosis, and more snapshots would
+     * hold disk space for files that the store dropped long ago.
+     */
     private static final int MAX_QUARANTINED = 2;
 
     private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}_\\d{19}");
@@ -84,7 +87,10 @@ final class SnapshotDirectory {
         }
     }
 
-    /** Deleted on close, unless publishing has renamed it. */
+    /**
+     * The directory of a snapshot that is being written. It is deleted on close, unless {@link #publish} has renamed
+     * it.
+     */
     private record TemporaryDirectory(Path path) implements Closeable {
         @Override
         public void close() throws IOException {
@@ -92,7 +98,10 @@ final class SnapshotDirectory {
         }
     }
 
-    /** Writes the manifest last, so that its presence implies that all files are durable. */
+    /**
+     * Writes the files and the manifest of a snapshot. The manifest is written last, so that its presence implies that
+     * all files are durable.
+     */
     private static Manifest fill(Path tmp, SnapshotInfo info, SnapshotSource source, Checksums sums)
             throws IOException {
         Path files = tmp.resolve(Manifest.FILES);

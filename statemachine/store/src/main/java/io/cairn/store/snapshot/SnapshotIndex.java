@@ -7,7 +7,10 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Tracks snapshots and their pins. Lock-free, with a single writer; any thread may read and pin. */
+/**
+ * Tracks snapshots and their pins. A pin keeps a snapshot from being deleted. Lock-free, with a single writer; any
+ * thread may read and pin.
+ */
 final class SnapshotIndex {
     private volatile State state = new State(List.of(), List.of());
 

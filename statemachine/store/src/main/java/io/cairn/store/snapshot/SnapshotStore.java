@@ -30,8 +30,9 @@ import org.jspecify.annotations.Nullable;
  * One peer's snapshots, in a dedicated directory. Snapshots appear atomically and durably.
  *
  * <p>{@link #list}, {@link #newest}, {@link #pin}, {@link #read} and {@link #verify} are thread-safe; only the
- * snapshotter thread may modify the directory. Creating and installing a snapshot thus never overlap, and both reject a
- * snapshot older than the newest, so a snapshot begun before an install cannot supersede the installed snapshot.
+ * snapshotter thread may modify the directory. Creating and installing a snapshot therefore never overlap. Both
+ * operations reject a snapshot that is older than the newest. A snapshot that was begun before an install thus cannot
+ * supersede the installed snapshot.
  */
 public final class SnapshotStore {
     /** Maximum bytes per {@link #read}; with its envelope, well under the 4 MiB limit of gRPC and Ratis. */
@@ -136,7 +137,10 @@ public final class SnapshotStore {
         return adopted;
     }
 
-    /** Like {@link #adopt} if the directory holds a finished snapshot newer than all local ones; otherwise null. */
+    /**
+     * Calls {@link #adopt} if the directory holds a finished snapshot that is newer than all local snapshots. Otherwise
+     * returns null.
+     */
     public @Nullable Snapshot installIfFinished(Path directory) throws IOException {
         Path manifest = directory.resolve(Manifest.NAME);
         if (!Files.exists(manifest)) {

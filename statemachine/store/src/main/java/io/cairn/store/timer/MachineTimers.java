@@ -11,8 +11,9 @@ import java.util.function.LongConsumer;
  * The state machine's timers, which are either pending or failed. A timer whose call fails is kept with its original time, until the state
  * machine schedules or cancels its ID, or until all failed timers are retried or discarded.
  *
- * <p>Any number of timers may have failed, so retrying or discarding them takes several entries. A row among the failed timers records
- * which of the two is in progress. No timer fires meanwhile, so retried timers run in their original order, and none is retried twice.
+ * <p>Any number of timers may have failed, so retrying or discarding them takes several entries. A row among the failed
+ * timers records whether a retry or a discard is in progress. No timer fires meanwhile, so retried timers run in their
+ * original order, and none is retried twice.
  */
 public final class MachineTimers {
     /**

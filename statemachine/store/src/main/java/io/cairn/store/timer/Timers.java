@@ -69,7 +69,10 @@ public final class Timers {
         return time(table.row(kind.key(NEXT)));
     }
 
-    /** Like {@link #nextDue}, but ignores the timers that wait for space. Costs a scan. */
+    /**
+     * Like {@link #nextDue}, but ignores the timers that were rejected because the store is full. See
+     * {@link #waitForSpace}. Costs a scan.
+     */
     public static long nextDueWithoutSpace(RowTable table, UserDataRows kind) {
         List<Timer> first = new Timers(new TableOverlay(table), kind, bytes -> {}).dueWithoutSpace(NEVER - 1, 1);
         return first.isEmpty() ? NEVER : first.get(0).dueMillis();
