@@ -33,9 +33,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The client retries reads on other endpoints until the request timeout expires. It also retries puts, deletes,
- * transactions and writes to logs, because Cairn deduplicates them. It retries other writes, and all writes to etcd,
- * only if it is certain that nothing was applied. Otherwise the call fails, {@link CairnException#applied()} returns
- * UNKNOWN, and the caller must decide whether to retry.
+ * transactions and writes to logs, because Cairn deduplicates them. It retries other writes, such as adding a member,
+ * only if it is certain that nothing was applied. The same restriction applies to every write if the server is etcd.
+ * Otherwise the call fails, {@link CairnException#applied()} returns UNKNOWN, and the caller must decide whether to
+ * retry.
  *
  * <p>For locks and leader elections, see the package {@code io.cairn.client.concurrency}.
  */
@@ -187,8 +188,8 @@ public final class CairnClient implements AutoCloseable {
 
     /**
      * Closes the client. This method stops the client's consumers, waits until the writes in flight have completed and
-     * their callbacks have returned, and then closes all connections. A write completes within the request timeout, and
-     * callbacks get the same amount of time again.
+     * their callbacks have returned, and then closes all connections. It waits up to one request timeout for the
+     * writes, and up to one more for the callbacks.
      *
      * <p>Reads in flight fail, and later calls throw {@link IllegalStateException}. A callback may call this method.
      */
@@ -202,7 +203,10 @@ public final class CairnClient implements AutoCloseable {
 
     /** A builder for a {@link CairnClient}. Not thread-safe. */
     public static final class Builder {
-        /** The server responds to every write within 7 s, even if only with a timeout. */
+        /**
+         * The default request timeout. The server responds to every write within this time, even if only with a timeout
+         * error.
+         */
         private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
         private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);

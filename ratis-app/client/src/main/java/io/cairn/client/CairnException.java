@@ -53,8 +53,8 @@ public final class CairnException extends RuntimeException {
         /** The request is invalid. For example, it has an empty key or too many operations, or it puts a key twice. */
         INVALID_REQUEST,
         /**
-         * The request exceeds a size limit of the server, or so does the data that it deletes or returns in one
-         * revision.
+         * The request exceeds a size limit of the server, or the data that it deletes or returns in one revision is too
+         * large.
          */
         TOO_LARGE,
         /** There is no such lease or member. */
@@ -79,7 +79,10 @@ public final class CairnException extends RuntimeException {
         UNIMPLEMENTED,
         /** The call was cancelled, or its thread was interrupted. */
         CANCELLED,
-        /** The response to a write was lost, and the cluster can no longer resend it. See {@link #applied()}. */
+        /**
+         * The response to a write was lost, and the cluster can no longer resend it. Use {@link #applied()} to find out
+         * whether the write took effect.
+         */
         RESPONSE_LOST,
         /**
          * The state machine rejected the command or query, or a log or a cursor rejected the write. The exception's

@@ -74,8 +74,9 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Returns a copy with the given takeover timeout. A standby takes over the cursor if records are pending and
-     * nothing is committed for this long. The timeout should exceed the time that the handler takes.
+     * Returns a copy with the given takeover timeout. A standby is a consumer of the same cursor that does not
+     * currently own the cursor. It takes over the cursor if records are pending and nothing is committed for this long.
+     * The timeout should exceed the time that the handler takes.
      */
     public ConsumerOptions takeoverTimeout(Duration timeout) {
         return new ConsumerOptions(batchSize, maxAttempts, maxBackoff, deadLetterLog, timeout);

@@ -66,8 +66,9 @@ public final class Cursor implements Follower {
      * @param lagIncomplete whether the cursor is so far behind that the lag is only a lower bound
      * @param oldest the time of the oldest record that is not committed yet
      * @param error the reason why the cursor must be reset, or empty if it can continue
-     * @param holdsRetention whether a retention that waits for cursors waits for this cursor. This is true once a user
-     *     with write permission on the cursor's logs has acquired or reset the cursor.
+     * @param holdsRetention whether this cursor keeps its uncommitted records from being trimmed by a retention that is
+     *     set to wait for cursors. This is true once a user with write permission on the cursor's logs has acquired or
+     *     reset the cursor.
      */
     public record Info(
             String name,
@@ -79,7 +80,7 @@ public final class Cursor implements Follower {
             Optional<Instant> oldest,
             Optional<String> error,
             boolean holdsRetention) {
-        /** Creates the state of a cursor for which {@code holdsRetention} is true. */
+        /** Creates the state of a cursor, with {@code holdsRetention} set to true. */
         public Info(
                 String name,
                 String logs,
@@ -112,7 +113,7 @@ public final class Cursor implements Follower {
     /** A cursor move within a transaction. It reports the transaction's outcome to the cursor. */
     record Move(Cursor cursor, long sequence) {
         /**
-         * Returns the moves that no earlier commit has tried.
+         * Marks the moves as in flight, and returns the moves that no earlier commit has attempted.
          *
          * @throws CairnException if a move would pass a record whose own commit has not succeeded
          */

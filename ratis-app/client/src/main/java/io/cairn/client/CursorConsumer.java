@@ -37,7 +37,8 @@ import org.jspecify.annotations.Nullable;
  *       reached them.
  *   <li>If several consumers use the same cursor, the consumer that starts last acquires it, and the others become
  *       standbys. A standby takes over if records are pending and nothing is committed for
- *       {@link ConsumerOptions#takeoverTimeout}. A consumer whose cursor was reset resumes in the same way.
+ *       {@link ConsumerOptions#takeoverTimeout}. If the cursor is reset, its consumer also becomes a standby and
+ *       resumes under this rule.
  * </ul>
  *
  * <p>The thread keeps the JVM running until the consumer or its client is closed, or the cursor is deleted.
@@ -55,7 +56,7 @@ public final class CursorConsumer implements AutoCloseable {
     /** Bounds the search through the causes of an exception, which can form a cycle. */
     private static final int CAUSES_MAX = 32;
 
-    /** The failures of a commit that the handler's operations cause. */
+    /** The kinds of commit failure that are attributed to the operations that the handler returned. */
     private static final Set<Kind> RECORD_FAILURES = EnumSet.of(
             Kind.REJECTED,
             Kind.MACHINE_FAILED,
@@ -66,7 +67,10 @@ public final class CursorConsumer implements AutoCloseable {
             Kind.COMPACTED,
             Kind.FUTURE_REVISION);
 
-    /** The failures of the handler's own calls that the record did not cause, in addition to the transient ones. */
+    /**
+     * The kinds of failure that count as an outage, rather than as a problem with the record, if the handler's own
+     * calls to the cluster throw them. Transient failures also count as an outage.
+     */
     private static final Set<Kind> OUTAGES =
             EnumSet.of(Kind.NO_SPACE, Kind.CORRUPT, Kind.FAILED_PRECONDITION, Kind.PERMISSION_DENIED);
 
@@ -110,8 +114,8 @@ public final class CursorConsumer implements AutoCloseable {
     private long committedNanos;
 
     /**
-     * Doubles whenever a commit is fenced, so that two consumers whose handler is slow do not keep taking the cursor
-     * from each other.
+     * The current takeover timeout. It doubles whenever a commit is fenced, so that two consumers with a slow handler
+     * do not keep taking the cursor from each other.
      */
     private Duration takeoverTimeout;
 
@@ -163,7 +167,10 @@ public final class CursorConsumer implements AutoCloseable {
         }
     }
 
-    /** After any failure the cursor is acquired again, which resolves a commit whose outcome is unknown. */
+    /**
+     * Acquires the cursor and processes its records. This method runs again after a recoverable failure, because
+     * acquiring the cursor resolves a commit whose outcome is unknown.
+     */
     private void acquireAndConsume() {
         try {
             consume();
@@ -245,10 +252,11 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     /**
-     * Returns the failure if the records caused it, or null after a success.
+     * Passes the records to the handler and commits its operations. Returns null on success, or the failure if the
+     * records caused it.
      *
      * @param mustCommit whether to move the cursor even if there are no operations
-     * @throws CairnException for any other failure
+     * @throws CairnException for a failure that the records did not cause
      */
     private @Nullable Throwable attempt(Cursor cursor, List<LogRecord> records, boolean mustCommit) {
         Op[] operations;
@@ -260,7 +268,8 @@ public final class CursorConsumer implements AutoCloseable {
             throwIfOutage(e);
             return e;
         } finally {
-            // Only closing stops the consumer, and an interrupt that the handler has left would fail the commit.
+            // Only closing may stop the consumer. Clear any interrupt flag that the handler has left set, because it
+            // would make the commit fail.
             if (Thread.interrupted() && isStopping()) {
                 Thread.currentThread().interrupt();
             }
@@ -278,7 +287,10 @@ public final class CursorConsumer implements AutoCloseable {
         }
     }
 
-    /** The handler may have wrapped the failure of a call, as {@code Future.get} does. */
+    /**
+     * Throws if the failure or one of its causes is an outage. The causes matter because the handler may have wrapped
+     * the failure of a call, as {@code Future.get} does.
+     */
     private static void throwIfOutage(Throwable failure) {
         Throwable cause = failure;
         for (int depth = 0; cause != null && depth < CAUSES_MAX; depth++, cause = cause.getCause()) {
@@ -333,8 +345,8 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     /**
-     * Returns when records have been pending for the takeover timeout without a commit. Polling avoids the need for a
-     * lease, which the cluster would reject while its quota is full.
+     * Polls the cursor, and blocks until records have been pending for the takeover timeout without a commit. Polling
+     * avoids the need for a lease, which the cluster would reject while its quota is full.
      */
     private void enterStandby() {
         LOG.log(Level.INFO, "the consumer " + name + " has lost its cursor, and is now on standby");
@@ -363,7 +375,7 @@ public final class CursorConsumer implements AutoCloseable {
         return stopping.getCount() == 0;
     }
 
-    /** Returns false if the consumer is stopping. */
+    /** Waits for the given time. Returns false if the consumer is stopping. */
     private boolean pause(Duration time) {
         try {
             return !stopping.await(time.toNanos(), TimeUnit.NANOSECONDS);

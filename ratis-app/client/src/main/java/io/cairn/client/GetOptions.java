@@ -67,7 +67,10 @@ public final class GetOptions {
         return with(template.toBuilder().setSortOrder(SortOrder.DESCEND).setSortTarget(wire(target)));
     }
 
-    /** Applies the limit in key order first, and then sorts the remaining keys by {@code target}. */
+    /**
+     * Applies the limit in key order first, and then sorts the remaining keys by {@code target}. For example, with a
+     * limit of 10, the read selects the first ten keys in key order and sorts only those ten.
+     */
     public GetOptions sortedAfterLimit(SortBy target) {
         return with(template.toBuilder().setSortOrder(SortOrder.NONE).setSortTarget(wire(target)));
     }
@@ -92,8 +95,9 @@ public final class GetOptions {
 
     /**
      * Like {@link #serializable()}, but with bounded staleness. The result includes every write that was acknowledged
-     * more than {@code maxStaleness} before the read. The client skips a peer that cannot guarantee this bound. If no
-     * peer can guarantee it within the request timeout, the read fails with UNAVAILABLE.
+     * more than {@code maxStaleness} before the read. For example, with a bound of 5 seconds, a read at 12:00:05 sees
+     * every write that was acknowledged before 12:00:00. The client skips a peer that cannot guarantee this bound. If
+     * no peer can guarantee it within the request timeout, the read fails with UNAVAILABLE.
      *
      * @param maxStaleness the bound, in whole milliseconds
      * @throws IllegalArgumentException if the bound is negative

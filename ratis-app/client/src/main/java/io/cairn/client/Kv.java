@@ -254,9 +254,9 @@ public final class Kv {
 
     /**
      * Returns the revision that represents the store's state at the given time. This is the newest revision created
-     * before the start of that second, according to the cluster's clock. For a time in the future, the result is the
-     * current revision. Fails with FAILED_PRECONDITION if the revision is compacted or not known, and with
-     * UNIMPLEMENTED against etcd.
+     * before the start of that second, according to the cluster's clock. For example, 12:00:05.700 selects the newest
+     * revision created before 12:00:05.000. For a time in the future, the result is the current revision. Fails with
+     * FAILED_PRECONDITION if the revision is compacted or not known, and with UNIMPLEMENTED against etcd.
      */
     public long revisionAt(Instant time) {
         return Calls.await(async.revisionAt(time));

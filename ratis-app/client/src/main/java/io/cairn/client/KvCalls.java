@@ -57,7 +57,10 @@ final class KvCalls {
         return reads.submit(deadline -> read(request, options, deadline));
     }
 
-    /** If the peer is behind the required revision, retries as a linearizable read, which makes it catch up. */
+    /**
+     * Reads a range. If the peer is behind the required revision, this method retries with a linearizable read, which
+     * waits for the peer to catch up.
+     */
     private CompletableFuture<RangeResponse> read(RangeRequest request, GetOptions options, Deadline deadline) {
         PendingCall<RangeResponse> result = new PendingCall<>(false);
         result.after(
@@ -77,7 +80,7 @@ final class KvCalls {
         return result;
     }
 
-    /** Sends a write through either its plain or its session RPC. */
+    /** Sends a write through its session RPC if a session is used, and otherwise through its plain RPC. */
     <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> plain, MethodDescriptor<Q, A> inSession, Q request) {
         return writes.submit(deadline -> new Write<>(plain, inSession, request, null, deadline).start());
     }
@@ -167,8 +170,9 @@ final class KvCalls {
         }
 
         /**
-         * Returns whether the write has no separate session RPC. A cluster that implements such a write supports
-         * sessions. A cluster that does not implement it may still support them.
+         * Returns whether the write uses the same RPC with and without a session. If a cluster implements such an RPC,
+         * it supports sessions. If the cluster does not implement the RPC, it may still support sessions for other
+         * writes.
          */
         private boolean impliesSessions() {
             return plain == inSession;

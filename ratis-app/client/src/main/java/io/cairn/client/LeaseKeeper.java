@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * the cluster is unreachable. {@link Leases#keepAlive(Leases.Lease)} creates a keeper. Thread-safe.
  */
 public final class LeaseKeeper implements AutoCloseable {
-    /** Renewals per TTL. Three leave room for one failed renewal and one late renewal. */
+    /** The number of renewals per TTL. Three renewals leave room for one that fails and one that is late. */
     private static final int RENEWALS = 3;
 
     private final Supplier<CompletableFuture<Lease>> renewal;

@@ -190,7 +190,10 @@ public final class Leases {
             return calls.read(LeaseGrpc.getLeaseKeepAliveMethod(), request, Async::renewed);
         }
 
-        /** Completes on a network thread, so that the application's callbacks cannot delay it. */
+        /**
+         * Renews a lease for a keeper. The future completes on a network thread, so that the application's callbacks
+         * cannot delay it.
+         */
         private CompletableFuture<Lease> renewInBackground(long id) {
             LeaseKeepAliveRequest request =
                     LeaseKeepAliveRequest.newBuilder().setID(id).build();

@@ -32,9 +32,10 @@ import java.util.function.Function;
  * call order as the next batch. Each append succeeds or fails as if it had been sent alone, and the appends that are
  * queued behind a failed append are still sent. Closing the client waits for the queued appends.
  *
- * <p>An append whose outcome is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once. It is never
- * applied after a later append by this client to the same log, unless the later append is part of a transaction. This
- * ordering guarantee requires {@link CairnClient.Builder#exactlyOnce}, which is enabled by default.
+ * <p>An append whose outcome is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once. It also cannot
+ * be reordered with later appends by this client to the same log. For example, if append A times out and append B then
+ * succeeds, A is either before B in the log or absent. This ordering guarantee does not apply if B is part of a
+ * transaction. It also requires {@link CairnClient.Builder#exactlyOnce}, which is enabled by default.
  */
 public final class Log extends LogSource {
     private final Async async = new Async();
@@ -75,7 +76,8 @@ public final class Log extends LogSource {
      * @param records the maximum number of records
      * @param bytes the maximum total length of the records
      * @param age the maximum time since a record was appended
-     * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have passed it
+     * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have committed it
+     *     or a later record
      */
     public record Retention(long records, long bytes, Duration age, boolean waitsForCursors) {
         /** The retention without bounds, which keeps all records. */
@@ -107,7 +109,10 @@ public final class Log extends LogSource {
             return new Retention(records, bytes, atMost, waitsForCursors);
         }
 
-        /** Returns a copy that keeps each record until all cursors on the log have passed it. */
+        /**
+         * Returns a copy that keeps each record, even beyond the bounds, until all cursors on the log have committed
+         * that record or a later one.
+         */
         public Retention waitingForCursors() {
             return new Retention(records, bytes, age, true);
         }
@@ -196,8 +201,9 @@ public final class Log extends LogSource {
     }
 
     /**
-     * Removes the records before a position, and returns the state of the log afterwards. It is not an error if the
-     * records are already trimmed. Fails with WRONG_POSITION if the position is beyond the log's next position.
+     * Removes the records before a position, and returns the state of the log afterwards. For example, {@code trim(10)}
+     * removes the positions 1 to 9. It is not an error if the records are already trimmed. Fails with WRONG_POSITION if
+     * the position is beyond the log's next position.
      */
     public Info trim(long before) {
         return Calls.await(async.trim(before));
@@ -213,16 +219,16 @@ public final class Log extends LogSource {
 
     /**
      * Deletes the log with its records and its retention, and returns the state of the log before the deletion. The
-     * log's readers fail with DELETED. The call fails with REJECTED if a cursor has not yet passed the log's last
-     * record.
+     * log's readers fail with DELETED. The call fails with REJECTED if a cursor on the log has not yet committed the
+     * log's last record.
      */
     public Info delete() {
         return Calls.await(async.delete());
     }
 
     /**
-     * Like {@link #delete}, but deletes the log even if cursors have not passed all of its records. Those cursors must
-     * be reset afterwards.
+     * Like {@link #delete}, but deletes the log even if cursors have not committed all of its records. Those cursors
+     * must be reset afterwards.
      */
     public Info forceDelete() {
         return Calls.await(calls.delete(name(), true));

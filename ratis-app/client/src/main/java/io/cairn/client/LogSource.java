@@ -76,8 +76,8 @@ public abstract sealed class LogSource permits Log, Logs {
      *
      * @param name the cursor's name, which follows the rules for log names. The user needs write permission on the key
      *     with this name.
-     * @throws CairnException with TRIMMED or DELETED if records were removed before the cursor passed them. Use
-     *     {@link #resetCursor} to recover.
+     * @throws CairnException with TRIMMED or DELETED if records were removed before the cursor's consumer committed
+     *     them. Use {@link #resetCursor} to recover.
      */
     public final Cursor cursor(String name) {
         CursorResponse acquired =

@@ -88,7 +88,10 @@ final class RangeDelete {
         });
     }
 
-    /** Fails the delete. Once a part is deleted, the outcome is UNKNOWN, because the range is only partly deleted. */
+    /**
+     * Fails the delete. If a part has already been deleted, the outcome is UNKNOWN, because the range is only partly
+     * deleted.
+     */
     private void fail(Throwable failure) {
         if (failure instanceof CairnException known && (deleted > 0 || known.applied() == Applied.YES)) {
             String message = "the range is partly deleted (at least " + deleted + " keys); repeat the delete: "

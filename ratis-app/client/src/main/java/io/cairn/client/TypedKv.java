@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  * @param <V> the type of the values
  */
 public final class TypedKv<V> {
-    /** A key that is too contended to update in this many attempts needs a lock or a state machine. */
+    /**
+     * The maximum number of attempts of an update. A key with more contention than this needs a lock or a state
+     * machine.
+     */
     private static final int UPDATE_ATTEMPTS = 1000;
 
     private final Kv kv;

@@ -29,7 +29,10 @@ public final class Watch implements AutoCloseable {
     /** The retry delay, which is short compared with an election and long compared with connecting. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Runs tasks on the timer thread, so they must not block. The common pool could be starved by other code. */
+    /**
+     * The executor that runs a task after the retry delay. Tasks run on the timer thread, so they must not block. The
+     * common pool is avoided because other code could starve it.
+     */
     private static final Executor AFTER_PAUSE = Delays.after(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
 
     /**
@@ -52,7 +55,10 @@ public final class Watch implements AutoCloseable {
     /** Whether a new login was tried since the cluster last accepted this watch. Prevents an endless login loop. */
     private volatile boolean reauthenticated;
 
-    /** Whether a pulled response is still unconsumed. While it is, no more are requested, even after a reconnect. */
+    /**
+     * Whether the listener has not yet consumed the last response. No further response is requested in that state, even
+     * after a reconnect.
+     */
     private boolean full;
 
     Watch(Connections connections, WatchCreateRequest request, Function<Watch, WatchListener> listener) {

@@ -99,8 +99,8 @@ public final class Watches {
 
     /**
      * Opens a pull-based stream of changes. With {@link KeyRange#all()}, the stream contains all committed changes to
-     * keys. To resume after a restart, store {@link WatchEvents#nextRevision()} together with the result of processing
-     * the events, and start the new stream at that revision.
+     * keys. Store {@link WatchEvents#nextRevision()} together with the result of processing the events. After a
+     * restart, start a new stream at the stored revision.
      */
     public ChangeStream tail(KeyRange range, WatchOptions options) {
         return new ChangeStream(this, range, options).open();

@@ -42,7 +42,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  */
 public final class CairnCluster implements AutoCloseable {
-    /** Startup takes a second or two, but far longer on a loaded machine. */
+    /**
+     * How long to wait for peers to become ready or to elect a leader. Startup takes a second or two, but far longer on
+     * a loaded machine.
+     */
     private static final Duration READY_TIMEOUT = Duration.ofMinutes(2);
 
     private final Builder builder;
@@ -164,7 +167,10 @@ public final class CairnCluster implements AutoCloseable {
         end(peer);
     }
 
-    /** Halts an isolated peer, since a graceful close would wait in vain for a successor and for its clients. */
+    /**
+     * Stops a peer. An isolated peer is halted, because a graceful close would wait in vain for a successor and for its
+     * clients.
+     */
     private void end(CairnPeer peer) {
         if (isolated.contains(peer.id())) {
             peer.halt();
@@ -327,8 +333,9 @@ public final class CairnCluster implements AutoCloseable {
     /** A builder for a {@link CairnCluster}. Not thread-safe. */
     public static final class Builder {
         /**
-         * A short election timeout speeds up tests, and peers in one JVM rarely miss heartbeats. Tests also need no
-         * disk space reserved for recovering from a full disk.
+         * The settings for all peers. The default election timeout is short, because that speeds up tests and peers in
+         * one JVM rarely miss heartbeats. By default, no disk space is reserved for recovering from a full disk,
+         * because tests do not need it.
          */
         private final Map<String, String> settings =
                 new LinkedHashMap<>(Map.of("election-timeout", "500ms", "disk-reserve-bytes", "0"));

@@ -318,10 +318,11 @@ public final class CairnPeer implements AutoCloseable {
         }
 
         /**
-         * Sets a listener that receives the reason when the peer stops itself. Possible reasons are a lost disk,
-         * corrupt files, removal from the cluster, a state machine that replays a command with a different effect, and
-         * a cluster that continues from the data of another peer. The listener runs on the same thread as the
-         * {@link #onLeadership} listener, once the peer has closed itself or has tried to close for 30 seconds.
+         * Sets a listener that receives the reason when the peer stops itself. For example, a peer stops if its disk is
+         * lost, its files are corrupt, or it is removed from the cluster. It also stops if the state machine replays a
+         * command with a different effect, or if the cluster continues from the data of another peer. The listener runs
+         * on the same thread as the {@link #onLeadership} listener, once the peer has closed itself or has tried to
+         * close for 30 seconds.
          */
         public Builder onStop(Consumer<String> listener) {
             this.onStop = listener;

@@ -22,15 +22,18 @@ final class PeerLifecycle implements FailStop {
     private static final Logger LOG = LoggerFactory.getLogger(CairnPeer.class);
 
     /**
-     * Leadership is polled because Ratis announces new leaders, but not every loss of leadership. The interval is far
-     * below the shortest election timeout.
+     * The time between checks of leadership, which is far below the shortest election timeout. Leadership is polled
+     * because Ratis announces new leaders, but not every loss of leadership.
      */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(25);
 
     /** How long a listener that does not return can delay {@link CairnPeer#close}. */
     private static final Duration RESIGN_TIMEOUT = Duration.ofSeconds(5);
 
-    /** A hung disk or state machine may keep a peer from closing, but must not hide that it has stopped. */
+    /**
+     * How long to wait for a stopped peer to close before the stop is reported. A hung disk or state machine may keep a
+     * peer from closing, but must not hide that the peer has stopped.
+     */
     private static final Duration RELEASE_TIMEOUT = Duration.ofSeconds(30);
 
     private final String name;
@@ -130,8 +133,8 @@ final class PeerLifecycle implements FailStop {
     }
 
     /**
-     * After {@link #end}, waits until the listener knows that the peer does not lead, unless the listener is the
-     * caller.
+     * Waits until the leadership listener has been told that the peer no longer leads. Call it after {@link #end}. It
+     * does not wait if the listener itself is the caller.
      */
     void awaitResignation() {
         if (!Thread.currentThread().equals(thread)) {

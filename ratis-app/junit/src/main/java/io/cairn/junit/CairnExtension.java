@@ -35,7 +35,9 @@ final class CairnExtension implements BeforeAllCallback, AfterEachCallback, Afte
         return context.getStore(NAMESPACE);
     }
 
-    /** Also called for nested classes, which reuse the enclosing class's cluster. */
+    /**
+     * Starts the cluster. JUnit also calls this method for nested classes, which reuse the enclosing class's cluster.
+     */
     @Override
     public void beforeAll(ExtensionContext context) {
         if (cluster(context) == null) {

@@ -38,8 +38,8 @@ final class OfflinePeer implements AutoCloseable {
     private static final StoreOptions OPTIONS = new StoreOptions(8 << 20, 8 << 20);
 
     /**
-     * An entry runs up to a thousand timers, so only a timer that keeps rescheduling itself for the current instant
-     * needs this many entries.
+     * The maximum number of entries for running the timers of one instant. An entry runs up to a thousand timers, so
+     * only a timer that keeps rescheduling itself for the current instant reaches this limit.
      */
     private static final int ENTRIES_PER_INSTANT_MAX = 1000;
 

@@ -137,7 +137,10 @@ final class RecordingTransaction implements Transaction {
             return value;
         }
 
-        /** A scan shows the keys as they were when it began, even those that its visitor has changed since. */
+        /**
+         * Scans a range and records the keys that are read. A scan shows the keys as they were when it began, even
+         * those that its visitor has changed since.
+         */
         @Override
         public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
             Set<Bytes> changed = Set.copyOf(last.keySet());

@@ -33,7 +33,8 @@ final class SecondJvm {
     static final int READY = 0;
 
     /**
-     * One in eight JVMs gets the required order, so this many attempts fail only on a JDK that iterates differently.
+     * The maximum number of JVMs to start in search of one with the opposite iteration order. One in eight JVMs has
+     * that order, so the limit is reached only on a JDK that iterates differently.
      */
     private static final int STARTS_MAX = 200;
 

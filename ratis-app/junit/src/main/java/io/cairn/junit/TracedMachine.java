@@ -57,7 +57,7 @@ final class TracedMachine implements StateMachine {
         trace(RecordedCall.ON_TIMER, id, transaction);
     }
 
-    /** A query runs on one peer only, so a peer's queries are not recorded. */
+    /** Runs a query without recording it. A query runs on one peer only, so it need not be deterministic. */
     @Override
     public Bytes query(Bytes query, Keys keys) {
         return machine.query(query, keys);

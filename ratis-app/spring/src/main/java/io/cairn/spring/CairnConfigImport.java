@@ -30,7 +30,10 @@ final class CairnConfigImport
         return List.of(new Keys(location, context.getBinder().bindOrCreate("cairn", CairnProperties.class)));
     }
 
-    /** Uses a temporary client, as no beans exist yet. An optional import starts empty if the cluster is down. */
+    /**
+     * Reads the imported keys with a temporary client, because no beans exist yet. An optional import starts empty if
+     * the cluster is down.
+     */
     @Override
     public ConfigData load(ConfigDataLoaderContext context, Keys keys) {
         CairnPropertySource source = new CairnPropertySource(keys.location.getNonPrefixedValue(SCHEME));

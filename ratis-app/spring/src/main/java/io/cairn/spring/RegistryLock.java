@@ -44,7 +44,10 @@ final class RegistryLock implements Lock {
         }
     }
 
-    /** May block for a call to the cluster. An interrupted thread does not get the lock and stays interrupted. */
+    /**
+     * Acquires the lock if it is free. This method may block for a call to the cluster. An interrupted thread does not
+     * get the lock and stays interrupted.
+     */
     @Override
     public boolean tryLock() {
         try {

@@ -16,7 +16,7 @@ final class SharedLock {
     private final String name;
     private final ReentrantLock local = new ReentrantLock();
 
-    /** Guarded by {@link #local}. */
+    /** The lock that is held in the cluster, or null. Guarded by {@link #local}. */
     private @Nullable HeldLock held;
 
     private int users;

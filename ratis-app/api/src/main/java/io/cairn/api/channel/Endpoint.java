@@ -37,7 +37,7 @@ public record Endpoint(String text, String scheme, String host, int port) {
         return host + ":" + port;
     }
 
-    /** Only {@link TransportSecurity} calls this. */
+    /** Returns a channel builder for this endpoint. Only {@link TransportSecurity} calls this method. */
     NettyChannelBuilder channel() {
         return host.contains("_") ? HostResolver.channel(this) : NettyChannelBuilder.forAddress(host, port);
     }

@@ -57,7 +57,10 @@ final class UnderscoreHostTrust extends X509ExtendedTrustManager {
         requireName(chain[0], host.replaceFirst(":\\d+$", ""));
     }
 
-    /** A wildcard matches the first label of a name, as in RFC 6125, section 6.4.3. */
+    /**
+     * Checks that the certificate is valid for the host name. A wildcard matches the first label of a name, as in RFC
+     * 6125, section 6.4.3.
+     */
     private static void requireName(X509Certificate certificate, String host) throws CertificateException {
         String wildcard = host.replaceFirst("^[^.]+\\.", "*.");
         Collection<List<?>> names = certificate.getSubjectAlternativeNames();

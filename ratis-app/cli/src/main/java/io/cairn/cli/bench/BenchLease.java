@@ -12,7 +12,10 @@ import java.util.concurrent.CompletableFuture;
 
 /** One lease and the stream that renews it, one renewal at a time. After a failure all further renewals fail too. */
 final class BenchLease implements StreamObserver<LeaseKeepAliveResponse> {
-    /** The TTL is long enough to survive an election, and short enough for the lease to expire soon after the run. */
+    /**
+     * The TTL of the lease. It is long enough to survive an election, and short enough for the lease to expire soon
+     * after the run.
+     */
     private static final long TTL_SECONDS = 30;
 
     private final LeaseKeepAliveRequest request;

@@ -38,7 +38,9 @@ record BenchPlan(
         Duration timeout,
         @Nullable SslContext tls,
         @Nullable UserPassword credentials) {
-    /** More connections would cost the load generator more than they gain. */
+    /**
+     * The maximum number of connections by default. More connections would cost the load generator more than they gain.
+     */
     static final int DEFAULT_CONNS_MAX = 16;
 
     /** Returns whether the workload reads keys, which must then exist before the run. */

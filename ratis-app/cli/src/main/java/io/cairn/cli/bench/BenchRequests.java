@@ -19,7 +19,7 @@ import java.util.SplittableRandom;
 
 /** Creates the requests of a run. */
 final class BenchRequests {
-    /** The seed is fixed, so that every run sends the same values. */
+    /** The seed for random values. It is fixed, so that every run sends the same values. */
     private static final long SEED = 20_26;
 
     private static final int RANGE_KEYS = 1000;

@@ -106,8 +106,9 @@ public final class Peers {
     }
 
     /**
-     * Finds the endpoint of a member. A member cannot publish a new client URL without a majority, so if it does not
-     * respond at its listed URL, an endpoint at which it has responded is used instead.
+     * Finds the endpoint of a member. The listed client URL may be outdated, because a member cannot publish a new URL
+     * without a majority. If the member does not respond at its listed URL, this method returns an endpoint at which it
+     * has responded.
      */
     private static CompletableFuture<Peer> locate(CairnClient client, Peer listed, Map<String, MemberList> lists) {
         List<String> responded = lists.entrySet().stream()

@@ -60,7 +60,7 @@ public final class WatchCommand extends KeyRangeCommand {
         }
     }
 
-    /** Called by one thread at a time. */
+    /** Prints the events of a watch. One thread at a time calls it. */
     private final class Printer implements WatchListener {
         private final CompletableFuture<CairnException> ended = new CompletableFuture<>();
 

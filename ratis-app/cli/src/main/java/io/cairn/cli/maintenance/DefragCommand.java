@@ -18,7 +18,10 @@ public final class DefragCommand extends ClientCommand {
     @Option(names = "--cluster", description = "use all endpoints from the cluster member list")
     private boolean cluster;
 
-    /** Rewriting a large store takes longer than the default timeout of a request. */
+    /**
+     * The minimum timeout of a defragmentation. Rewriting a large store takes longer than the default timeout of a
+     * request.
+     */
     private static final Duration MIN_TIMEOUT = Duration.ofMinutes(1);
 
     @Override

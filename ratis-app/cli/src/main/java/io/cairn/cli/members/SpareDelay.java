@@ -10,12 +10,12 @@ import picocli.CommandLine.Option;
 /** The {@code --after} option, which sets when a spare replaces a voter. */
 final class SpareDelay {
     /**
-     * The default is longer than a reboot or the rescheduling of a container, because a voter that was replaced has to
-     * copy all data again.
+     * The default delay. It is longer than a reboot or the rescheduling of a container, because a voter that was
+     * replaced has to copy all data again.
      */
     private static final Duration DEFAULT = Duration.ofMinutes(10);
 
-    /** A restart of a peer takes about this long. */
+    /** The minimum delay, which is about as long as a restart of a peer takes. */
     private static final Duration MIN = Duration.ofSeconds(1);
 
     @Option(

@@ -79,7 +79,8 @@ public final class CertCommand extends CommandGroup {
         }
 
         /**
-         * Writes a key and then its certificate. In either order, a peer that reloads in between keeps its old pair.
+         * Writes a key and then its certificate. The order does not matter, because a peer that reloads the files
+         * between the two writes keeps its old pair.
          */
         final void write(String name, Issued issued) throws IOException {
             replace(file(name + ".key"), Pem.text(issued.key()), OWNER_ONLY);

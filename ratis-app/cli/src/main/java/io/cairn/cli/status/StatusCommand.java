@@ -32,7 +32,7 @@ import picocli.CommandLine.Option;
                     + " 1 if a member is unreachable or not ready."
         })
 public final class StatusCommand extends ClientCommand {
-    /** The columns that fit a terminal. */
+    /** The columns that are shown by default, which fit the width of a terminal. */
     private static final List<String> NARROW =
             List.of("name", "endpoint", "role", "term", "applied", "lag", "snapshot", "raft log", "ready");
 
@@ -99,7 +99,9 @@ public final class StatusCommand extends ClientCommand {
 
     private static final String UNREACHABLE = "unreachable";
 
-    /** The role of a peer that runs but rejects the call, for example without a login. */
+    /**
+     * The role that is shown for a peer that runs but rejects the status call, for example because it requires a login.
+     */
     private static final String UNKNOWN = "unknown";
 
     private static final String[] HEADINGS = {

@@ -35,7 +35,10 @@ import picocli.CommandLine.Option;
             "  cairn requests --prefix=/app/ --duration=30s"
         })
 public final class RequestsCommand extends ClientCommand {
-    /** Short enough for the output to feel live, and to drain the peers' buffers before most workloads fill them. */
+    /**
+     * The time between polls. It is short enough for the output to feel live, and to drain the peers' buffers before
+     * most workloads fill them.
+     */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     @Option(

@@ -44,7 +44,10 @@ import picocli.CommandLine.Option;
 public final class TopCommand extends ClientCommand {
     private static final Duration INTERVAL_MIN = Duration.ofMillis(100);
 
-    /** The interval must stay below 30 s, after which a peer discards a recording that has not been polled. */
+    /**
+     * The maximum refresh interval. It must stay below 30 s, after which a peer discards a recording that has not been
+     * polled.
+     */
     private static final Duration INTERVAL_MAX = Duration.ofSeconds(20);
 
     private static final String CLEAR_SCREEN = "\u001b[H\u001b[J";

@@ -70,7 +70,8 @@ final class UndoPrinter implements UndoListener {
     }
 
     /**
-     * Flushes the output, so that a killed run has reported all keys that it overwrote, except in its last transaction.
+     * Flushes the output after each transaction. If the command is killed, it has then reported all keys that it
+     * overwrote, except for those of its last transaction.
      */
     @Override
     public void transactionEnded() {

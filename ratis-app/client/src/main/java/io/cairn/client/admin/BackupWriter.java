@@ -39,7 +39,10 @@ final class BackupWriter implements AutoCloseable {
     /** The files that are shared with earlier backups, by name. */
     private final Map<String, FileSum> linked = new HashMap<>();
 
-    /** The checksum and the write both need the data in native memory, so it is copied there once. */
+    /**
+     * The reusable buffer for received data. The checksum and the write both need the data in native memory, so the
+     * data is copied there only once.
+     */
     private ByteBuffer buffer = ByteBuffer.allocateDirect(0);
 
     private @Nullable Transfer transfer;
@@ -156,7 +159,10 @@ final class BackupWriter implements AutoCloseable {
                 bytes - linkedBytes);
     }
 
-    /** Linked files are verified too, so that corruption does not spread from backup to backup. */
+    /**
+     * Waits until all files are verified. This includes the files linked from earlier backups, so that corruption does
+     * not spread from backup to backup.
+     */
     private void awaitVerified(IncomingFiles incoming) throws IOException, CorruptFilesException {
         verifications.finish();
         List<FileSum> corruptLinks = new ArrayList<>();

@@ -127,7 +127,8 @@ public final class Backups {
                 return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress, stale);
             } catch (StatusRuntimeException e) {
                 Status status = e.getStatus();
-                // The token of a client that saves a backup every few hours has usually expired.
+                // Log in again and retry once, because the token of a client that saves a backup every few hours has
+                // usually expired.
                 if (reauthenticated || !calls.connections().mayReauthenticate(status)) {
                     throw Errors.of(
                             status,
@@ -243,8 +244,8 @@ public final class Backups {
     /**
      * A backup schedule, as reported by one peer.
      *
-     * @param name the name passed to {@link #recordSchedule}. Until the schedule has reported at cluster version 7, the
-     *     name is "unnamed-" followed by a number.
+     * @param name the name passed to {@link #recordSchedule}. The cluster learns the name only when the schedule
+     *     reports at cluster version 7 or later. Until then, the name is "unnamed-" followed by a number.
      * @param backupAge the age of the schedule's newest successful backup, or empty if there is none
      * @param archiveAge the time since the schedule's archive last contained all acknowledged writes, or empty if the
      *     peer has received no report since it started

@@ -115,7 +115,10 @@ public final class Maintenance {
         return idempotencyKeys(IdempotencyKeysRequest.newBuilder().setRetentionMs(retention.toMillis()));
     }
 
-    /** Setting the retention twice does no harm, so it is retried like a read. */
+    /**
+     * Sends a request that reads or sets the retention. Setting the retention twice does no harm, so the request is
+     * retried like a read.
+     */
     private IdempotencyKeys idempotencyKeys(IdempotencyKeysRequest.Builder request) {
         return Calls.await(async.calls.read(
                 AdminGrpc.getIdempotencyKeysMethod(),

@@ -165,9 +165,9 @@ public final class Members {
     }
 
     /**
-     * Adds a learner that will replace another member. Start its peer afterwards, and then call {@link #replace}.
-     * This call may raise the number of learners to one more than {@code --max-learners}. The cluster rejects the call
-     * if the later call of {@link #replace} would not be allowed.
+     * Adds a learner that will replace another member. Start its peer afterwards, and then call {@link #replace}. This
+     * call may exceed {@code --max-learners} by one. For example, with a limit of 1, it can add a second learner. The
+     * cluster rejects the call if the later call of {@link #replace} would not be allowed.
      *
      * @param name a label for the member until its peer has started, or an empty string
      * @param replacedId the ID of the member to replace
@@ -206,9 +206,9 @@ public final class Members {
      * after the learner is promoted. Otherwise it is removed first. This order ensures that the cluster never tolerates
      * fewer failures than before.
      *
-     * <p>The call is safe to repeat. However, if the leader fails between the two changes, the cluster rejects a
-     * repeated call. In that case, complete the replacement with {@link #promote} or {@link #remove}. The call fails
-     * with UNIMPLEMENTED against etcd.
+     * <p>The call is safe to repeat. However, if the leader fails between the promotion and the removal, the cluster
+     * rejects a repeated call. In that case, complete the replacement with {@link #promote} or {@link #remove}. The
+     * call fails with UNIMPLEMENTED against etcd.
      *
      * @param id the ID of the member to remove. Its peer stops automatically.
      * @param learnerId the ID of the learner that replaces the member
@@ -232,8 +232,8 @@ public final class Members {
 
     /**
      * Marks a member as under maintenance, or removes the mark. No spare replaces a marked voter, and a marked spare
-     * replaces no voter. Fails like {@link #setSpare}, and with FAILED_PRECONDITION if a spare has already begun to
-     * replace a voter and this member is one of the two.
+     * replaces no voter. The call fails like {@link #setSpare}. It also fails with FAILED_PRECONDITION if this member
+     * is the spare or the voter in a replacement that has already begun.
      */
     public MemberList setMaintenance(long id, boolean active) {
         return Calls.await(async.setMaintenance(id, active));

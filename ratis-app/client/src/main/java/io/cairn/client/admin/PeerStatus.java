@@ -52,11 +52,11 @@ import java.util.stream.Collectors;
  * @param clockSkew how far the peer's clock is ahead of the cluster's time. The value is negative if the clock is
  *     behind, and zero if the skew is unknown.
  * @param checks the status of the full checks of the members' data, or empty while the peer's store is closed
- * @param repairAge the time since the peer repaired its store. It is present only while the evidence kept from that
- *     repair prevents another repair.
+ * @param repairAge the time since the peer repaired its store. The peer keeps evidence of a repair, which prevents it
+ *     from repairing itself again. The value is present only while that evidence blocks another repair.
  * @param findings the health rules that the peer violates
- * @param abstentions the cluster-wide health rules that the peer cannot evaluate, because it is not ready and may not
- *     know their schedule yet
+ * @param abstentions the cluster-wide health rules that the peer cannot evaluate. A peer that is not ready may not yet
+ *     know the schedule that such a rule checks, for example the backup schedule.
  * @param startup how the peer recovered its state at startup, or empty until it has caught up
  * @param stalls the current delays of the peer's disk and apply thread, or empty if the peer's version does not measure
  *     them
@@ -254,8 +254,8 @@ public record PeerStatus(
      *     cluster
      * @param advice the recommended action
      * @param overdue the age of the overdue item, which is present only if the finding concerns the cluster. A lagging
-     *     peer may have outdated information, so such a finding counts only if every peer that responds reports it or
-     *     abstains. The lowest reported age is the correct one.
+     *     peer may have outdated information. Such a finding is therefore valid only if every peer that responds either
+     *     reports it or lists the rule in {@code abstentions}. The lowest reported age is the correct one.
      */
     public record Finding(String rule, String problem, String advice, Optional<Duration> overdue) {
         private static Finding of(io.cairn.api.admin.Finding wire) {
@@ -348,7 +348,7 @@ public record PeerStatus(
         };
     }
 
-    /** The peer sends a negative number for an absent value. */
+    /** Converts milliseconds to a duration. The peer sends a negative number for an absent value. */
     private static Optional<Duration> duration(long millis) {
         return millis < 0 ? Optional.empty() : Optional.of(Duration.ofMillis(millis));
     }

@@ -16,8 +16,8 @@ import org.jspecify.annotations.Nullable;
 /** Files of earlier backups in the same directory, which a new backup can link instead of receiving them again. */
 final class ReusableFiles {
     /**
-     * Bounds the list of files, which must fit in one message. Little is lost, because few files of older backups are
-     * still in use.
+     * The maximum number of files to offer for reuse, because the list must fit in one message. The limit costs little,
+     * because few files of older backups are still in use.
      */
     private static final int MAX_FILES = 50_000;
 

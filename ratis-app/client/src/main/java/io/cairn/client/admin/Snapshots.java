@@ -55,8 +55,8 @@ public final class Snapshots {
      *
      * @param took the time that it took to write the snapshot
      * @param maxApplyDelay the longest time that a committed entry waited to be applied while the snapshot was taken
-     * @param applyGaps a histogram of the time between applied entries while the snapshot was taken, shortest gaps
-     *     first. The list is empty if the peer does not measure the gaps.
+     * @param applyGaps a histogram of the gaps, which are the times between consecutive applied entries, while the
+     *     snapshot was taken, shortest gaps first. The list is empty if the peer does not measure the gaps.
      * @param raftLogBefore the Raft log on disk before the snapshot
      * @param raftLogAfter the Raft log on disk after it was purged
      * @param heldBy the reason why entries from before the request are still in the Raft log, or empty if none are

@@ -242,7 +242,9 @@ public final class Status {
      * The asynchronous variant of {@link Status}. Its futures follow the contract of {@link io.cairn.client.Kv.Async}.
      */
     public static final class Async {
-        /** Reads the key that etcd's own health check reads. It need not exist. */
+        /**
+         * The request of the health check. It reads the same key as etcd's own health check. The key need not exist.
+         */
         private static final RangeRequest HEALTH = RangeRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("health"))
                 .build();

@@ -62,7 +62,7 @@ final class ContenderQueue {
 
     /**
      * Joins the queue and waits until all earlier contenders are gone. Leaves the queue on timeout, failure or
-     * interrupt. Rejoins if it loses its position.
+     * interrupt. Rejoins at the back if the contender's own key is lost.
      *
      * @param timeout how long to wait for other contenders. Calls to the cluster may take additional time.
      */

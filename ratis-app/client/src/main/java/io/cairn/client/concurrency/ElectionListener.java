@@ -16,7 +16,8 @@ public interface ElectionListener {
 
     /**
      * Called when leadership ends, once after each {@link #elected}. If the candidate is being closed, a successor is
-     * elected only after this method returns. Otherwise there may already be a new leader.
+     * elected only after this method returns. If leadership ended for another reason, there may already be a new
+     * leader.
      */
     void deposed(Leadership leadership);
 

@@ -32,7 +32,10 @@ public final class LeaderCandidate implements AutoCloseable {
         return term.filter(Leadership::isLeader);
     }
 
-    /** Resigns only after the listener has stopped its work as leader. */
+    /**
+     * Notifies the listener of the election and waits until leadership ends. The candidate resigns only after the
+     * listener has stopped its work as leader.
+     */
     private void lead(Leadership elected) throws InterruptedException {
         try (elected) {
             if (thread.isClosed()) {
@@ -53,7 +56,10 @@ public final class LeaderCandidate implements AutoCloseable {
         }
     }
 
-    /** Clears the interrupt flag during the callback, since the listener may need to block to stop its work. */
+    /**
+     * Notifies the listener that leadership has ended. The interrupt flag is cleared during the callback, because the
+     * listener may need to block to stop its work.
+     */
     private void depose(Leadership elected) {
         boolean interrupted = Thread.interrupted();
         try {

@@ -19,7 +19,7 @@ public final class LeaderObserver implements AutoCloseable {
     private final LeaderListener listener;
     private final ListenerThread<GetResult> thread;
 
-    /** Confined to the observer's thread. */
+    /** The last result that was reported to the listener. Confined to the observer's thread. */
     private Optional<GetResult> lastReported = Optional.empty();
 
     LeaderObserver(CairnClient client, String name, ContenderQueue queue, LeaderListener listener) {

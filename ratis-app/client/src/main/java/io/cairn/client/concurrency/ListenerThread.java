@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 
 /**
  * A thread that waits for results from the cluster and passes them to the application until closed. Retries transient
- * failures and stops on any other.
+ * failures and stops on any other failure.
  */
 final class ListenerThread<T> implements AutoCloseable {
     /** The retry delay, which is short compared with an election and long compared with a call. */

@@ -28,7 +28,9 @@ public final class AppendQueues {
      */
     static final int RECORD_OVERHEAD = 64;
 
-    /** The maximum number of requests per batch. A session cannot remember the responses to more. */
+    /**
+     * The maximum number of requests per batch. A session cannot remember the responses to a larger number of requests.
+     */
     private static final int REQUESTS_MAX = 60;
 
     /** The errors with which a single append can make its whole batch fail. */
@@ -182,8 +184,9 @@ public final class AppendQueues {
         }
 
         /**
-         * Returns whether a duplicate append in this batch might succeed if it were sent alone. A full store or a
-         * suspended state machine still responds to an append whose idempotency key it already knows.
+         * Returns whether an append of this failed batch might succeed if it were sent alone, because it repeats an
+         * earlier append. A full store or a suspended state machine still responds to an append whose idempotency key
+         * it already knows.
          */
         private boolean mayAcceptDuplicate(CairnException failure) {
             return (failure.kind() == Kind.NO_SPACE || failure.kind() == Kind.FAILED_PRECONDITION)
@@ -191,8 +194,9 @@ public final class AppendQueues {
         }
 
         /**
-         * Returns the number of appends that fail with the wrong position: the first, and those directly after it that
-         * also expect a position other than {@code next}.
+         * Returns how many appends at the start of the batch fail with WRONG_POSITION. The first append always counts.
+         * Each following append counts if it has no idempotency key and expects a position other than {@code next}.
+         * Counting stops at the first append that does not count.
          */
         private int countWrongPositions(long next) {
             return 1

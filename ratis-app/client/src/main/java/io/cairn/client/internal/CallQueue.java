@@ -17,15 +17,22 @@ import org.jspecify.annotations.Nullable;
  * of a waiting call complete before its deadline. Thread-safe.
  */
 public final class CallQueue {
-    /** Enough calls in flight to fill Raft log entries. A client at this limit uses 1/64 of the cluster's sessions. */
+    /**
+     * The maximum number of calls in flight, which is enough to fill Raft log entries. A client at this limit uses 1/64
+     * of the cluster's sessions.
+     */
     static final int IN_FLIGHT_MAX = 256;
 
-    /** Roughly how many requests a cluster serves within the default timeout. */
+    /**
+     * The maximum number of waiting calls. It is roughly the number of requests that a cluster serves within the
+     * default timeout.
+     */
     static final int WAITING_MAX = 65_536;
 
     /**
-     * A call is not sent if less than its timeout divided by this number is left, because failing as "not applied" is
-     * better than timing out with an unknown outcome.
+     * The divisor that gives the minimum time that a call must have left to be sent. For example, with a timeout of 7
+     * s, a call with less than 0.7 s left is not sent. Failing as "not applied" is better than timing out with an
+     * unknown outcome.
      */
     private static final int MIN_TIME_LEFT_DIVISOR = 10;
 

@@ -49,7 +49,7 @@ public final class CommandQueue {
     }
 
     private record Commands(Sender sender) implements WriteQueues.Protocol<SubmitRequest, Sequenced<Bytes>> {
-        /** Peers reject the whole request for a longer key. */
+        /** The maximum length of an idempotency key. Peers reject the whole request if it contains a longer key. */
         private static final int KEY_BYTES_MAX = 128;
 
         @Override

@@ -22,7 +22,7 @@ public final class Errors {
     private static final String MACHINE_FAILED_PREFIX = "cairn: the state machine failed: ";
     private static final String APPLIED_TEXT = "cairn: the write was applied, but its answer was lost";
 
-    /** Messages whose status code is ambiguous or not always right. */
+    /** The kinds of errors by message, for the messages whose status code is ambiguous or not always right. */
     private static final Map<String, Kind> BY_TEXT = Map.ofEntries(
             entry("etcdserver: mvcc: required revision has been compacted", Kind.COMPACTED),
             entry("etcdserver: mvcc: required revision is a future revision", Kind.FUTURE_REVISION),
@@ -69,8 +69,8 @@ public final class Errors {
     private Errors() {}
 
     /**
-     * Refines an etcd error with Cairn's trailers. They report why a membership change was rejected, or that a write
-     * that timed out found no leader and was never forwarded.
+     * Refines an etcd error with Cairn's trailers. A trailer may report why a membership change was rejected. For a
+     * write that timed out, a trailer may report that the peer found no leader and never forwarded the write.
      */
     static Status refined(Status status, Metadata trailers) {
         byte[] detail = trailers.get(DETAIL);

@@ -26,13 +26,21 @@ public final class Failover<Q, A> {
      */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Minimum time for the last attempt. If the deadline cut it short, "not applied" would become "unknown". */
+    /**
+     * The minimum time that must be left to start another attempt. If the deadline cut an attempt short, the outcome of
+     * the write would change from "not applied" to "unknown".
+     */
     private static final Duration LAST_ATTEMPT = Duration.ofMillis(500);
 
-    /** Limits {@link #LAST_ATTEMPT} to the request timeout divided by this number, for short timeouts. */
+    /**
+     * The divisor that limits {@link #LAST_ATTEMPT} for short timeouts. For example, with a request timeout of 1 s, an
+     * attempt needs only 250 ms.
+     */
     private static final int LAST_ATTEMPT_DIVISOR = 4;
 
-    /** Runs tasks on the timer thread, as in {@code Watch}. */
+    /**
+     * The executor that runs the next attempt after the pause. Tasks run on the timer thread, so they must not block.
+     */
     private static final Executor AFTER_PAUSE = Delays.after(PAUSE.toMillis(), TimeUnit.MILLISECONDS);
 
     /** The effect of a duplicate request. */

@@ -43,8 +43,8 @@ public final class FollowStream implements AutoCloseable {
     private static final Duration GRACE_MAX = Duration.ofSeconds(5);
 
     /**
-     * Pauses before the next endpoint is tried. The pause is short compared with an election, and long compared with
-     * connecting.
+     * The executor that delays the attempt on the next endpoint. The delay is short compared with an election, and long
+     * compared with connecting.
      */
     private static final Executor AFTER_PAUSE = Delays.after(100, TimeUnit.MILLISECONDS);
 
@@ -75,8 +75,8 @@ public final class FollowStream implements AutoCloseable {
     }
 
     /**
-     * Subscribes on behalf of a cursor's consumer. The subscription fails when the cursor's epoch changes. Does not
-     * block.
+     * Subscribes on behalf of a cursor's consumer. The subscription fails when the cursor's epoch changes, which means
+     * that the consumer was fenced. Does not block.
      */
     public Subscription subscribe(ReadRequest request, String cursor, long epoch) {
         lock.lock();

@@ -15,7 +15,9 @@ public final class LeaderSearch {
     /** The number of writes before a search. With fewer, connecting to the other peers is not worth the cost. */
     private static final int WRITES_MIN = 32;
 
-    /** A new leader is found within this time, at the cost of one small call. */
+    /**
+     * The minimum time between searches. The client finds a new leader within this time, at the cost of one small call.
+     */
     private static final Duration INTERVAL = Duration.ofSeconds(5);
 
     private final Calls calls;

@@ -46,8 +46,9 @@ final class WriteQueues<W, R> {
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
 
     /**
-     * The maximum number of idle queues that are tracked as in doubt, equal to the cluster's session limit. A bound is
-     * needed because an application may use each name only once, so that no later write resolves the doubt.
+     * The maximum number of idle queues that are tracked as in doubt, which means that their last batch may still be
+     * applied. It equals the cluster's session limit. A bound is needed because an application may write to each log
+     * only once, so that no later write resolves the doubt.
      */
     private static final int IN_DOUBT_MAX = 16_384;
 
@@ -195,10 +196,11 @@ final class WriteQueues<W, R> {
         }
 
         /**
-         * Returns a future that completes when the callers of a batch have written again, or after half the batch's
-         * round trip (at most 2 ms). Without this wait, callers that write in a loop would stay split into two
-         * alternating batches. Asynchronous callers are awaited only if they wrote again in time after the previous
-         * batch. Call this before completing the callers' futures.
+         * Waits for the callers of a batch to write again, so that their next writes share one batch. Without this
+         * wait, callers that write in a loop would stay split into two alternating batches. The returned future
+         * completes when all callers have written again, or after half of the batch's round trip (at most 2 ms).
+         * Asynchronous callers are awaited only if they wrote again in time after the previous batch. Call this method
+         * before completing the callers' futures.
          */
         private CompletableFuture<Void> gather(List<Write<W, R>> batch, long tookNanos) {
             lock.lock();

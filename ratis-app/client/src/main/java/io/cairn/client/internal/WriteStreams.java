@@ -41,7 +41,10 @@ final class WriteStreams implements ClientInterceptor {
     /** How long a stream accepts writes. It is short, so that a peer that stops need not wait for idle streams. */
     private static final Executor AFTER_LIFETIME = Delays.after(100, TimeUnit.MILLISECONDS);
 
-    /** A stream has the deadline of its first write. That may shorten a later write's timeout by this fraction. */
+    /**
+     * The largest fraction of its timeout that a write may lose by joining a stream. A stream has the deadline of its
+     * first write, which may be earlier than the deadline of a later write.
+     */
     private static final double TIMEOUT_LOSS_MAX = 0.05;
 
     private static final Map<MethodDescriptor<?, ?>, MethodDescriptor<?, ?>> STREAM_METHODS = Map.of(

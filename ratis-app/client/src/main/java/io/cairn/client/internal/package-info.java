@@ -3,11 +3,11 @@
  *
  * <h2>A client sends few, large batches to the leader</h2>
  *
- * <p>An entry of the Raft log costs three peers as much CPU time as about 100 KiB of records. A client's batch
- * therefore has up to 1 MiB, and a client that keeps a fixed number of appends in flight gets up to 2 ms to refill the
- * batch ({@code WriteQueues}). A client that keeps appending or submitting looks up the leader every five seconds, in
- * parallel with its writes ({@code LeaderSearch}). It has only one request in flight per log, which preserves the order
- * of its appends during a failover.
+ * <p>On three peers, the fixed CPU cost of one Raft log entry equals the cost of about 100 KiB of records. A client's
+ * batch therefore has up to 1 MiB, and a client that keeps a fixed number of appends in flight gets up to 2 ms to
+ * refill the batch ({@code WriteQueues}). A client that keeps appending or submitting looks up the leader every five
+ * seconds, in parallel with its writes ({@code LeaderSearch}). It has only one request in flight per log, which
+ * preserves the order of its appends during a failover.
  *
  * <h2>Small writes share a stream</h2>
  *

@@ -105,9 +105,9 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
      *
      * @return the result of {@link MemoryState#apply}
      * @throws CairnException if the append failed or the result is not available. With
-     *     {@link CairnException.Applied#YES}, the command is in the log, but its result is unknown. The kind is then
-     *     RESPONSE_LOST if this replica skipped the command by loading a snapshot, and otherwise one of the kinds of
-     *     {@link #read}.
+     *     {@link CairnException.Applied#YES}, the command is in the log, but its result is unknown. In that case, the
+     *     kind RESPONSE_LOST means that this replica skipped the command by loading a snapshot. The other possible
+     *     kinds are the same as for {@link #read}.
      * @throws IllegalStateException in the same cases as for {@link #read}. Nothing was appended.
      */
     public Bytes submit(Bytes command) {

@@ -37,8 +37,8 @@ final class ReplicaState<S extends MemoryState> {
     private final Queue<Long> submits = new ArrayDeque<>();
 
     /**
-     * A command can be applied before its append has returned its position, so this map keeps, by position, every
-     * result that a submit might wait for.
+     * The results that a submit might wait for, by position. They must be kept because a command can be applied before
+     * its append has returned its position.
      */
     private final NavigableMap<Long, Supplier<Bytes>> results = new TreeMap<>();
 
@@ -155,7 +155,8 @@ final class ReplicaState<S extends MemoryState> {
     /**
      * Waits until the state has reached the position.
      *
-     * @param ahead whether {@code before} contains commands that the log lost in a restore, so that it must be replaced
+     * @param ahead whether {@code before} contains commands that the log lost in a restore. If so, this method also
+     *     waits until that state has been replaced.
      */
     private void await(StateAt<S> before, long position, boolean ahead, Applied applied) {
         lock.lock();

@@ -26,8 +26,8 @@ final class SnapshotPair<S extends MemoryState> {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
 
     /**
-     * A few attempts suffice, because a retry is needed only if other replicas have overwritten both snapshot logs in
-     * the meantime.
+     * The maximum number of attempts to load a snapshot. A few attempts suffice, because a retry is needed only if
+     * other replicas have overwritten both snapshot logs in the meantime.
      */
     private static final int RESTORE_ATTEMPTS_MAX = 5;
 

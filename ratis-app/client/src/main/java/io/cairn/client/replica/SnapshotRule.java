@@ -15,7 +15,10 @@ import java.util.Optional;
  *     reload its state, and a writer may pause this long before another writer takes over.
  */
 record SnapshotRule(long bytesMin, Duration quiet) {
-    /** 1 MiB of commands replays quickly, and 10 s is longer than the default timeout of a write. */
+    /**
+     * The default rule. 1 MiB of commands replays quickly, and a quiet period of 10 s is longer than the default
+     * timeout of a write.
+     */
     static final SnapshotRule DEFAULT = new SnapshotRule(1 << 20, Duration.ofSeconds(10));
 
     /**

@@ -30,7 +30,7 @@ record StateId(String name, int version) {
         return id;
     }
 
-    /** Returns empty if the record is a command. */
+    /** Decodes an ID record. Returns empty if the record is a command. */
     static Optional<StateId> decode(Bytes record) {
         if (!record.startsWith(PREFIX)) {
             return Optional.empty();

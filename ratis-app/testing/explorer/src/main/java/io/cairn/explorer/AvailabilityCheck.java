@@ -41,8 +41,8 @@ record AvailabilityCheck(
     /**
      * Sends rounds of requests until the faults are diagnosed.
      *
-     * @param promised whether requests must succeed even if no healthy majority is left, because Cairn has accepted the
-     *     change that removed that majority
+     * @param promised whether requests must succeed even if no healthy majority is left. This is the case after a
+     *     change of voters, because Cairn must reject a change that would leave no healthy majority.
      */
     void run(BooleanSupplier promised) {
         Duration limit = cluster.electionTimeout().multipliedBy(DIAGNOSIS_ELECTION_TIMEOUTS);

@@ -156,7 +156,10 @@ final class ExploredCluster implements AutoCloseable {
                 && observed.configurationsInForce().stream().allMatch(Configuration::isStable);
     }
 
-    /** Returns each list of members in which a leader may need a majority. */
+    /**
+     * Returns the member lists of all configurations that may be in force. A joint configuration contributes both its
+     * old and its new list, because a leader needs a majority in each.
+     */
     private Stream<List<Participant>> groups() {
         return observed.configurationsInForce().stream()
                 .flatMap(configuration -> Stream.of(configuration.current(), configuration.previous()))

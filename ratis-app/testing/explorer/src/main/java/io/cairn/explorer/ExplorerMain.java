@@ -25,7 +25,10 @@ import org.jspecify.annotations.Nullable;
 public final class ExplorerMain {
     private static final int PROGRESS_EVERY = 50;
 
-    /** A scenario takes about a minute at most, and none of its waits lasts more than a minute. */
+    /**
+     * The time after which a scenario counts as stuck. A scenario takes about a minute at most, and none of its waits
+     * lasts more than a minute.
+     */
     private static final Duration SCENARIO_TIMEOUT = Duration.ofMinutes(4);
 
     private final Scheduler watchdog = new PooledScheduler("watchdog");

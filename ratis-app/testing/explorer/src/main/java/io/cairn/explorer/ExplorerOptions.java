@@ -19,10 +19,16 @@ import java.util.stream.Stream;
 
 /** The command-line options, which scripts/dev/explore.sh describes. */
 final class ExplorerOptions {
-    /** Scenarios mostly wait for timeouts. More than this many on a core cause unplanned elections. */
+    /**
+     * The default number of concurrent scenarios per core. Scenarios mostly wait for timeouts, but a higher number
+     * causes unplanned elections.
+     */
     private static final int PARALLEL_PER_CORE = 2;
 
-    /** Each running scenario uses ports, a few hundred threads and, at times, 200 MB. */
+    /**
+     * The upper limit for the default number of concurrent scenarios. Each running scenario uses ports, a few hundred
+     * threads and, at times, 200 MB.
+     */
     private static final int PARALLEL_MAX = 12;
 
     private static final int SCENARIOS_DEFAULT = 20;

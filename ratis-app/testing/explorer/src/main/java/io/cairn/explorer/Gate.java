@@ -9,7 +9,10 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 final class Gate {
-    /** Longer than any scenario, so that only {@link #open} ends the wait. */
+    /**
+     * The delay of a gate that is closed indefinitely. It is longer than any scenario, so that only {@link #open} ends
+     * the wait.
+     */
     private static final Duration FOREVER = Duration.ofHours(1);
 
     private record State(Duration delay, CountDownLatch opened) {}

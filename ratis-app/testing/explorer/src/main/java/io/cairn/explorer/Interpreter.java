@@ -91,8 +91,8 @@ final class Interpreter {
 
     /**
      * Returns whether the cluster must stay available after the step. A change of voters that begins with a healthy
-     * majority must leave a healthy majority. The requirement is lifted once a planned interruption or split has
-     * partitioned another peer, which Cairn could not foresee.
+     * majority must leave a healthy majority. The requirement is lifted if another peer is partitioned during the step,
+     * because Cairn could not foresee that. {@code Links} injects such partitions for planned interruptions and splits.
      */
     private BooleanSupplier promise(Step step) {
         boolean made = step.verb().changesVoters() && cluster.hasLiveMajority();

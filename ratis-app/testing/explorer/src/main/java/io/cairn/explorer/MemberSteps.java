@@ -25,12 +25,15 @@ import java.util.function.BooleanSupplier;
  */
 record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations observations) {
     /**
-     * The promotion of a new learner is rejected until the learner has reported its progress, which takes a heartbeat
-     * or two.
+     * How long to retry a change that is rejected because a learner is not in sync. The promotion of a new learner is
+     * rejected until the learner has reported its progress, which takes a heartbeat or two.
      */
     private static final Duration SYNC_TIMEOUT = Duration.ofSeconds(3);
 
-    /** Long enough that a busy machine does not count as an outage. */
+    /**
+     * How long a voter must be down before a spare replaces it. It is long enough that a busy machine does not count as
+     * an outage.
+     */
     private static final Duration SPARE_AFTER = Duration.ofSeconds(1);
 
     /** How long to wait for a takeover that Cairn is not required or not allowed to make. */

@@ -13,7 +13,7 @@ import java.util.concurrent.TimeUnit;
  * Thread-safe.
  */
 final class NarrowLinks {
-    /** Larger than a heartbeat or a vote. */
+    /** The size of the largest frame that counts as small. It is larger than a heartbeat or a vote. */
     static final int SMALL_FRAME_BYTES = 1 << 10;
 
     /** The bandwidth of a thin link in each direction, which is a fraction of what {@link AvailabilityCheck} writes. */

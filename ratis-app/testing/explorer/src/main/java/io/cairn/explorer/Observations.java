@@ -8,7 +8,10 @@ import java.util.TreeMap;
 
 /** The results of one scenario, which are the violated guarantees and the counts of events. Thread-safe. */
 final class Observations {
-    /** One fault breaks a guarantee again with every message. The first few violations are enough to diagnose it. */
+    /**
+     * The maximum number of violations to keep. One bug breaks a guarantee again with every message, and the first few
+     * violations are enough to diagnose it.
+     */
     private static final int VIOLATIONS_MAX = 5;
 
     private final Set<String> violations = new LinkedHashSet<>();

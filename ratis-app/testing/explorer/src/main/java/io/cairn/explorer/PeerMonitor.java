@@ -27,7 +27,8 @@ import org.slf4j.LoggerFactory;
  */
 final class PeerMonitor {
     /**
-     * Elections take less than a second. This allows for requests that time out after seven seconds, on a busy machine.
+     * The default time limit for a wait. Elections take less than a second, but the limit also allows for requests that
+     * time out after seven seconds on a busy machine.
      */
     private static final Duration DEADLINE = Duration.ofSeconds(40);
 

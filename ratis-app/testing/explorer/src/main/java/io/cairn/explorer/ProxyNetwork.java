@@ -19,11 +19,15 @@ import java.util.function.Function;
  * {@link NarrowLinks}. Thread-safe.
  */
 final class ProxyNetwork implements AutoCloseable {
-    /** Longer than any caller waits, so that only the caller's own timeout counts. */
+    /**
+     * The timeout for forwarding a request. It is longer than any caller waits, so that only the caller's own timeout
+     * counts.
+     */
     private static final Duration FORWARD_TIMEOUT = Duration.ofMinutes(3);
 
     /**
-     * Shorter than Cairn's own connect timeout, just as the explorer's election timeout is shorter than the default.
+     * The time after which a request on a new connection across a partition fails. It is shorter than Cairn's own
+     * connect timeout, just as the explorer's election timeout is shorter than the default.
      */
     private static final Duration CONNECT_TIMEOUT = Duration.ofMillis(500);
 
@@ -73,8 +77,9 @@ final class ProxyNetwork implements AutoCloseable {
     }
 
     /**
-     * One connection to a proxy. A real connection could not be opened across a cut, but the proxy learns the sender
-     * only from a request, so it lets such requests time out.
+     * One connection to a proxy. A real connection could not be opened across a partition. The proxy cannot reject the
+     * connection, because it learns the sender only from a request. It therefore lets the requests on such a connection
+     * time out.
      */
     private final class Inbound implements PeerPort.Responder {
         private final String to;

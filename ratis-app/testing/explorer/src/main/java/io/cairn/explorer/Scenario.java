@@ -16,10 +16,13 @@ import java.util.Map;
 record Scenario(String name, int voters, List<Step> steps) {
     private static final String VOTERS = "voters ";
 
-    /** Short, yet long enough for peers that share two cores with other scenarios. */
+    /**
+     * The election timeout of most scenarios. It is short, yet long enough for peers that share two cores with other
+     * scenarios.
+     */
     private static final Duration SHORT_ELECTION_TIMEOUT = Duration.ofMillis(300);
 
-    /** Cairn's default, for which its other timeouts are designed. */
+    /** Cairn's default election timeout, for which its other timeouts are designed. */
     private static final Duration DEFAULT_ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     Scenario {

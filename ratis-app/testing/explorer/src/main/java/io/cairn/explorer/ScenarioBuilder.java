@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * must achieve.
  */
 final class ScenarioBuilder {
-    /** Fewer voters tolerate no fault at all. */
+    /** The minimum number of voters. Fewer voters tolerate no fault at all. */
     private static final int VOTERS_MIN = 2;
 
     private final int initialMembers;

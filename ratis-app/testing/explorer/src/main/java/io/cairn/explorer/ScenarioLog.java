@@ -18,8 +18,8 @@ final class ScenarioLog {
     static final String EXPLORER = "--";
 
     /**
-     * Far more than a scenario logs. It limits the output that shared threads continue to write after the scenario has
-     * ended.
+     * The maximum length of the output, which is far more than a scenario logs. It limits the output that shared
+     * threads continue to write after the scenario has ended.
      */
     private static final int CHARACTERS_MAX = 4 << 20;
 

@@ -23,7 +23,8 @@ record ScenarioRun(Scenario scenario, Observations observations, String text, St
     private static final Path MEMORY = Path.of("/dev/shm");
 
     /**
-     * Enough memory for the preallocated Raft logs of a few clusters. A container's default of 64 MiB is too little.
+     * The free space that the in-memory file system needs in order to be used. It is enough for the preallocated Raft
+     * logs of a few clusters. A container's default of 64 MiB is too little.
      */
     private static final long MEMORY_BYTES_MIN = 2L << 30;
 

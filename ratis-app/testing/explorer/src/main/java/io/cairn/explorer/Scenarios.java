@@ -24,7 +24,10 @@ final class Scenarios {
             .toList();
     private static final List<Part> EITHER =
             Stream.concat(ABSENCES.stream(), INCIDENTS.stream()).toList();
-    /** The first of two absent peers only falls behind. The other peer has to bring it up to date later. */
+    /**
+     * The absence of the first of two absent peers. This peer only falls behind, and the other peer has to bring it up
+     * to date later.
+     */
     private static final List<Part> LAGGARD = List.of(ABSENCES.get(Absence.CUT_LATE.ordinal()));
 
     private static final List<Part> PURGE = List.of(INCIDENTS.get(Incident.PURGE.ordinal()));
@@ -96,9 +99,10 @@ final class Scenarios {
     }
 
     /**
-     * Returns the scenarios for all pairs of parts, and for the triples that begin with an absence, provided that the
-     * cluster keeps the majority that they need. Triples with incidents also come with a purge at the end, so that the
-     * absent peer catches up from a snapshot instead of the Raft log.
+     * Returns the scenarios that combine absences and incidents. They consist of all pairs of parts, and of triples
+     * that begin with an absence. A combination is omitted if the cluster would lose a majority that it needs. Triples
+     * with incidents also have a variant that ends with a purge, so that the absent peer catches up from a snapshot
+     * instead of the Raft log.
      */
     static List<Scenario> withAbsences() {
         return Stream.of(

@@ -28,7 +28,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Raw gRPC stubs for one peer. Never retries, so tests see the original failure. Thread-safe. */
 public final class EtcdClient implements AutoCloseable {
-    /** Well above the peer's own 7 s timeout, so that even a slow peer responds before the client gives up. */
+    /**
+     * The default timeout of a call. It is well above the peer's own 7 s timeout, so that even a slow peer responds
+     * before the client gives up.
+     */
     public static final Duration CALL_TIMEOUT = Duration.ofSeconds(40);
 
     private static final int PAGE = 100;

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
  * up later.
  */
 public final class LossyDisks implements BeforeEachCallback, AfterEachCallback {
-    /** Many times what a peer writes in a test. */
+    /** The size of a disk, which is many times what a peer writes in a test. */
     private static final int MEBIBYTES = 512;
 
     private final List<LossyDisk> created = new ArrayList<>();

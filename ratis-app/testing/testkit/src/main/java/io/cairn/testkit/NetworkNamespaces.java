@@ -165,9 +165,9 @@ public final class NetworkNamespaces implements Network {
     }
 
     /**
-     * Redirects connections from peer {@code from} to peer {@code to} to the given port on the {@link #standIn} address
-     * of {@code to}. Direct connections between the two peers are reset, so the opposite direction must be redirected
-     * too. Lasts until {@link #removeRedirections}, not {@link #heal}.
+     * Redirects the connections that peer {@code from} opens to peer {@code to}. They go to the given port on the
+     * {@link #standIn} address of {@code to} instead. Direct connections between the two peers are reset, so the
+     * opposite direction must be redirected too. Lasts until {@link #removeRedirections}, not {@link #heal}.
      */
     public void redirect(int from, int to, int port) {
         Shell.run(redirection(from, to, port));
@@ -215,7 +215,10 @@ public final class NetworkNamespaces implements Network {
         throttle("tc", outside(number), "src", kilobitsPerSecond);
     }
 
-    /** The class 1:1 only holds the token bucket. Packets of this process bypass it through the direct queue 1:0. */
+    /**
+     * Limits the bandwidth of a device with a token bucket, which is attached to the traffic class 1:1. Packets of this
+     * process bypass the limit through the direct queue 1:0.
+     */
     private void throttle(String tc, String device, String clientSide, int kilobitsPerSecond) {
         String add = " add dev " + device;
         Shell.run(String.join(

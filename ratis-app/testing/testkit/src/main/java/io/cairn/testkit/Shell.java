@@ -9,7 +9,7 @@ import java.util.concurrent.TimeUnit;
 
 /** Runs shell commands for signals, networks and mounts. Some need root. Thread-safe. */
 public final class Shell {
-    /** Long enough to create and copy disk images on a loaded machine. */
+    /** The timeout of a command. It is long enough to create and copy disk images on a loaded machine. */
     private static final long SECONDS = 90;
 
     private Shell() {}

@@ -6,7 +6,7 @@ import java.util.List;
 
 /** Collects violations of one guarantee, up to a limit, because one bug often causes thousands. */
 final class Findings {
-    /** More violations of the same kind would just be noise. */
+    /** The maximum number of violations to keep. More violations of the same kind would only be noise. */
     private static final int VIOLATIONS_MAX = 50;
 
     private final String guarantee;

@@ -44,8 +44,9 @@ final class GuardCheck {
     }
 
     /**
-     * Returns whether the key was written while its lock did not exist. The result is false unless the key's revision
-     * belongs to this timeline and the watches delivered all revisions up to it.
+     * Returns whether the key was written while its lock did not exist. The result is false if this cannot be
+     * determined, because the key was written before this timeline began or the watches missed a revision up to that
+     * write.
      */
     private static boolean wasFenced(KeyValue key, Evidence evidence) {
         long revision = key.getModRevision();

@@ -56,8 +56,9 @@ final class LogLineage {
     }
 
     /**
-     * Returns a time such that the copy at this revision contains every append that returned earlier. Appends have no
-     * revisions, but an append that returned before a put was sent is in every copy that contains the put.
+     * Returns a cutoff time for the copy at this revision. The copy contains every append that returned before that
+     * time. Appends have no revisions, but an append that returned before a put was sent is in every copy that contains
+     * the put.
      */
     private static long copiedUntil(List<Invocation> operations, long revision) {
         return operations.stream()

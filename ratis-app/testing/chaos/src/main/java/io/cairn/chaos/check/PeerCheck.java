@@ -65,7 +65,10 @@ final class PeerCheck implements Check {
      * directory must not start in a lower term, or it could vote twice.
      */
     static final class KeptTerms {
-        /** A recent term may not be persisted yet, if the peer has not responded to anyone in it. */
+        /**
+         * How long a peer must have been in a term before the term counts as persisted. A more recent term may not be
+         * persisted yet, if the peer has not responded to anyone in it.
+         */
         private static final Duration NEW = Duration.ofSeconds(1);
 
         private final Findings findings;

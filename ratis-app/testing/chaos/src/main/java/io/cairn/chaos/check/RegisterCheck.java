@@ -17,7 +17,7 @@ import java.util.Objects;
  * workload. A key for which the search is undecided counts as a violation.
  */
 final class RegisterCheck implements Check {
-    /** The search space explodes with more concurrent clients. */
+    /** The maximum number of clients per key. The search space explodes with more concurrent clients. */
     private static final int CLIENTS_MAX = 8;
 
     private static final int OPERATIONS_MAX = 200;

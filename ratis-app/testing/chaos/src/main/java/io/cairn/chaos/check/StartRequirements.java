@@ -17,10 +17,13 @@ import java.util.TreeMap;
 
 /** Determines what each process must have caught up with before serving clients. */
 final class StartRequirements {
-    /** A process tries to reach a majority for at least this long before serving without one. */
+    /** The minimum time for which a starting process tries to reach a majority before it serves without one. */
     private static final Duration POLLS_FOR = Duration.ofSeconds(5);
 
-    /** A majority that served for this much of that period counts as available, rather than still forming. */
+    /**
+     * How long other peers must have served linearizable requests within {@code POLLS_FOR} for their majority to count
+     * as available, rather than as still forming.
+     */
     private static final Duration SEEN_FOR = Duration.ofSeconds(2);
 
     /**
@@ -53,8 +56,8 @@ final class StartRequirements {
     }
 
     /**
-     * Returns the requirement for the process that was running at the time of the call. If a new process started just
-     * afterwards and handled the call, the requirement is too lenient for that process.
+     * Returns the requirement for the process that was running at the time of the call. A newer process may have
+     * started just afterwards and handled the call. The requirement is then too lenient for the newer process.
      */
     Optional<Requirement> of(String peer, long called) {
         return Optional.ofNullable(byTime.getOrDefault(peer, new TreeMap<>()).floorEntry(called))

@@ -11,7 +11,10 @@ import java.util.List;
  * while one peer's clock is wrong.
  */
 final class TimeCheck {
-    /** Peers compare clocks through messages, which faults delay for seconds. Clocks jump by up to an hour. */
+    /**
+     * The maximum difference between a record's timestamp and the clients' clock. Peers compare clocks through
+     * messages, which faults delay for seconds. The injected clock jumps are up to an hour.
+     */
     private static final long TOLERANCE_MILLIS = 30_000;
 
     private TimeCheck() {}

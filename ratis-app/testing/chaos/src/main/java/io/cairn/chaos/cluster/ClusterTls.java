@@ -38,10 +38,13 @@ public final class ClusterTls {
     private static final String OTHER_USER = "other";
     private static final String PEER = "peer";
 
-    /** More peers than a cluster ever has, including replacements. */
+    /**
+     * The number of host addresses in the peers' certificate. It exceeds the number of peers that a cluster ever has,
+     * including replacements.
+     */
     private static final int HOSTS = 100;
 
-    /** The clocks of peers jump by up to an hour. */
+    /** How far the validity of a certificate is backdated, because the clocks of peers jump by up to an hour. */
     private static final Duration SINCE = Duration.ofDays(1);
 
     private static final Duration UNTIL = Duration.ofDays(30);

@@ -19,7 +19,9 @@ import org.jspecify.annotations.Nullable;
 
 /** The peers of one run. One thread controls the cluster, and any thread may query it. */
 public final class ClusterUnderTest implements AutoCloseable {
-    /** Allows for three JVMs on two cores that may have other load. */
+    /**
+     * How long to wait for the peers to become ready. It allows for three JVMs on two cores that may have other load.
+     */
     public static final Duration READY_TIMEOUT = Duration.ofSeconds(120);
 
     private final Path directory;

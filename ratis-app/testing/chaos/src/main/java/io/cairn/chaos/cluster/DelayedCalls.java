@@ -12,7 +12,7 @@ import java.util.List;
 public final class DelayedCalls implements AutoCloseable {
     private static final Duration ATTACH_TIMEOUT = Duration.ofSeconds(30);
 
-    /** Longer than any fault lasts. */
+    /** The delay that blocks a system call indefinitely. It is longer than any fault lasts. */
     private static final Duration INDEFINITELY = Duration.ofMinutes(10);
 
     private final ChildProcess tracer = new ChildProcess("strace");

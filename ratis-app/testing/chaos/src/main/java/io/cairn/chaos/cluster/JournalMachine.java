@@ -7,8 +7,9 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 
 /**
- * The state machine that peers run under chaos. It numbers its steps in a key of its own and appends each to a log, the
- * journal, so a step's number must be its position there. Each run has its own journal.
+ * The state machine that peers run under chaos. Each successful command and each fired timer is a step. The state
+ * machine counts the steps in a key of its own, and appends each step to a log called the journal. A step's number must
+ * therefore equal its position in the journal. Each run has its own journal.
  *
  * <pre>
  * JOURNAL step ID                    returns the step's number, as all commands do
@@ -19,8 +20,8 @@ import io.cairn.statemachine.Transaction;
  * </pre>
  *
  * <p>The query is the journal's name, and returns the next step's number. The peers' jar holds only this class file,
- * and in a strict build a file named {@value #STRICT}. A strict build rejects each cancel, so a command that is
- * replayed with other code than it first had moves all later steps.
+ * and in a strict build a file named {@value #STRICT}. A strict build rejects every cancel command. If a peer replays a
+ * cancel with a different build than the one that first ran it, the numbers of all later steps change.
  */
 public final class JournalMachine implements StateMachine {
     public static final String STEP = "step";

@@ -39,7 +39,10 @@ public final class PeerUnderTest implements AutoCloseable {
     /** Logged by a peer that serves its own last state because it cannot reach a majority to catch up with. */
     private static final String ALONE = "no majority is reachable; serving this peer's local state, which may be stale";
 
-    /** Small enough to fill quickly, yet several times what a peer stores in these runs. */
+    /**
+     * The size of a peer's dedicated disk. It is small enough to fill quickly, yet several times what a peer stores in
+     * these runs.
+     */
     private static final int DISK_MEBIBYTES = 256;
 
     private final String name;

@@ -29,7 +29,10 @@ import java.util.stream.Stream;
  *     table's properties, which only a check reads once the table is open.
  */
 record BitRot(boolean inRows) implements Fault {
-    /** The store may delete the table before anything has read it. */
+    /**
+     * The maximum number of attempts to corrupt a table. An attempt has no effect if the store deletes the table before
+     * anything has read it.
+     */
     private static final int FLIPS_MAX = 5;
 
     private static final Duration SNAPSHOT_TIMEOUT = Duration.ofSeconds(30);

@@ -11,7 +11,10 @@ import java.util.Set;
 
 /** Changes the state machine's code under load, and then injects another fault. */
 record ChangeCode(int changes, Fault then) implements Fault {
-    /** Long enough for each build to run a few commands that the other would treat differently. */
+    /**
+     * The pause between changes of code. It is long enough for each build to run a few commands that the other build
+     * would treat differently.
+     */
     private static final Duration BETWEEN = Duration.ofSeconds(1);
 
     @Override

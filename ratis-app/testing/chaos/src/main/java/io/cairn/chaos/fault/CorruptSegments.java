@@ -19,10 +19,16 @@ import java.util.function.Consumer;
  * is made the leader if necessary, because only the leader reads its segments for other peers.
  */
 record CorruptSegments() implements Impairment {
-    /** More segments than a peer caches, so that the peer has to read one of them from disk. */
+    /**
+     * The number of closed segments that the follower should need. It is more than a peer caches, so that the leader
+     * has to read one of them from disk.
+     */
     private static final int SEGMENTS_MIN = 4;
 
-    /** Segments are at most 8 MiB, and smaller with the heap size of these peers. More fills would cause a purge. */
+    /**
+     * The maximum number of times that the Raft log is filled. Segments are at most 8 MiB, and smaller with the heap
+     * size of these peers. More fills would cause a purge.
+     */
     private static final int FILLS_MAX = 3;
 
     @Override

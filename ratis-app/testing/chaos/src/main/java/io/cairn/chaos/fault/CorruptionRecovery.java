@@ -21,7 +21,10 @@ import java.util.stream.Stream;
  * fails.
  */
 final class CorruptionRecovery {
-    /** The second start mimics a supervisor. A corrupt table may have been dropped or fetched again by then. */
+    /**
+     * The number of attempts to start the peer. The second attempt mimics a supervisor. A corrupt table may have been
+     * dropped or fetched again by then.
+     */
     private static final int STARTS = 2;
 
     private static final Duration START_TIMEOUT = Duration.ofSeconds(60);

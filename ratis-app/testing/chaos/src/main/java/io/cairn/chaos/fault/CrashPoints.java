@@ -30,7 +30,10 @@ record CrashPoints(List<Step> steps, boolean power) implements Fault {
 
     private static final int STEPS = 2;
 
-    /** About the number of times that a frequent crash point is hit in a second or two. */
+    /**
+     * The maximum number of hits before a frequent crash point triggers. Such a point is hit about this often in a
+     * second or two.
+     */
     private static final int TIMES_MAX = 50;
 
     /**

@@ -20,8 +20,8 @@ record DropWrite(Target target) implements Fault {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(12);
 
     /**
-     * Cairn promises detection within two seconds, and the rest is a margin for a busy machine. The run's log records
-     * the actual time.
+     * The time limit for detecting the divergence. Cairn promises detection within two seconds, and the rest is a
+     * margin for a busy machine. The run's log records the actual time.
      */
     private static final Duration FOUND_TIMEOUT = Duration.ofSeconds(10);
 

@@ -20,10 +20,13 @@ record EndlessTransfer() implements Impairment {
 
     private static final int RECORD_BYTES = 512 << 10;
 
-    /** Together, the records exceed one Raft log segment, so that the entries that the victim needs can be purged. */
+    /**
+     * The number of ballast records. Together they exceed one Raft log segment, so that the entries that the victim
+     * needs can be purged.
+     */
     private static final int RECORDS = 18;
 
-    /** The ballast takes two and a half minutes to transfer at this rate. */
+    /** The bandwidth of the victim's link. The ballast takes two and a half minutes to transfer at this rate. */
     private static final int KILOBITS_PER_SECOND = 512;
 
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

@@ -25,7 +25,10 @@ public sealed interface Fault
     /** The cluster size, unless a fault needs more peers. */
     int PEERS = 3;
 
-    /** The peers' default, set explicitly because reproducing a run depends on it. */
+    /**
+     * The election timeout of the peers. It equals their default, but is set explicitly because reproducing a run
+     * depends on it.
+     */
     Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     /** Returns the network capabilities that the fault requires. */

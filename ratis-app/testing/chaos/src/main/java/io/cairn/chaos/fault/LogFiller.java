@@ -17,11 +17,14 @@ final class LogFiller {
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
     private static final int BYTES_EACH = 1 << 20;
 
-    /** Slightly more than one Raft log segment, so that the previous segment can be purged. */
+    /**
+     * The number of writes that fill slightly more than one Raft log segment, so that the previous segment can be
+     * purged.
+     */
     private static final int PER_LOG_FILE = 9;
 
     /**
-     * A write of this size spans several disk pages and several packets. Ten such writes per second exceed the
+     * The size of a write that spans several disk pages and several packets. Ten such writes per second exceed the
      * bandwidth of a thin link.
      */
     private static final int PAGES_BYTES = 16 << 10;

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * A change that an {@link Operator} requests during a {@link LastingFault}. "Healthy" refers to one voter other than
- * the victim, which is the same for all changes of a fault.
+ * A change that an {@link Operator} requests during a {@link LastingFault}. The "healthy" voter is a voter other than
+ * the victim. All changes during one fault use the same healthy voter.
  */
 enum OperatorStep {
     REMOVE_VICTIM,

@@ -42,7 +42,7 @@ sealed interface ProcessFault extends Fault {
 
     /** Sends SIGTERM and starts a new process, for one peer or for each peer in sequence, as in an upgrade. */
     record RollingRestart(Target target) implements ProcessFault {
-        /** A clean stop hands over leadership and takes a snapshot. */
+        /** How long to wait for a peer to exit. A clean stop hands over leadership and takes a snapshot. */
         private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(40);
 
         @Override

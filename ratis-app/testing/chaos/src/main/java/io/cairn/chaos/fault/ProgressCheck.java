@@ -15,7 +15,7 @@ import java.util.function.Consumer;
  * succeed within a time limit, including retries. One thread controls it.
  */
 final class ProgressCheck implements AutoCloseable {
-    /** Keeps the check's own load small. */
+    /** The pause between requests, which keeps the check's own load small. */
     private static final Duration PACE = Duration.ofMillis(100);
 
     private final Duration limit;

@@ -8,7 +8,9 @@ import java.time.Duration;
 
 /** Renews the certificate of all running peers, then restarts one so that it must reconnect with the new one. */
 record RenewCertificates(Target target) implements Fault {
-    /** A few seconds longer than peers need to reload their certificate files. */
+    /**
+     * How long to wait after the renewal. It is a few seconds longer than peers need to reload their certificate files.
+     */
     private static final Duration RELOAD_DELAY = Duration.ofSeconds(5);
 
     @Override

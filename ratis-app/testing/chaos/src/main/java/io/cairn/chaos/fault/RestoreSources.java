@@ -122,8 +122,8 @@ final class RestoreSources {
 
     /**
      * Kills a follower and copies its data directory. A recovery keeps entries that were never committed, and no client
-     * can know what those entries should contain. The attempt is therefore repeated unless the leader subsequently
-     * commits all entries that the follower has.
+     * can know what those entries should contain. This method therefore waits until the leader has committed all
+     * entries that the follower may have. If the leader changes in the meantime, it starts over.
      */
     Copy survivor() {
         return take("a follower's directory survives", () -> {

@@ -31,15 +31,21 @@ import java.util.function.Consumer;
  * @param pageBytes the unit that the disks write atomically
  */
 record TornPages(int pageBytes) implements Impairment {
-    /** Long enough that a peer is nearly always in the middle of a sync. */
+    /** The delay of each sync. It is long enough that a peer is nearly always in the middle of a sync. */
     private static final Duration SYNC_DELAY = Duration.ofMillis(800);
 
-    /** Long enough for a few syncs, after which every entry holds large writes. */
+    /**
+     * The minimum time for which the victims write before they are killed. It allows for a few syncs, after which every
+     * entry holds large writes.
+     */
     private static final Duration WRITING = SYNC_DELAY.multipliedBy(3);
 
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(200);
 
-    /** At most one in this many unsynced pages is lost, so that most tears leave data on both sides. */
+    /**
+     * The divisor that limits the number of lost pages. For example, of 20 unsynced pages, between 1 and 6 are lost.
+     * Most tears therefore leave data on both sides of a lost page.
+     */
     private static final int LOST_ONE_IN = 4;
 
     @Override

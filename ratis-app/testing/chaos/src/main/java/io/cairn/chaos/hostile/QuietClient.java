@@ -11,7 +11,7 @@ import java.util.Optional;
 
 /** A client with one small request at a time, which a peer under attack must serve without an error. Not thread-safe. */
 public final class QuietClient implements AutoCloseable {
-    /** Longer than a peer's own timeout. */
+    /** The request timeout, which is longer than a peer's own timeout. */
     private static final Duration TIMEOUT = Duration.ofSeconds(12);
 
     private static final Duration PACE = Duration.ofMillis(50);

@@ -20,7 +20,7 @@ final class BulkAppender implements Actor {
     private static final Duration PACE = Duration.ofMillis(700);
     private static final int RECORD_BYTES = 16 << 10;
 
-    /** Just enough for the store to choose a record file. */
+    /** The number of records per append. It is just large enough for the store to write them to a record file. */
     private static final int RECORDS_PER_APPEND = 9;
 
     private static final int RECORDS_RETAINED = 100;

@@ -20,10 +20,15 @@ final class CommandSubmitter implements Actor {
             JournalMachine.CANCEL,
             JournalMachine.FAIL);
 
-    /** With so few timers, a timer is often rescheduled or cancelled while it is pending. */
+    /**
+     * The number of distinct timers. With so few timers, a timer is often rescheduled or cancelled while it is pending.
+     */
     private static final int TIMERS = 4;
 
-    /** Long enough that most faults find timers pending. The end of a run waits for the last timer. */
+    /**
+     * The maximum delay of a timer. It is long enough that most faults find timers pending. The end of a run waits for
+     * the last timer.
+     */
     private static final int DELAY_MILLIS_MAX = 400;
 
     private final LogCaller caller;

@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
 final class GuardedAppender implements Actor {
     private static final Duration PACE = Duration.ofMillis(100);
 
-    /** Shorter than most faults, so that the lock expires during a fault. */
+    /** The TTL of the lock. It is shorter than most faults, so that the lock expires during a fault. */
     private static final Duration TTL = Duration.ofSeconds(1);
 
     private static final int TURNS_PER_LOCK = 4;

@@ -13,12 +13,17 @@ final class KvClient implements Actor {
     private static final Duration PACE = Duration.ofMillis(10);
     private static final Duration AFTER_FAILURE = Duration.ofMillis(50);
 
-    /** Below the peer's own 7 s timeout, so that many requests end with an unknown outcome. */
+    /**
+     * The request timeout. It is below the peer's own 7 s timeout, so that many requests end with an unknown outcome.
+     */
     private static final Duration TIMEOUT = Duration.ofMillis(1_500);
 
     private static final int CALLS_PER_PEER = 20;
 
-    /** Few enough to search all orders of their operations. */
+    /**
+     * The number of clients that use register keys. It is small enough that the check can search all orders of their
+     * operations.
+     */
     private static final int REGISTER_CLIENTS = 4;
 
     private final int home;

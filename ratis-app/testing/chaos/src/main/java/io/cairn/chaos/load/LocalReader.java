@@ -14,7 +14,10 @@ import java.util.function.Supplier;
  * response of a new process.
  */
 final class LocalReader implements Actor {
-    /** Slow, because only the first response matters. More reads would just inflate the measured throughput. */
+    /**
+     * The pause after a successful read. It is long because only the first response of a process matters. More reads
+     * would only inflate the measured throughput.
+     */
     private static final Duration PACE = Duration.ofMillis(500);
 
     private static final Duration AFTER_FAILURE = Duration.ofMillis(25);

@@ -17,7 +17,7 @@ final class LogAppender implements Actor {
     private static final List<Way> WAYS = List.of(Way.SINGLE, Way.QUEUED, Way.BATCH, Way.AT_POSITION);
     private static final int RECORDS_MAX = 8;
 
-    /** Makes an append large enough for a blob file, so that faults also affect those files. */
+    /** The padding that makes an append large enough for a blob file, so that faults also affect those files. */
     private static final String PADDING = ".".repeat(1024);
 
     private final LogCaller caller;

@@ -32,7 +32,10 @@ final class LogCaller implements AutoCloseable {
     /** The value of {@code home} for a client that uses all peers. */
     static final int ANYWHERE = -1;
 
-    /** Short enough that a write that hangs on one peer is retried on another peer before most faults end. */
+    /**
+     * The request timeout. It is short enough that a write that hangs on one peer is retried on another peer before
+     * most faults end.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(2);
 
     private final ClusterUnderTest cluster;

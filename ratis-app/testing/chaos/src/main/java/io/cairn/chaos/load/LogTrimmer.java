@@ -10,7 +10,8 @@ final class LogTrimmer implements Actor {
     private static final Duration PACE = Duration.ofMillis(400);
 
     /**
-     * About as many records as are appended between two trims, so that both the retention and the trims have an effect.
+     * The number of records that the retention keeps. About as many are appended between two trims, so that both the
+     * retention and the trims have an effect.
      */
     private static final int RETAINED = 20;
 

@@ -27,12 +27,15 @@ import java.util.concurrent.atomic.AtomicLong;
 public final class LogWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    /** Allows for an election and a stalled machine. The timers are due within a second. */
+    /**
+     * How long to wait for the pending timers to fire. They are due within a second, but the limit allows for an
+     * election and a stalled machine.
+     */
     private static final Duration TIMERS_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * Makes the last timer due after the entry that schedules it, so that the leader has to write another entry to fire
-     * it.
+     * The delay of the last timer. It makes the timer due after the entry that schedules it, so that the leader has to
+     * write another entry to fire it.
      */
     private static final long LAST_TIMER_MILLIS = 50;
 

@@ -27,16 +27,19 @@ import java.util.concurrent.TimeUnit;
  * session, because a session would hide a batch that is applied twice.
  */
 final class Pipeliner implements Actor {
-    /** At most a round trip between distant peers. */
+    /** The pause between commands, which is at most a round trip between distant peers. */
     private static final Duration PACE = Duration.ofMillis(20);
 
-    /** A series spans many such round trips. */
+    /** The maximum number of commands in a series. A series spans many round trips between distant peers. */
     private static final int SERIES = 100;
 
     /** The pause between series, which avoids a busy loop while the peer is down. */
     private static final Duration REST = Duration.ofMillis(200);
 
-    /** Longer than an election, so that the commands that are resent to a new leader are acknowledged. */
+    /**
+     * The timeout of a command. It is longer than an election, so that the commands that are resent to a new leader are
+     * acknowledged.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(8);
 
     private final ClusterUnderTest cluster;
@@ -68,7 +71,7 @@ final class Pipeliner implements Actor {
     private void sendSeries(PeerClient peer) {
         int series = (int) recorder.nextId();
         List<CompletableFuture<Ending>> sent = new ArrayList<>(List.of(submit(peer, series)));
-        // Calls that wait for the connection could be overtaken.
+        // Wait for the first command, because calls that are still waiting for the connection could be overtaken.
         sent.get(0).join();
         while (sent.size() < SERIES && sent.stream().noneMatch(Pipeliner::hasFailed) && peer.connected()) {
             sent.add(submit(peer, series));

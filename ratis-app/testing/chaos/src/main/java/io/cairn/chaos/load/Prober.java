@@ -22,7 +22,10 @@ import java.util.List;
 final class Prober implements Actor {
     private static final Duration PACE = Duration.ofMillis(20);
 
-    /** Longer than the cluster ever takes, so that no request that would get a response times out. */
+    /**
+     * The request timeout. It is longer than the cluster ever takes to respond, so that no request that would get a
+     * response times out.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
     private final List<PeerClient> endpoints;

@@ -15,7 +15,7 @@ import java.util.Set;
 
 /** Checks the records that the consumers of a prefix received and copied, across all restores of a run. Thread-safe. */
 final class SequenceLedger {
-    /** A few examples of each kind are enough. */
+    /** The maximum number of violations to keep. A few examples are enough. */
     private static final int VIOLATIONS_MAX = 10;
 
     /**

@@ -24,7 +24,10 @@ final class Watcher implements Actor {
 
     private static final Duration AFTER_FAILURE = Duration.ofMillis(200);
 
-    /** A partitioned peer reports no error, so most watchers abandon a stream that has been silent this long. */
+    /**
+     * How long a stream may be silent before most watchers abandon it. A limit is needed because a partitioned peer
+     * reports no error.
+     */
     private static final Duration SILENCE_MAX = Duration.ofSeconds(3);
 
     /** Selects all keys when it is used as both ends of a range. */

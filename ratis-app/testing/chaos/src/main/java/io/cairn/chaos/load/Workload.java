@@ -21,7 +21,10 @@ public final class Workload implements AutoCloseable {
     /** Recorded as the peer name when a request may have gone to any peer. */
     public static final String ANY_PEER = "any";
 
-    /** Independent of cluster size: more clients would only compete for the same CPU. */
+    /**
+     * The number of key-value clients. It does not depend on the cluster size, because more clients would only compete
+     * for the same CPU.
+     */
     private static final int KV_CLIENTS = 8;
 
     /** The minimum number of clients that are not pinned to a peer. */
@@ -34,7 +37,9 @@ public final class Workload implements AutoCloseable {
     private static final int FIRST_LOCAL_READER = 110;
     private static final int FIRST_WATCHER = 200;
 
-    /** Enough writes to change most of the keys in use. */
+    /**
+     * The number of revisions that {@code awaitWritesAfter} waits for. It is enough to change most of the keys in use.
+     */
     private static final int SOME_WRITES = 100;
 
     private static final Duration WRITES_TIMEOUT = Duration.ofSeconds(120);

@@ -34,7 +34,7 @@ public final class AppliedIndexLags {
         lag(row);
     }
 
-    /** Overwrites the row's position with an older one, most of the time. */
+    /** Replaces the applied position in the row with the last saved position, except for every 20th entry. */
     public static void lag(byte[] row) {
         entries++;
         if (lags()) {
@@ -48,7 +48,10 @@ public final class AppliedIndexLags {
         return entries % EVERY != 0;
     }
 
-    /** Runs after the same entry's position has been written. */
+    /**
+     * Skips the update of the deduplication table whenever the position lags. It runs after the same entry's position
+     * has been written.
+     */
     static final class Seen {
         private Seen() {}
 

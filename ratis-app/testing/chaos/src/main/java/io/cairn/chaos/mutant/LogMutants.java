@@ -14,7 +14,10 @@ final class LogMutants {
 
     private LogMutants() {}
 
-    /** Only the Java client uses sessions, and only for logs, commands and locks. */
+    /**
+     * Applies a retried append or command again, as if it had no session. Only the Java client uses sessions, and only
+     * for logs, commands and locks.
+     */
     static final class AppendOutsideSession {
         static final Mutant MUTANT = new Mutant(
                 "append-outside-session",
@@ -54,7 +57,10 @@ final class LogMutants {
         }
     }
 
-    /** Drops the same appends on every peer, so the peers agree and the log has no gap. */
+    /**
+     * Acknowledges some appends without storing them. Every peer drops the same appends, so the peers agree and the log
+     * has no gap.
+     */
     static final class ChunkLost {
         static final Mutant MUTANT = new Mutant(
                 "chunk-lost",

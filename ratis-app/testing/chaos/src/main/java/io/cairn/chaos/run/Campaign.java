@@ -86,8 +86,8 @@ final class Campaign {
     /** The totals of the runs on unmutated peers. */
     static final class Totals {
         /**
-         * Occasional inconclusive runs that the machine causes are tolerated. Above this percentage, the results are
-         * meaningless.
+         * The highest percentage of inconclusive runs that is tolerated. A slow machine causes some inconclusive runs,
+         * but above this percentage the results are meaningless.
          */
         private static final int INCONCLUSIVE_PERCENT_MAX = 75;
 

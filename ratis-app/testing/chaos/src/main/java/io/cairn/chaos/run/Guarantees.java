@@ -10,13 +10,19 @@ import java.util.List;
 
 /** The guarantees that a run's history is checked against. */
 final class Guarantees {
-    /** Matches the peers' flag in {@link Plan}. */
+    /** The size limit of the Raft log. It must match the flag that {@link Plan} gives the peers. */
     private static final long LOG_BYTES = 64L << 20;
 
-    /** Allows for elections, snapshot installs and cold JVMs on a loaded machine. */
+    /**
+     * The time limit for recovery after healing. It allows for elections, snapshot installs and cold JVMs on a loaded
+     * machine.
+     */
     private static final Duration RECOVERY = Duration.ofSeconds(120);
 
-    /** A new leader resets every lease to its full TTL, and the lessor may have to wait for a majority. */
+    /**
+     * How long a lease may outlive its TTL. A new leader resets every lease to its full TTL, and the lessor may have to
+     * wait for a majority.
+     */
     private static final Duration LEASE_GRACE = Duration.ofSeconds(30);
 
     private Guarantees() {}

@@ -10,10 +10,15 @@ import java.util.List;
 
 /** Checks that unrenewed leases expire. This takes a full TTL, so only some runs do it. */
 final class LeaseExpiryCheck {
-    /** Must not be a divisor of the number of faults, so that the check is eventually combined with every fault. */
+    /**
+     * The check is made in one of this many runs. The value must not be a divisor of the number of faults, so that the
+     * check is eventually combined with every fault.
+     */
     static final int ONE_RUN_IN = 7;
 
-    /** A new leader resets every lease to its full TTL. */
+    /**
+     * How long to wait for the leases to expire. It allows for a new leader, which resets every lease to its full TTL.
+     */
     private static final Duration TIMEOUT =
             Workload.leaseTtlMax().multipliedBy(2).plus(Duration.ofSeconds(30));
 

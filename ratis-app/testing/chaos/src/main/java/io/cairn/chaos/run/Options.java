@@ -47,7 +47,10 @@ record Options(
 
     private static final int RUNS = 10;
 
-    /** Below this rate, a fault affects too few requests for the run to be meaningful. */
+    /**
+     * The default minimum number of operations per second. Below this rate, a fault affects too few requests for the
+     * run to be meaningful.
+     */
     private static final long RATE = 300;
 
     private static final Duration NO_LIMIT = Duration.ofDays(7);

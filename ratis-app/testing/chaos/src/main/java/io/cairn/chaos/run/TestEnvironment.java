@@ -19,10 +19,10 @@ import java.util.stream.Stream;
 /** This machine's capabilities and the one cluster currently running on it. Not thread-safe. */
 final class TestEnvironment {
     /**
-     * The JVM flags of the peers. The heap is small, so that three peers fit alongside the clients. Early compilation
-     * with C1 only more than doubles the throughput of peers that live for twenty seconds. Huge pages help because
-     * faulting in many small pages is slow on some VMs. Everything else is unchanged, so that the prebuilt class
-     * archive stays valid.
+     * The JVM flags of the peers. The heap is small, so that three peers fit alongside the clients. Compiling early,
+     * and only with the C1 compiler, more than doubles the throughput of peers that live for twenty seconds. Huge pages
+     * help because faulting in many small pages is slow on some VMs. Everything else is unchanged, so that the prebuilt
+     * class archive stays valid.
      */
     private static final List<String> JVM_FLAGS = List.of(
             "-Xms48m",
