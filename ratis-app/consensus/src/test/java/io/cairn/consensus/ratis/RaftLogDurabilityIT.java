@@ -165,10 +165,10 @@ class RaftLogDurabilityIT {
                 () -> division.getInfo().getLifeCycleState().isClosingOrClosed());
         server.close();
         Files.delete(obstacle);
-        files.cut(Objects.requireNonNull(files.read(0, null).damage()));
+        files.cut(Objects.requireNonNull(files.read(0, null).corruption()));
 
         assertEquals(Set.of("log_0-0"), names(files.directory()));
-        assertNull(files.read(0, null).damage());
+        assertNull(files.read(0, null).corruption());
     }
 
     @Test
