@@ -6,6 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.chaos.fault.CrashTrigger;
+import io.cairn.client.CairnClient;
+import io.cairn.client.LogRecord;
+import io.cairn.client.Start;
+import io.cairn.common.Bytes;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
@@ -14,6 +18,7 @@ import io.cairn.testkit.LossyDisk;
 import io.cairn.testkit.LossyDisks;
 import io.cairn.testkit.PeerProcess;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -25,6 +30,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Order;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -45,6 +51,9 @@ class PowerLossIT {
 
     private static final Duration WRITTEN_TIMEOUT = Duration.ofMinutes(4);
     private static final int FAULT = 3;
+
+    /** The size of a record that the store writes to a record file. */
+    private static final int BULK_RECORD_BYTES = 256 << 10;
 
     /** These disks are slow on a busy machine, which must not trigger an election. */
     private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2s";
@@ -120,6 +129,52 @@ class PowerLossIT {
             cluster.start().awaitLeader();
             all.forEach(w -> w.assertKept(cluster.peer(1).client()));
             cluster.assertSameState();
+        }
+    }
+
+    /** Large incompressible records bypass RocksDB, so a flush of the store can make a pointer durable without its record. */
+    @Test
+    void shouldKeepTheRecordFilesThatAFlushedStoreRefersTo() throws IOException {
+        Cluster cluster = cluster();
+        PeerProcess leader = cluster.awaitLeader();
+        List<Bytes> acknowledged = new ArrayList<>();
+        try (CairnClient client = CairnClient.connect(leader.address().clientUrl())) {
+            for (int left = 12 + random.nextInt(12); left > 0; left--) {
+                byte[] record = new byte[BULK_RECORD_BYTES];
+                random.nextBytes(record);
+                client.log("bulk").append(Bytes.unsafeWrap(record));
+                acknowledged.add(Bytes.unsafeWrap(record));
+            }
+            for (PeerProcess peer : cluster.peers()) {
+                Await.until(
+                        peer.name() + " has a snapshot with a record file",
+                        () -> hasRecordFile(peer.data().resolve("snapshots")));
+            }
+            disks.cut();
+            cluster.peers().forEach(PeerProcess::kill);
+        }
+        disks.powerOn();
+        cluster.start().awaitLeader();
+        for (PeerProcess peer : cluster.peers()) {
+            try (CairnClient client = CairnClient.connect(peer.address().clientUrl())) {
+                assertEquals(
+                        acknowledged,
+                        client.log("bulk")
+                                .read(Start.OLDEST)
+                                .map(LogRecord::value)
+                                .toList(),
+                        peer.name());
+            }
+            assertFalse(Files.exists(peer.data().resolve("evidence")), peer.name() + " had to repair its store");
+        }
+        cluster.assertSameState();
+    }
+
+    private static boolean hasRecordFile(Path directory) {
+        try (Stream<Path> files = Files.walk(directory)) {
+            return files.anyMatch(file -> file.toString().endsWith(".records"));
+        } catch (IOException | UncheckedIOException deletedMeanwhile) {
+            return false;
         }
     }
 
