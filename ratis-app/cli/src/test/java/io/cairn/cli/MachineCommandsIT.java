@@ -34,16 +34,28 @@ class MachineCommandsIT {
         }
 
         @Override
-        public void submit(SubmitRequest request, StreamObserver<SubmitResponse> call) {
-            Status failure = failures.poll();
-            if (failure == null) {
-                call.onNext(SubmitResponse.newBuilder()
-                        .setResult(request.getCommand())
-                        .build());
-                call.onCompleted();
-            } else {
-                call.onError(failure.asRuntimeException());
-            }
+        public StreamObserver<SubmitRequest> submitStream(StreamObserver<SubmitResponse> call) {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(SubmitRequest request) {
+                    Status failure = failures.poll();
+                    if (failure == null) {
+                        call.onNext(SubmitResponse.newBuilder()
+                                .setResult(request.getCommand())
+                                .build());
+                    } else {
+                        call.onError(failure.asRuntimeException());
+                    }
+                }
+
+                @Override
+                public void onError(Throwable cancelled) {}
+
+                @Override
+                public void onCompleted() {
+                    call.onCompleted();
+                }
+            };
         }
     }
 

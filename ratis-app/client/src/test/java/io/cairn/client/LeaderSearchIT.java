@@ -50,9 +50,22 @@ class LeaderSearchIT {
         }
 
         @Override
-        public void append(AppendRequest request, StreamObserver<AppendResponse> call) {
-            lastWritten.set(id);
-            respond(call, AppendResponse.getDefaultInstance());
+        public StreamObserver<AppendRequest> appendStream(StreamObserver<AppendResponse> call) {
+            return new StreamObserver<>() {
+                @Override
+                public void onNext(AppendRequest request) {
+                    lastWritten.set(id);
+                    call.onNext(AppendResponse.getDefaultInstance());
+                }
+
+                @Override
+                public void onError(Throwable cancelled) {}
+
+                @Override
+                public void onCompleted() {
+                    call.onCompleted();
+                }
+            };
         }
 
         @Override

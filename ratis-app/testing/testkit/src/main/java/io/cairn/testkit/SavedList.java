@@ -4,8 +4,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
+import java.util.NavigableSet;
 import java.util.Set;
-import java.util.SortedSet;
 import java.util.TreeSet;
 
 /**
@@ -77,8 +77,8 @@ public final class SavedList {
         return entries.isEmpty() ? "" : advice + ":\n" + String.join("\n", entries) + "\n";
     }
 
-    private static SortedSet<String> without(Collection<String> all, Collection<String> excluded) {
-        SortedSet<String> rest = new TreeSet<>(all);
+    private static NavigableSet<String> without(Collection<String> all, Collection<String> excluded) {
+        NavigableSet<String> rest = new TreeSet<>(all);
         excluded.forEach(rest::remove);
         return rest;
     }
