@@ -45,6 +45,10 @@ write_first_part() {
   cairn put color red
   cairn put leased yes --lease="$(cairn lease grant 2000000000 | cut -d' ' -f2)"
   cairn log append orders first "$(printf 'long%2000s' '')"
+  # Since version 1.1, a large incompressible record is in a record file.
+  { head -c 140000 /dev/urandom | tr -d '\n\r' && echo; } >bulk
+  cairn log append bulk <bulk
+  compgen -G 'data/store/live-*/*.records' || die "the store has no record file"
   cairn log retain orders --records=100
   cairn log read orders --cursor=billing --limit=1
   cairn submit 100
@@ -78,7 +82,7 @@ save() {
   write_first_part >/dev/null
   local -x CAIRN_USER=root:secret
   cairn snapshot create >/dev/null
-  "$CAIRN_HOME/scripts/cairn" --endpoints=127.0.0.1:2379 backup schedule backups --continuous >schedule.log 2>&1 &
+  "$CAIRN_HOME/scripts/cairn" --endpoints=127.0.0.1:2379 backup schedule backups --name=fixture --continuous >schedule.log 2>&1 &
   schedule=$!
   eventually archive_is_current ''
   write_second_part >/dev/null
@@ -88,7 +92,7 @@ save() {
   schedule=
   crash
   # RocksDB's own log has the paths of this machine.
-  tar --create --gzip --exclude=LOG --owner=0 --group=0 --numeric-owner --file="$RELEASES/$version.tar.gz" data backups
+  tar --create --gzip --exclude=LOG --owner=0 --group=0 --numeric-owner --file="$RELEASES/$version.tar.gz" data backups bulk
 }
 
 has_all_data() {
@@ -96,6 +100,7 @@ has_all_data() {
   expect "a key" '^blue$' cairn get color
   expect "a leased key" '"lease":"[0-9a-f]+"' cairn get leased -w json
   expect "a log, from its cursor on" '^long +,last$' eval 'cairn log read orders --cursor=billing | paste -sd ,'
+  [[ ! -e bulk ]] || cairn log read bulk | cmp - bulk || die "the record in the record file differs"
   expect "the machine" '^151$' cairn submit 1
   expect "a timer" '^2100-.*later$' cairn machine timers
   CAIRN_USER=ana:word expect_failure "a user's permissions" 'permission denied' cairn get color
@@ -104,7 +109,7 @@ has_all_data() {
 [[ ${1:-} != --save ]] || save
 for release in "$RELEASES"/*.tar.gz; do
   step "the data directory and the backup of $(basename "$release" .tar.gz)"
-  rm -rf data backups restored
+  rm -rf data backups bulk restored
   tar --extract --file="$release"
   start data
   has_all_data
