@@ -163,7 +163,11 @@ class DataThroughEventsIT {
             case RESTORE -> restore();
             case QUOTA -> fillQuota();
             case WRONG_CLOCK -> OwnClocks.set(directory, peer, Duration.ofDays(365));
-            case REVOKED_ACCESS -> root.auth().revokeRole("app", "app");
+            case REVOKED_ACCESS -> {
+                // A cursor commits only a record that it has returned.
+                assertEquals(records.get(1), next(cursor));
+                root.auth().revokeRole("app", "app");
+            }
         }
         cluster.start();
     }
@@ -184,7 +188,8 @@ class DataThroughEventsIT {
                 .directory();
         Instant overdue = Instant.now().plus(RETENTION);
         app.kv().put("app/key", "lost");
-        cursor.commit(records.get(1));
+        cursor.commit(next(cursor));
+        assertEquals(records.get(2), next(cursor));
         app.log("app/log/2").append("lost");
         lostSequence = app.log("app/log/2")
                 .read(Start.last(1))
