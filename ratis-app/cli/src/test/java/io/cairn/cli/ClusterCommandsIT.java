@@ -10,6 +10,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.Role;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -87,6 +88,14 @@ class ClusterCommandsIT {
         assertFalse(at(0, "doctor").out().contains("clock"));
         cluster.skewClock(Duration.ofMinutes(-5));
         assertTrue(at(0, "doctor").out().contains("n1 has a clock that is 5m0s behind the cluster's time"));
+    }
+
+    /** The JSON output keeps Ratis' term, because its values are stable. */
+    @Test
+    void shouldCallALearnerALearnerInTheTable() {
+        cluster.thirdHasRole(Role.LISTENER);
+        assertThat(at(0, "status").out()).contains("learner").doesNotContain("listener");
+        assertThat(at(0, "status", "-w", "json").out()).contains("\"role\":\"listener\"");
     }
 
     @Test

@@ -92,6 +92,7 @@ final class FakeCairn implements AutoCloseable {
     volatile PeerStatusResponse extraStatus = PeerStatusResponse.getDefaultInstance();
 
     private volatile Follower.State thirdState = Follower.State.IN_SYNC;
+    private volatile Role thirdRole = Role.FOLLOWER;
     private volatile PeerStatusResponse thirdStatus = PeerStatusResponse.getDefaultInstance();
     private volatile boolean thirdClientPortClosed;
     private volatile boolean withUnstarted;
@@ -168,6 +169,10 @@ final class FakeCairn implements AutoCloseable {
     /** n3 has been cut off since before backups were scheduled. */
     void stall() {
         stalled = true;
+    }
+
+    void thirdHasRole(Role role) {
+        thirdRole = role;
     }
 
     /** Sets what the leader knows of n3, and what n3 adds to its own status. */
@@ -278,7 +283,7 @@ final class FakeCairn implements AutoCloseable {
                     .evaluate(PeerStatusResponse.newBuilder()
                             .setName(name(peer))
                             .setId(FIRST_ID + peer)
-                            .setRole(leader ? Role.LEADER : Role.FOLLOWER)
+                            .setRole(leader ? Role.LEADER : peer == 2 ? thirdRole : Role.FOLLOWER)
                             .setClusterId(clusterId)
                             .setLeaderId(led ? LEADER : 0)
                             .setTerm(3)

@@ -132,7 +132,7 @@ public final class StatusCommand extends ClientCommand {
             status.name(),
             peer.endpoint(),
             Long.toHexString(status.id()),
-            role(status),
+            status.role() == PeerStatus.Role.LISTENER ? "learner" : role(status),
             status.term(),
             status.index(),
             status.applied(),
