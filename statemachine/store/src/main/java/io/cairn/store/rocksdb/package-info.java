@@ -58,9 +58,9 @@
  * <ul>
  *   <li>Corruption in a blob file goes unnoticed. Guarded by {@code TableScrub}. Tested by {@code BlobFilesTest}.
  *   <li>Snapshots copy a corrupt MANIFEST until none of them opens. Guarded by {@code RocksManifest}. Tested by
- *       {@code RocksManifestTest} and {@code DamagedStoreIT}.
+ *       {@code RocksManifestTest} and {@code CorruptStoreIT}.
  *   <li>An open store has lost a file, so that all snapshots fail and the Raft log fills up. Guarded by
- *       {@code LiveFiles}. Tested by {@code LiveFilesTest} and {@code DamagedStoreIT}.
+ *       {@code LiveFiles}. Tested by {@code LiveFilesTest} and {@code CorruptStoreIT}.
  * </ul>
  */
 @NullMarked

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.CreateSnapshotRequest;
+import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.store.offline.Inspection;
 import io.cairn.testkit.Await;
@@ -37,7 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Flips bits in the files of a store, or deletes them. */
 @Tag("slow")
 @Tag("storage")
-class DamagedStoreIT {
+class CorruptStoreIT {
     /** A record of the MANIFEST begins with a checksum of four bytes and a little-endian length of two. */
     private static final int LENGTH_HIGH_BYTE = 5;
 
@@ -99,6 +100,7 @@ class DamagedStoreIT {
     @Test
     void shouldKeepTheDataOfAnOnlyMemberWhoseManifestLooksTorn() throws IOException {
         PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
+        snapshotUntilCompacted(peer);
         long nextRecord = Files.size(manifest(peer));
         putAndSnapshot(peer, "before");
         flip(manifest(peer), nextRecord + LENGTH_HIGH_BYTE, 0x40);
@@ -167,6 +169,27 @@ class DamagedStoreIT {
         return logged;
     }
 
+    /** An earlier state of the store opens only while its tables exist. Right after a compaction, they survive the next two flushes. */
+    private static void snapshotUntilCompacted(PeerProcess peer) throws IOException {
+        snapshot(peer);
+        List<Path> tables = Directories.files(manifest(peer).getParent()).stream()
+                .filter(file -> file.toString().endsWith(".sst"))
+                .toList();
+        Await.until("a compaction has replaced the first tables", () -> {
+            if (tables.stream().noneMatch(Files::exists)) {
+                return true;
+            }
+            // Deleting a missing key changes only the metadata, which is the only column family with tables so far.
+            peer.client()
+                    .kv()
+                    .deleteRange(DeleteRangeRequest.newBuilder()
+                            .setKey(ByteString.copyFromUtf8("missing"))
+                            .build());
+            snapshot(peer);
+            return false;
+        });
+    }
+
     private static Path manifest(PeerProcess peer) throws IOException {
         Path live = Inspection.live(peer.data().resolve("store"));
         return live.resolve(Files.readString(live.resolve("CURRENT")).strip());
@@ -203,7 +226,7 @@ class DamagedStoreIT {
     private static Path largestTable(Path store) {
         return Directories.files(store).stream()
                 .filter(f -> f.toString().endsWith(".sst"))
-                .max(Comparator.comparingLong(DamagedStoreIT::size))
+                .max(Comparator.comparingLong(CorruptStoreIT::size))
                 .orElseThrow();
     }
 
