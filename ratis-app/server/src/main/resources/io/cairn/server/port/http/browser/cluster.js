@@ -69,8 +69,10 @@ function show(cluster) {
 /** A peer that joins reports no status until it has a snapshot, so only the sender reports that transfer. */
 function noteFetches(members) {
   const sent = members.flatMap((member) => member.overview?.status.transfers ?? []).filter((transfer) => transfer.sending);
+  // A wiped peer shares its name with the member that it replaces, which must not appear to fetch the snapshot too.
+  const unreported = sent.filter((transfer) => !members.some(({ id, overview }) => overview && id === transfer.peer_id));
   for (const member of members.filter(({ overview }) => !overview)) {
-    member.incoming = sent.find((transfer) => transfer.peer_name === member.name);
+    member.incoming = unreported.find((transfer) => transfer.peer_name === member.name);
     if (member.incoming) {
       member.silence = "is fetching a snapshot";
     }
