@@ -56,7 +56,7 @@ etcd=
 
 step "a truncated snapshot creates no cluster"
 head -c 10000 "$work/etcd.db" >"$work/truncated.db"
-expect_failure "a truncated file" 'cut short' start-cluster.sh --secure --from-etcd "$work/truncated.db"
+expect_failure "a truncated file" 'it is truncated' start-cluster.sh --secure --from-etcd "$work/truncated.db"
 [[ ! -e $CAIRN_DATA/tls ]] || die "the next cluster would have TLS without --secure"
 [[ -z $(compgen -G "$CAIRN_DATA/n?") ]] || die "a data directory was created from a truncated file"
 

@@ -66,7 +66,7 @@ class CorruptionAdviceIT {
         for (PeerProcess victim : victims) {
             awaitRightData(victim);
             assertThat(victim.logged()).contains(REPAIRING);
-            cairn.awaitOutput("doctor", "^" + victim.name() + " repaired damaged data");
+            cairn.awaitOutput("doctor", "^" + victim.name() + " repaired corrupt data");
             Directories.delete(victim.data().resolve("evidence"));
         }
 

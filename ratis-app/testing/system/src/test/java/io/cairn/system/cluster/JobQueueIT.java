@@ -200,7 +200,7 @@ class JobQueueIT {
 
         submit("say");
         cairn.awaitOutput("machine status", "Not deterministic: .* the command 'say'");
-        assertThat(cairn.fails("doctor")).contains("got another result");
+        assertThat(cairn.fails("doctor")).contains("got a different result");
         assertThat(submit("add one")).isEqualTo("one");
         submit("roll");
         cairn.awaitOutput("machine status", "resume --from MEMBER");
