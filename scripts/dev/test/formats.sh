@@ -47,7 +47,7 @@ write_first_part() {
   cairn log append orders first "$(printf 'long%2000s' '')"
   # Since version 1.1, a large incompressible record is in a record file.
   { head -c 140000 /dev/urandom | tr -d '\n\r' && echo; } >bulk
-  cairn log append bulk <bulk
+  cairn log append bulk <./bulk
   compgen -G 'data/store/live-*/*.records' || die "the store has no record file"
   cairn log retain orders --records=100
   cairn log read orders --cursor=billing --limit=1
@@ -100,7 +100,7 @@ has_all_data() {
   expect "a key" '^blue$' cairn get color
   expect "a leased key" '"lease":"[0-9a-f]+"' cairn get leased -w json
   expect "a log, from its cursor on" '^long +,last$' eval 'cairn log read orders --cursor=billing | paste -sd ,'
-  [[ ! -e bulk ]] || cairn log read bulk | cmp - bulk || die "the record in the record file differs"
+  [[ ! -e bulk ]] || cairn log read bulk | cmp - ./bulk || die "the record in the record file differs"
   expect "the machine" '^151$' cairn submit 1
   expect "a timer" '^2100-.*later$' cairn machine timers
   CAIRN_USER=ana:word expect_failure "a user's permissions" 'permission denied' cairn get color
