@@ -152,7 +152,7 @@ class TidyTest {
                 }
             }
         }
-        assertTrue(found.size() > 50, "looked in the wrong place: " + found.size() + " files");
+        assertTrue(found.size() > 100, "looked in the wrong place: " + found.size() + " files");
         return found;
     }
 
