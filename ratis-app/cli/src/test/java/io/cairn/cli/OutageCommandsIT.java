@@ -133,7 +133,7 @@ class OutageCommandsIT {
         cluster.move();
         String output = run(cluster.endpoints(), "doctor").out();
         assertPrints("3 of 3 members respond\n    addresses have changed", output);
-        assertPrints("n2 runs at http://new-n2:2380, but the cluster calls it at n2:2380", output);
+        assertPrints("n2 runs at http://new-n2:2380, but the cluster expects it at n2:2380", output);
         assertFalse(output.contains("start its peer"), output);
     }
 }

@@ -248,9 +248,9 @@ class UndoIT {
         kv.put(Bytes.utf8("a/now"), Bytes.EMPTY, leased);
 
         assertPrints(ExitCode.OK, """
-            a/now left out (with a lease, then or now)
-            a/then left out (with a lease, then or now)
-            2 keys left out (with a lease, then or now)
+            a/now skipped (has or had a lease)
+            a/then skipped (has or had a lease)
+            2 keys skipped (has or had a lease)
             """, cairn("revert --force --prefix=a/ --to=" + good));
         assertEquals(Map.of("a/now", ""), state());
     }

@@ -138,7 +138,7 @@ final class TypeCheck {
         } else if (type.isAbstract()) {
             throw refusal(
                     path,
-                    "the JSON would not say which class implements " + raw.getSimpleName()
+                    "the JSON would not record which class implements " + raw.getSimpleName()
                             + "; make it a sealed interface of records");
         } else {
             checkProperties(type, path);

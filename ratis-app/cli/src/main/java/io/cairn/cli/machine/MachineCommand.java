@@ -50,7 +50,7 @@ public final class MachineCommand extends CommandGroup {
             } else {
                 output(
                         json,
-                        "Activated " + active + "; to go back: cairn machine activate "
+                        "Activated " + active + "; to roll back: cairn machine activate "
                                 + MachineStatusCommand.abbreviate(code.previous()));
             }
             MachineStatus status = client.machineAdmin().status();

@@ -126,7 +126,7 @@ final class MachineStatusCommand extends ClientCommand {
             lines.add("Suspended since " + suspension.since().truncatedTo(ChronoUnit.SECONDS) + ": "
                     + suspension.reason());
             if (!suspension.fenced().isEmpty()) {
-                lines.add("Keys and logs that are not served meanwhile: " + String.join(" ", suspension.fenced()));
+                lines.add("Keys and logs that are currently unavailable: " + String.join(" ", suspension.fenced()));
             }
             lines.add(advice(status, suspension));
         });
@@ -138,7 +138,7 @@ final class MachineStatusCommand extends ClientCommand {
                 .ifPresent(entry -> lines.add("Not deterministic: the members had different results for " + entry
                         + ". Look for a clock, random numbers, or the order of a hash table."));
         status.droppedTimer()
-                .ifPresent(timer -> lines.add("Failed calls of timers in the life of the cluster: " + timer.count()
+                .ifPresent(timer -> lines.add("Failed timer calls since the cluster was created: " + timer.count()
                         + ". The last was '" + timer.id() + "' at "
                         + timer.time().truncatedTo(ChronoUnit.SECONDS) + ": " + timer.failure()));
         if (status.failedTimers() > 0) {

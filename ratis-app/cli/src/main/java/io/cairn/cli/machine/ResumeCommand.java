@@ -84,7 +84,7 @@ final class ResumeCommand extends ClientCommand {
                         ", ",
                         "waiting for ",
                         " to fetch the copy of " + from
-                                + "; an embedded peer stops for that, and must be started again")));
+                                + "; an embedded peer stops first, and you must restart it")));
         return chosen.isEmpty();
     }
 }

@@ -50,9 +50,9 @@ public final class UpgradeCommand extends CommandGroup {
             }
             String change = " from " + upgrade.before() + " to " + upgrade.after();
             if (!upgrade.obstacles().isEmpty()) {
-                return "Cannot go" + change + " yet:";
+                return "Cannot upgrade" + change + " yet:";
             }
-            return plan ? "All members are ready to go" + change : "Finalized the upgrade" + change;
+            return plan ? "All members are ready to upgrade" + change : "Finalized the upgrade" + change;
         }
 
         private static Json json(Upgrade upgrade) {

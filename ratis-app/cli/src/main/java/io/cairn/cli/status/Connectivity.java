@@ -106,7 +106,7 @@ record Connectivity(Map<Peer, Probes> probes) {
         String url = probesOf(member).advertisedUrl();
         return new Finding(
                 member.label(),
-                "runs at " + url + ", but the cluster calls it at " + formerAddress,
+                "runs at " + url + ", but the cluster expects it at " + formerAddress,
                 (leaderKnown ? "run" : "once there is a leader, run") + " `cairn member update " + member.label()
                         + " --peer-urls="
                         + url

@@ -101,7 +101,7 @@ final class UndoPrinter implements UndoListener {
         }
         if (dryRun && totals.transactions() > 1) {
             console.error(
-                    "this takes at least " + totals.transactions() + " transactions, so clients can see it half done");
+                    "this takes at least " + totals.transactions() + " transactions, so the rollback is not atomic");
         }
     }
 
@@ -116,7 +116,7 @@ final class UndoPrinter implements UndoListener {
                     case OVERWRITTEN -> "overwritten";
                     case DELETED -> "deleted";
                     case ALREADY_REVERTED -> "skipped (already reverted)";
-                    case LEASED -> "left out (with a lease, then or now)";
+                    case LEASED -> "skipped (has or had a lease)";
                     case CHANGED_TWICE -> "kept (changed more than once; --force reverts such keys)";
                     case CHANGED_MEANWHILE -> "kept (changed meanwhile)";
                     case TOO_LARGE -> "kept (too large for a guarded write; raise --max-request-bytes on the peers)";

@@ -181,7 +181,7 @@ public final class Applier implements CommitListener {
     private void requireOwn(long incarnation, long nonce) {
         if (identity.isContradictedBy(incarnation, nonce)) {
             String message =
-                    "this data directory is not the latest of its member: it was set back to an earlier copy, or"
+                    "this data directory is an outdated copy: either it was rolled back to an earlier version, or"
                             + " another process runs on a copy of it. It may have forgotten votes and entries, so it must"
                             + " not be used again. Stop any such process, run `cairn member reset` on this directory, and"
                             + " start this peer: it fetches the data from the other members";

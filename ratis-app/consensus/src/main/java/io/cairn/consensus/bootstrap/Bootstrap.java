@@ -224,7 +224,7 @@ public final class Bootstrap {
                     + " --initial-cluster-state=existing");
         }
         if (!HelloService.listsPredecessor(cluster, self)) {
-            throw new StartRefusedException("there is a cluster already, and it has no member named '" + self.getName()
+            throw new StartRefusedException("the cluster already exists, and has no member named '" + self.getName()
                     + "'; correct --name, or run `cairn member add " + self.getName() + " --peer-urls="
                     + options.address().advertised().url()
                     + "` and start this peer with --initial-cluster-state=existing");

@@ -74,8 +74,8 @@ final class ExistingClusterDetector {
         InitialMember caller = hello.getMe();
         String members = identity.name() + "=" + address.url() + "," + caller.getName() + "="
                 + (address.secure() ? "https://" : "http://") + caller.getPeerUrl();
-        return "this peer founded a cluster of its own on an empty data directory, but " + caller.getName()
-                + " calls it as a member of cluster " + Long.toHexString(hello.getClusterId())
+        return "this peer bootstrapped a new cluster on an empty data directory, but " + caller.getName()
+                + " expects it to be a member of cluster " + Long.toHexString(hello.getClusterId())
                 + ". To rejoin that cluster, start it on another, empty directory with --initial-cluster="
                 + RecoveryAdvice.quoted(members) + "; whatever it has acknowledged on its own is only in "
                 + directory.path() + ". To keep the new cluster instead, stop the members of the old one and delete "

@@ -189,7 +189,7 @@ final class ChangePlanner {
                 new ChangeStep.Propose(new UpdateMember(id, update.peerUrls())),
                 "its peer URLs become " + String.join(",", update.peerUrls()));
         if (moves && address != null) {
-            step(new ChangeStep.Move(id, address), "the other members call it at " + address + " from then on");
+            step(new ChangeStep.Move(id, address), "the other members then connect to it at " + address);
             descriptions.add("you restart it with its data directory and the new --listen-peer-urls");
         }
     }

@@ -71,7 +71,7 @@ final class StartupSequence implements AutoCloseable {
         storedCommit = context.raft().commit();
         if (!context.options().address().open()
                 && context.raft().configuration().current().size() > 1) {
-            throw new IOException("the other members of this peer's cluster must reach it; set listen-peer-urls");
+            throw new IOException("this peer has no peer port, but is not the only member; set listen-peer-urls");
         }
     }
 

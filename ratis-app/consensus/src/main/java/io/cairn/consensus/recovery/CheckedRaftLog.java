@@ -49,8 +49,8 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
             throws IOException, StartRefusedException {
         // A committed entry was synced, so corruption in it cannot be a torn write.
         if (!corruption.torn() || corruption.index() <= Math.max(covered, files.commitIndex())) {
-            throw new StartRefusedException("the Raft log is corrupt where it may have been acknowledged: " + corruption
-                    + ". Nothing was changed, and without it this peer must not vote. " + directory.remedy());
+            throw new StartRefusedException("the Raft log is corrupt in a possibly acknowledged entry: " + corruption
+                    + ". Nothing was changed. This peer must not vote without that entry. " + directory.remedy());
         }
         LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", corruption);
         files.cut(corruption);

@@ -113,7 +113,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
                 || store.lastEntry().index() > 0;
         if (hasJoined && !files.exists()) {
             throw new StartRefusedException(
-                    "the Raft log of this peer is missing but its identity is not: it has lost its votes and"
+                    "the Raft log of this peer is missing, although it has joined a cluster: it has lost its votes and"
                             + " acknowledged entries. "
                             + directory.remedy());
         }

@@ -109,7 +109,7 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
         if (store.lastEntry().index() < needed) {
             throw new StartRefusedException(
                     "the Raft log begins at " + raftLogStart + " but neither a snapshot nor the store, which is at "
-                            + store.lastEntry().index() + ", reaches it. " + directory.remedy());
+                            + store.lastEntry().index() + ", covers all earlier entries. " + directory.remedy());
         }
         return snapshotOfStore();
     }

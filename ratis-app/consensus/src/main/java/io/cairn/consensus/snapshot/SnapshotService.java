@@ -144,7 +144,7 @@ final class SnapshotService implements AutoCloseable {
     private PeerResponse.Builder manifest(PeerRequest request) {
         if (source.withheld().getAsBoolean()) {
             throw new PeerRefusalException(
-                    Refusal.Reason.NOT_LEADER, "only the leader sends snapshots while the data is disputed");
+                    Refusal.Reason.NOT_LEADER, "only the leader sends snapshots until the divergence is resolved");
         }
         SnapshotRequest wanted = request.getSnapshot();
         Snapshot resumed = resumed(wanted);

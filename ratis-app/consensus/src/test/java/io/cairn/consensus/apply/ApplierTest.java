@@ -105,7 +105,7 @@ class ApplierTest {
                 FaultException.class,
                 () -> applier.apply(entries.next(), new Entry(0, List.of(own(8, 99, 1))), 1),
                 "a later start");
-        assertTrue(entries.stops.get(0).contains("set back to an earlier copy"), entries.stops::toString);
+        assertTrue(entries.stops.get(0).contains("is an outdated copy"), entries.stops::toString);
     }
 
     @Test

@@ -114,8 +114,8 @@ final class ConfigAssembly {
         for (HostPort url : http) {
             if (grpc.stream().noneMatch(open -> open.isAsOpenAs(url))) {
                 throw given.invalid(url.url() + " would serve gRPC too, and " + Setting.LISTEN_CLIENT_URLS.flag()
-                        + " has no URL with that scheme and host; if all who reach it may read and write keys, move it"
-                        + " there, and for metrics and health alone use " + Setting.LISTEN_METRICS_URLS.flag());
+                        + " has no URL with that scheme and host; move the URL there if its clients may read and write"
+                        + " keys. To serve only metrics and health, use " + Setting.LISTEN_METRICS_URLS.flag());
             }
         }
         return Stream.concat(grpc.stream(), http.stream()).toList();
@@ -226,7 +226,7 @@ final class ConfigAssembly {
             throw cluster.invalid("must include this peer, " + Setting.NAME.flag() + "=" + consensus.name());
         }
         if (self != null && !self.equals(consensus.address().advertised())) {
-            throw cluster.invalid("says " + self.url() + " for " + consensus.name() + ", but "
+            throw cluster.invalid("lists " + self.url() + " for " + consensus.name() + ", but "
                     + Setting.INITIAL_ADVERTISE_PEER_URLS.flag() + " is "
                     + consensus.address().advertised().url());
         }

@@ -27,8 +27,8 @@ record CodeUpload(Store store, Proposals proposals) {
         long limit = store.entryLimit().bytes() / 2;
         return file.unpackedBytes() <= limit
                 ? null
-                : "unpacked, " + file.code() + " has " + ByteSize.format(file.unpackedBytes())
-                        + ", and the members have room for " + ByteSize.format(limit)
+                : "the unpacked size of " + file.code() + " is " + ByteSize.format(file.unpackedBytes())
+                        + ", but the members allow only " + ByteSize.format(limit)
                         + "; raise --memory-limit on all of them";
     }
 

@@ -128,7 +128,7 @@ final class MachineWorker implements AutoCloseable {
                         "{} in Raft log entry {} has blocked all writes for a second",
                         call,
                         index,
-                        here("the state machine is here"));
+                        here("stack trace of the state machine"));
             }
             if (ticks >= limits.timeout().dividedBy(TICK)) {
                 MachineFailure where = here("it did not end within " + GoDuration.format(limits.timeout()));

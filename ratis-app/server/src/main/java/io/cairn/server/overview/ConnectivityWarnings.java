@@ -71,7 +71,7 @@ public final class ConnectivityWarnings implements AutoCloseable {
     }
 
     private String moved(String knownAddress) {
-        return "this peer's URL is " + reachability.advertisedUrl() + ", but the cluster calls it at " + knownAddress
+        return "this peer's URL is " + reachability.advertisedUrl() + ", but the cluster expects it at " + knownAddress
                 + ". If the cluster has a leader, run `cairn member update " + name + " --peer-urls="
                 + reachability.advertisedUrl()
                 + "` against the leader; otherwise see \"Addresses have changed\" in docs/guides/troubleshoot.md";

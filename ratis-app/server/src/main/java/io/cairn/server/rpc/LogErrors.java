@@ -23,7 +23,7 @@ public final class LogErrors {
             case FORGOTTEN ->
                 error(
                         Status.OUT_OF_RANGE,
-                        "deleted; too many logs were deleted since to tell whether unread records are among them");
+                        "deleted; unread records may have been deleted, but there were too many deletions to check");
             case RESTORED ->
                 error(
                         Status.OUT_OF_RANGE,

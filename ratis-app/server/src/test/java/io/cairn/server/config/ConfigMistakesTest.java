@@ -73,7 +73,7 @@ final class ConfigMistakesTest {
             quoteCharacter = '`',
             value = {
                 "n2=http://h:1 | must include this peer, --name=n1",
-                "n1=http://h:1 | says http://h:1 for n1, but --initial-advertise-peer-urls is http://127.0.0.1:2380",
+                "n1=http://h:1 | lists http://h:1 for n1, but --initial-advertise-peer-urls is http://127.0.0.1:2380",
                 "n1 | 'n1' is not NAME=URL",
                 "n1=http://h:1,n1=http://i:1 | the name n1 appears twice; a member has one name and one peer URL",
                 "n1=http://h:1,n2=http://h:1 | http://h:1 appears twice",

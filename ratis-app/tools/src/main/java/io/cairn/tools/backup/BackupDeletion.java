@@ -21,7 +21,7 @@ public record BackupDeletion(String location, ToolListener listener) {
     /** @throws ToolException if the location names one backup */
     public BackupDeletion {
         if (S3Address.is(location) && S3Address.parse(location).backup().isPresent()) {
-            throw ToolException.badArguments("TARGET names one backup; put a space before that name");
+            throw ToolException.badArguments("TARGET includes a backup name; pass it as a separate argument");
         }
     }
 

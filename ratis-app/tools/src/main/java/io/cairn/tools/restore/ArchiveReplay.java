@@ -126,7 +126,7 @@ record ArchiveReplay(
             throw new MissedException("and its archive do not reach that record");
         }
         if (store.status().timeMillis() > lastMillis) {
-            throw new ToolException("this backup has writes of "
+            throw new ToolException("this backup already contains writes up to "
                     + Instant.ofEpochMilli(store.status().timeMillis()) + "; specify an earlier one to begin with");
         }
     }

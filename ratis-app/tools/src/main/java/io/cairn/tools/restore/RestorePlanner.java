@@ -152,7 +152,7 @@ final class RestorePlanner {
         }
         if (clusters.size() > 1) {
             throw ambiguous(
-                    target + " may mean a record of several clusters in " + address.location(),
+                    target + " could refer to records of several clusters in " + address.location(),
                     clusters.stream().flatMap(List::stream).toList());
         }
         List<RestorePlan> plans = new ArrayList<>();
@@ -320,7 +320,7 @@ final class RestorePlanner {
         }
         if (candidates.stream().anyMatch(backup -> backup.clusterId().orElseThrow() != plan.clusterId())) {
             throw ambiguous(
-                    describe(target) + " may mean clusters in " + address.location()
+                    describe(target) + " could refer to several clusters in " + address.location()
                             + " that are unrelated or ran at the same time",
                     candidates);
         }

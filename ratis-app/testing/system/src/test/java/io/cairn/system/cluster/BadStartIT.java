@@ -181,7 +181,7 @@ class BadStartIT {
         changed[(int) LogTail.of(damaged).offset() / 2] ^= 1;
         Files.write(damaged, changed);
         try {
-            assertRefused("the Raft log is corrupt where it may have been acknowledged");
+            assertRefused("the Raft log is corrupt in a possibly acknowledged entry");
             assertTrue(peer.errors().contains("cairn member reset " + peer.data()), peer::errors);
         } finally {
             // The other tests share these peers.

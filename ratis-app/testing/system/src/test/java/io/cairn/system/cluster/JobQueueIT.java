@@ -100,7 +100,7 @@ class JobQueueIT {
         submit("add one");
 
         build(Map.of("case \"add\"", "case \"add-is-gone\""));
-        String rollback = OperatorShell.find(cairn.ok("machine reload"), "to go back: cairn (.*)");
+        String rollback = OperatorShell.find(cairn.ok("machine reload"), "to roll back: cairn (.*)");
         assertThat(cairn.fails("submit add two")).contains("expected 'add JOB'");
         cluster.close();
         build(Map.of(
@@ -162,7 +162,7 @@ class JobQueueIT {
         assertThat(cairn.fails("doctor")).contains("have failed and wait for a retry: 1");
         assertThat(cairn.ok("machine timers --failed")).containsPattern("Z +arm nothing");
         assertThat(cairn.ok("machine retry-timers")).contains("scheduled again: 1");
-        cairn.awaitOutput("machine status", "in the life of the cluster: 2");
+        cairn.awaitOutput("machine status", "since the cluster was created: 2");
         assertThat(cairn.ok("machine discard-timers")).contains("discarded: 1");
         cairn.awaitOk("doctor");
 

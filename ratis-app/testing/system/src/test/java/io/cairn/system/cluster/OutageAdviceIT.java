@@ -139,7 +139,7 @@ class OutageAdviceIT {
 
         String report = cairn.awaitOutput("doctor", "3 of 3 members respond");
         assertThat(report)
-                .contains("n1 runs at " + cluster.peer(1).peerUrl() + ", but the cluster calls it at 127.0.0.1:"
+                .contains("n1 runs at " + cluster.peer(1).peerUrl() + ", but the cluster expects it at 127.0.0.1:"
                         + oldPort);
         awaitLogged(cluster.peer(1), "Addresses have changed");
         cluster.close();
@@ -186,7 +186,7 @@ class OutageAdviceIT {
     }
 
     private static String awaitUpdateAdvice(PeerProcess peer) {
-        awaitLogged(peer, "but the cluster calls it at");
+        awaitLogged(peer, "but the cluster expects it at");
         return OperatorShell.advice(peer.logged(), "member update");
     }
 

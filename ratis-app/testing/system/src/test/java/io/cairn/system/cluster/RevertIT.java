@@ -67,7 +67,7 @@ class RevertIT {
                 .contains("hello", "+05:30 (assuming the zone Asia/Kolkata) is revision ");
         assertThat(cairn.ok("diff --prefix=/app/g --from=" + before)).contains("- /app/greeting hello");
         assertThat(cairn.ok("revert --prefix=/app/ --plan --to=" + before))
-                .contains("transactions, so clients can see it half done");
+                .contains("transactions, so the rollback is not atomic");
         assertThat(contents()).isEmpty();
         assertThat(smallHeap().ok("revert --prefix=/app/ --to=" + before)).contains(ALL_RESTORED);
 
