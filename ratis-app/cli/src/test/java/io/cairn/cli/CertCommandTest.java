@@ -7,10 +7,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Pem;
+import io.cairn.tls.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardCopyOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
@@ -130,12 +130,26 @@ class CertCommandTest {
     }
 
     @Test
-    void shouldNotReportTheRevocationOfACertificateThatItsCaDidNotIssue() throws Exception {
+    void shouldNotOverwriteTheRevocationListWithACertificate() {
         assertEquals(ExitCode.OK, cert("ca").exitCode());
-        assertEquals(ExitCode.OK, cert("client", "--for-user=app").exitCode());
-        Files.copy(directory.resolve("ca.pem"), directory.resolve("other.pem"));
-        Files.copy(directory.resolve("client.pem"), directory.resolve("ca.pem"), StandardCopyOption.REPLACE_EXISTING);
+        assertEquals(ExitCode.BAD_ARGS, cert("client", "crl").exitCode());
+        assertFalse(Files.exists(directory.resolve("crl.pem")));
+    }
 
-        assertTrue(cert("revoke", "other").err().contains("was issued by another CA"));
+    @Test
+    void shouldRevokeOnlyCertificatesOfTheCaThatOwnsTheKey() throws Exception {
+        Authority old = Authority.create("old", Duration.ofDays(1));
+        X509Certificate issuedByOld =
+                old.issue(Profile.ofClient("app", Duration.ofDays(1))).certificate();
+        Files.writeString(directory.resolve("other.pem"), Pem.text(List.of(issuedByOld)));
+        assertEquals(ExitCode.OK, cert("ca").exitCode());
+        assertEquals(ExitCode.OK, cert("client").exitCode());
+        List<X509Certificate> both = List.of(old.own().certificate(), certificate("ca.pem"));
+        Files.writeString(directory.resolve("ca.pem"), Pem.text(both));
+
+        CommandLineRun rejected = cert("revoke", "other");
+        assertEquals(ExitCode.ERROR, rejected.exitCode());
+        assertTrue(rejected.err().contains("was issued by another CA"), rejected.err());
+        assertEquals(ExitCode.OK, cert("revoke", "client").exitCode());
     }
 }

@@ -42,6 +42,9 @@ public final class CertCommand extends CommandGroup {
     /** The common name of peer certificates, for {@code --peer-cert-allowed-cn}. Not used for clients. */
     private static final String PEER_NAME = "cairn-peer";
 
+    /** A certificate with one of these names would overwrite the CA or the revocation list. */
+    private static final Set<String> RESERVED_NAMES = Set.of("ca", "crl");
+
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
 
@@ -118,7 +121,7 @@ public final class CertCommand extends CommandGroup {
             description = {
                 "Creates a certificate authority (CA)",
                 "",
-                "Writes ca.pem and ca.key. Distribute ca.pem to all peers and clients, and keep ca.key" + " private."
+                "Writes ca.pem and ca.key. Distribute ca.pem to all peers and clients, and keep ca.key private."
             })
     static final class MakeAuthority extends Make {
         @Option(names = "--days", description = "validity in days (default: 3650)")
@@ -152,7 +155,7 @@ public final class CertCommand extends CommandGroup {
         }
 
         final Authority authorityFor(String name) throws IOException {
-            if (!name.matches("[A-Za-z0-9._-]+") || name.equals("ca")) {
+            if (!name.matches("[A-Za-z0-9._-]+") || RESERVED_NAMES.contains(name)) {
                 throw badArguments("'" + name + "' is not a valid certificate name");
             }
             return authority();
@@ -220,14 +223,15 @@ public final class CertCommand extends CommandGroup {
             }
             X509Certificate certificate =
                     Pem.certificates(Files.readAllBytes(file(name + ".pem"))).get(0);
-            X509Certificate issuer =
-                    Pem.certificates(Files.readAllBytes(file("ca.pem"))).get(0);
+            Authority authority = authority();
+            X509Certificate issuer = authority.own().certificate();
+            // Peers match a revocation by the issuer's name and the serial number.
             if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
-                throw new CliException(file(name + ".pem") + " was issued by another CA than " + file("ca.pem")
-                        + ", which cannot revoke it");
+                throw new CliException(file(name + ".pem") + " was issued by another CA, so " + file("ca.key")
+                        + " cannot revoke it");
             }
             revoked.add(certificate.getSerialNumber());
-            replace(file("crl.pem"), Pem.text(authority().revoke(revoked, validity())));
+            replace(file("crl.pem"), Pem.text(authority.revoke(revoked, validity())));
             console().line("wrote " + file("crl.pem") + ", revoked: " + revoked.size());
         }
     }
