@@ -162,14 +162,14 @@ seconds=0 run one-platform Server "$work/endpoint" "$work/stop" >"$work/server.l
 server=$!
 eventually test -s "$work/endpoint"
 
-table='| Program | Client | Embedded |'$'\n''|---|---|---|'
+table='| Libraries | Client | Embedded |'$'\n''|---|---|---|'
 for name in "${programs[@]}"; do
   step "${titles[$name]}"
   compile "$name-embedded" "${hosts[$name]}"
   client=$(verdict "$name-client" ClientProbe "${hosts[$name]}" "$(<"$work/endpoint")")
   if [[ $name == flink-1 ]]; then
     refusal flink-1-embedded 'Cairn needs RocksDB 7.9 to 11.x, but the class path has 6.20'
-    embedded='refuses to start'
+    embedded='does not start'
   else
     embedded=$(verdict "$name-embedded" EmbeddedProbe "${hosts[$name]}" "$work/data")
   fi
