@@ -40,12 +40,12 @@ public final class AppliedEntries implements OwnBatches, Installs, Consensus.Lis
     public final List<String> told = new ArrayList<>();
     public final List<String> stops = new ArrayList<>();
 
-    /** What an install takes on, and the entry after which the log then continues. */
+    /** The files of the snapshot to install, and the entry after which the Raft log then continues. */
     public volatile @Nullable Path fetchedFiles;
 
     public volatile EntryId fetchedPosition = EntryId.START;
 
-    /** Last index that the log says is committed. */
+    /** The commit index that the Raft log reports. */
     public volatile long committed;
 
     final SimulatedTime time = new SimulatedTime();

@@ -65,7 +65,7 @@ class ApplierTest {
         assertEquals(200, entries.progress().meter().bytes());
     }
 
-    /** An out-of-order Raft callback is never a log entry . */
+    /** An out-of-order Raft callback must never be applied as an entry. */
     @Test
     void shouldStopAtAGap() {
         assertThrows(FaultException.class, () -> applier.apply(at(3), new Entry(0, List.of(own(7, 99, 1))), 1));

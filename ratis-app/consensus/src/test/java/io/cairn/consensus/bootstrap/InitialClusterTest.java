@@ -29,7 +29,9 @@ class InitialClusterTest {
         assertNotEquals(0, InitialCluster.clusterId(List.of(A, B), "t"));
     }
 
-    /** A wiped founder gets a new id, so peers that know the old id cannot mix with peers that know the new one. */
+    /**
+     * A wiped initial member gets a new id, so peers that know the old id cannot mix with peers that know the new one.
+     */
     @Test
     void shouldBeAnotherNumberForAnyOtherList() {
         Set<Long> ids = new HashSet<>();

@@ -91,7 +91,7 @@ class DirectoryResetIT {
                 path, Shell.tryRun("printf %s " + RecoveryAdvice.quoted(path)).output());
     }
 
-    /** The operator is told to delete the directory afterwards. */
+    /** The operator is advised to delete the old files afterwards, so unrelated files must not be moved with them. */
     @Test
     void shouldLeaveFilesThatAreNotThePeersInPlace() throws Exception {
         member("log").close();

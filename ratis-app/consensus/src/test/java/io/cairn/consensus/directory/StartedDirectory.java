@@ -3,7 +3,7 @@ package io.cairn.consensus.directory;
 import java.nio.file.Path;
 import java.util.List;
 
-/** For tests of other packages. */
+/** Prepares data directories for tests in other packages. */
 public final class StartedDirectory {
     private StartedDirectory() {}
 
@@ -14,7 +14,7 @@ public final class StartedDirectory {
         }
     }
 
-    /** Opens a new directory as one of that cluster. */
+    /** Opens a new data directory that belongs to the given cluster. */
     public static DataDirectory open(Path path, long clusterId) throws Exception {
         DataDirectory directory = DataDirectory.open(path, "n1", "t");
         directory.acceptInitialMembers(clusterId, List.of());

@@ -99,7 +99,9 @@ class DiskPressureTest {
         member(id).level = level;
     }
 
-    /** If the full peer took no entries either, nothing could be committed, not even the deletions that free its disk. */
+    /**
+     * If the full peer also rejected entries, nothing could be committed, not even the deletions that free its disk.
+     */
     @Test
     void shouldDependOnAFullPeerWhileAnotherAnswersHeartbeatsButTakesNoEntries() {
         member(1).raft.silentMillis.put(2L, 0L);

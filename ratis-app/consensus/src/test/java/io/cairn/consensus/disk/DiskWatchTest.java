@@ -27,7 +27,7 @@ class DiskWatchTest {
     private final SimulatedTime time = new SimulatedTime();
     private final List<String> stops = new ArrayList<>();
 
-    /** What would be free if there were no reserve. */
+    /** The free space in bytes, before the reserve file is subtracted. */
     private long free = 1000 * MIB;
 
     /** Simulates another writer: every check sees a different amount of free space. */

@@ -150,7 +150,7 @@ class LeaderWatchdogTest {
         assertTrue(awaitTransfer(Duration.ofSeconds(30)) > 1);
     }
 
-    /** The leader's own questions then take as long as an entry does. */
+    /** The leader's own probes then take as long as an entry does. */
     @Test
     void shouldHandOverIfItsLinkIsThinAndHasALongQueue() {
         start();
@@ -257,7 +257,7 @@ class LeaderWatchdogTest {
         assertEquals(Arrays.asList((Long) null), transfers());
     }
 
-    /** The model keeps its leader, as if the load that slows a leader had come back to this one each time. */
+    /** The model never changes its leader. This simulates a load that slows down whichever peer leads. */
     @Test
     void shouldHandOverLessOftenIfThatDoesNotHelpButNotStayHung() {
         startWriting();
@@ -278,7 +278,7 @@ class LeaderWatchdogTest {
             cluster.leader.raft.silentMillis.put(id, 2001L);
         }
         start();
-        // A new leader has heard from nobody yet.
+        // A new leader has not received any responses yet.
         assertStaysFor(Duration.ofSeconds(2));
         if (stays) {
             assertStaysFor(LONG);
@@ -337,7 +337,7 @@ class LeaderWatchdogTest {
         assertStaysFor(LONG);
     }
 
-    /** The polls of an idle leader are a second apart, so the first one that sees a silence sees it late. */
+    /** An idle leader polls once per second, so it detects unresponsive followers late. */
     @Test
     void shouldCountAShortSilenceInFull() {
         cluster.leader.raft.silentMillis.putAll(Map.of(2L, 1100L, 3L, 1100L));

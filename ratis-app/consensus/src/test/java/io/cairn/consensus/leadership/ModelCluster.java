@@ -19,8 +19,8 @@ import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 
 /**
- * Real watchdogs on peers whose disks, apply threads and links take the time that a test gives them. Peer 1 leads, and has
- * one entry in flight. It stays the leader, so a test sees every attempt to hand over.
+ * Runs real watchdogs on simulated peers with configurable disk, apply and network latencies. Peer 1 is the leader and
+ * has one entry in flight. It remains the leader, so a test sees every attempt to transfer leadership.
  */
 final class ModelCluster {
     static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
@@ -37,7 +37,7 @@ final class ModelCluster {
     private final Map<Long, Peer> peers = new HashMap<>();
     private final Configuration members;
 
-    /** When each directed link has sent all that it was given. */
+    /** The time at which each directed link finishes sending its queued messages. */
     private final Map<List<Long>, Long> linkFreeNanos = new HashMap<>();
 
     private int entryBytes;
@@ -185,7 +185,7 @@ final class ModelCluster {
         return List.copyOf(peers.values());
     }
 
-    /** Writes entries of this size without end, with a pause after each. */
+    /** Writes entries of this size indefinitely, with a pause after each. */
     void write(int bytes, Duration between) {
         entryBytes = bytes;
         pause = between;

@@ -240,7 +240,7 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.TAKEN, refusal(request("n3", NEW, "h:4", Step.LISTEN)));
     }
 
-    /** Its predecessor is gone, so the address is all that would match. */
+    /** The joiner's predecessor has been removed, so only the address would match a member. */
     @Test
     void shouldNotReplaceASecondMemberAfterARestartAtItsAddress() {
         have(N1, N2, joiner(false));
@@ -298,7 +298,7 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n2", Step.CLAIM)));
     }
 
-    /** It was removed after it had been admitted, so no peer would recognize it as a member. */
+    /** The member was removed after its peer had been admitted, so no other peer would recognize it. */
     @Test
     void shouldRemoveAListenerWhoseInvitationWasWithdrawn() {
         raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
@@ -393,7 +393,7 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:9", Step.VOTE)));
     }
 
-    /** The joiner only claims the address: it runs on another machine, with a copy of its predecessor's settings. */
+    /** The joiner only claims the address: it runs on another host, with a copy of its predecessor's settings. */
     @Test
     void shouldNotTakeTheAddressForEvidenceUnlessTheJoinerRespondsThere() {
         haveReadReplica();
@@ -428,7 +428,7 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.NOT_READY, refusal(request("n3", NEW, "h:3", Step.VOTE)));
     }
 
-    /** Another empty directory took the joiner's place between its two steps. */
+    /** Another peer with an empty directory replaced the joiner between the joiner's two steps. */
     @Test
     void shouldNotAddADisplacedLearnerAgainAtItsLastStep() {
         raft.configuration = new Configuration(List.of(N1, N2, new Participant(PLACE, "h:3", false)), List.of());

@@ -62,7 +62,7 @@ class LeaderHandoverTest {
         assertEquals(List.of(3L, 2L), raft.transferred);
     }
 
-    /** It would soon have to hand over again. */
+    /** A peer with a nearly full disk would soon have to transfer leadership again. */
     @Test
     void shouldTryPeersWithNearlyFullDisksLast() {
         full = 3;

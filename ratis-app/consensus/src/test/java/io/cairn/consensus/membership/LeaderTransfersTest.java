@@ -65,7 +65,7 @@ class LeaderTransfersTest {
         assertEquals(List.of(), raft.transferred);
     }
 
-    /** It would be elected, serve nobody, and step down again. */
+    /** The voter would be elected, serve no requests, and step down again. */
     @Test
     void shouldNotTransferToAVoterThatHasStoppedApplyingEntries() {
         applyStalled = true;

@@ -146,7 +146,7 @@ class MemberCallsTest {
         assertEquals("n2 is down", plan.refusal().detail());
     }
 
-    /** Version 1.0.0 skips the field that it does not know, finds no change, and refuses the request as invalid. */
+    /** Version 1.0.0 skips the unknown field, finds no change, and rejects the request as invalid. */
     @Test
     void shouldShowAnOlderLeaderNoChangeThatItCouldExecute() {
         reject(Refusal.Reason.INVALID);

@@ -148,7 +148,7 @@ class MemberChangeExecutorTest {
         return new MemberChange.Add(id, "", List.of("http://h:" + id), learner);
     }
 
-    /** Also checks that a dry run predicts the refusal. Returns its detail. */
+    /** Also checks that a dry run predicts the rejection. Returns the detail message of the rejection. */
     private String assertRejected(Reason reason, MemberChange change) {
         MemberChangeException predicted = reason == Reason.NOT_FOUND
                 ? assertThrows(MemberChangeException.class, () -> leader.dryRun(change))

@@ -13,7 +13,7 @@ import io.cairn.store.model.Alarm;
 import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
-/** When a lagging peer rejects writes and when it reports that it is not ready. */
+/** Tests when a lagging peer rejects writes and when it reports that it is not ready. */
 class WriteAdmissionTest {
     private static final Put PUT = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
 
@@ -32,7 +32,10 @@ class WriteAdmissionTest {
         assertEquals(expected, lag.entries());
     }
 
-    /** Brief on every start; unbounded while other founders, or the data to catch up on, are unavailable. */
+    /**
+     * Joining is brief on a normal startup. It can take indefinitely while other initial members are down, or while the
+     * data to catch up on is unavailable.
+     */
     @Test
     void shouldHoldWritesUntilThePeerHasJoined() {
         hasJoined = false;

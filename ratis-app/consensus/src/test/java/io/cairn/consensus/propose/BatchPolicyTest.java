@@ -6,7 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** How the leader lingers. {@link ProposerTest} and {@link GroupCommitTest} cover overlapping batches and distant peers. */
+/**
+ * Tests how long the leader waits to fill a batch. {@link ProposerTest} and {@link GroupCommitTest} cover overlapping
+ * batches and distant peers.
+ */
 class BatchPolicyTest {
     private static final long MILLISECOND = TimeUnit.MILLISECONDS.toNanos(1);
 

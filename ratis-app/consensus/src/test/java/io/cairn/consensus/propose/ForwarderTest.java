@@ -77,7 +77,9 @@ class ForwarderTest {
         assertEquals(ProposalLimits.POLL_INTERVAL, pauseAfter(copy -> refuse(copy, Refusal.Reason.INVALID)));
     }
 
-    /** On a slow link, copies that time out behind others would be sent again, and delay the next ones further. */
+    /**
+     * On a slow link, a batch that times out while queued behind others would be resent and delay later ones further.
+     */
     @Test
     void shouldAllowTimeForTheBatchesAhead() throws Exception {
         Sent first = forwardMebibyte();

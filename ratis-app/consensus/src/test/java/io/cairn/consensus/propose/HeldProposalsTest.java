@@ -99,7 +99,7 @@ class HeldProposalsTest {
         assertTrue(raft.appended.isEmpty(), "what was refused was not sent");
     }
 
-    /** Its client has got, or will get, a timeout, and may have written something newer since. */
+    /** The client of an expired write gets a timeout, and may have written a newer value since. */
     @Test
     void shouldNotSendExpiredWritesWhenTheHoldEnds() {
         hold = null;

@@ -73,7 +73,7 @@ class ProposerTest {
         peer.loop.wake();
     }
 
-    /** The batch that is appended without any time passing. */
+    /** Returns the next batch, which must be appended without the clock advancing. */
     private Proposed appended() {
         time.advance(Duration.ZERO);
         Proposed next = raft.appended.poll();
@@ -81,7 +81,7 @@ class ProposerTest {
         return next;
     }
 
-    /** The call that is made without any time passing. */
+    /** Returns the next call, which must be made without the clock advancing. */
     private Sent forwarded() {
         time.advance(Duration.ZERO);
         Sent next = transport.sent.poll();
@@ -165,7 +165,7 @@ class ProposerTest {
         proposer.start();
         Proposed nine = appended();
         time.advance(ROUND_TRIP);
-        // The proposer has only this one wake-up, which ends the batch and must also serve the group commit.
+        // The proposer is woken only once. That wakeup completes the batch and must also run the group commit.
         int before = Collections.frequency(raft.asked, "pump");
         proposer.applied(nine.batch(), new BatchResult.Executed(Collections.nCopies(9, new Outcome.Put(3, null))));
         time.advance(Duration.ZERO);
@@ -325,7 +325,10 @@ class ProposerTest {
                 outcomes.stream().map(Future::isDone).toList());
     }
 
-    /** The new leader has the first batch from its predecessor, and holds the second back until it gets a copy of its own. */
+    /**
+     * The new leader inherited the first batch from its predecessor. It delays the second batch until the proposer has
+     * also sent it the first.
+     */
     @Test
     void shouldResendABatchWhosePredecessorWasExecutedWithoutReachingTheNewLeader() throws Exception {
         pipelineThree(new ArrayList<>());
@@ -370,7 +373,7 @@ class ProposerTest {
         assertEquals(UnavailableException.Reason.TIMED_OUT, failure(sent));
     }
 
-    /** Has a first batch of that many commands applied after {@link #ROUND_TRIP}. */
+    /** Proposes a first batch with the given number of commands, and applies it after {@link #ROUND_TRIP}. */
     private void respondNearby(int commands) throws Exception {
         raft.roundTripNanos = TimeUnit.MICROSECONDS.toNanos(100);
         lead(5, SELF);

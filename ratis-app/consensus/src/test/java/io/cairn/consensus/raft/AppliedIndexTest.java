@@ -30,7 +30,7 @@ class AppliedIndexTest {
     /** Each index is published once, just as its only waiter arrives; no later index would wake that waiter. */
     @Test
     void shouldMissNobodyThatComesJustThen() throws Exception {
-        // On a busy machine the two threads rarely run at once, and each round takes a time slice.
+        // On a busy host the two threads rarely run concurrently, and each round takes a time slice.
         long end = System.nanoTime() + Duration.ofSeconds(3).toNanos();
         AtomicLong served = new AtomicLong();
         CompletableFuture<Void> waiter = CompletableFuture.runAsync(() -> {

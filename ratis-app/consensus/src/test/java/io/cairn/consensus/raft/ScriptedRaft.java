@@ -12,7 +12,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.LinkedBlockingQueue;
 import org.jspecify.annotations.Nullable;
 
-/** A log that says what a test tells it to, and notes what it was asked, in order. */
+/** A fake Raft log that returns the values that a test sets, and records the calls that it receives in order. */
 public final class ScriptedRaft implements MemberChanges, ProposalTarget {
 
     public volatile long term;
@@ -29,7 +29,7 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
     public final List<List<Participant>> reconfigured = new CopyOnWriteArrayList<>();
     public volatile CompletableFuture<?> reconfiguration = CompletableFuture.completedFuture(null);
 
-    /** Whether a change takes effect at once, as a request that makes two needs. */
+    /** Whether configuration changes take effect immediately. A request that makes two changes requires this. */
     public volatile boolean reconfigures;
 
     public final Map<Long, Long> silentMillis = new ConcurrentHashMap<>();
@@ -118,7 +118,7 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
         return transfer;
     }
 
-    /** Unless a test says otherwise, the leader and the peers that have ever responded are in sync. */
+    /** By default, the leader and all peers that have ever responded are in sync. */
     @Override
     public ReplicationState replication(long member) {
         boolean responds = member == leader || silentMillis.containsKey(member);

@@ -31,19 +31,19 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A candidate on a real log, and the only other voter, which gives every vote and notes what the candidate had made
- * durable when it was asked. A candidate that asks too early and then loses power has forgotten the vote for itself: it
- * can vote for another in the same term, and that term has two leaders.
+ * Tests a candidate with a real Raft log. The only other voter grants every vote, and records what the candidate had
+ * persisted when the request arrived. A candidate that requests votes too early and then loses power forgets that it
+ * voted for itself. It could then vote for another peer in the same term, and that term would have two leaders.
  */
 class CandidateIT {
     private static final long CLUSTER = 9;
     private static final long CANDIDATE = 1;
     private static final long VOTER = 2;
 
-    /** Several elections long. */
+    /** Long enough for several elections. */
     private static final long SILENCE_MILLIS = 1500;
 
-    /** What was on the candidate's disk when a vote was asked for in this term. */
+    /** The state on the candidate's disk when it requested a vote in this term. */
     private record Asked(long term, long termOnDisk, String voteOnDisk, int syncs) {}
 
     @TempDir
@@ -77,7 +77,7 @@ class CandidateIT {
                 new TermDurability(delivered::failed, this::sync));
     }
 
-    /** A disk that takes its time, and then works or does not. */
+    /** Simulates a sync that blocks until the test releases it, and then succeeds or fails. */
     private void sync(Path current) throws IOException {
         tried.countDown();
         try {

@@ -14,14 +14,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
-/** Takes what a log delivers, and keeps it for a test. */
+/** Records what a Raft log delivers, so that a test can inspect it. */
 public class Delivered implements CommitListener {
     final BlockingQueue<Batch> batches = new LinkedBlockingQueue<>();
     public final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
     final AtomicInteger reports = new AtomicInteger();
     private volatile EntryId snapshot = EntryId.START;
 
-    /** Whether the log, when it next asks, may purge all that it has delivered. */
+    /** Whether the Raft log may purge all delivered entries at its next check. */
     volatile boolean purgeable;
 
     /** The peer that accepts no entries; 0 for none. */
@@ -29,12 +29,12 @@ public class Delivered implements CommitListener {
 
     volatile EntryId last = EntryId.START;
 
-    /** One that delivers here, and is not started yet. */
+    /** Creates a server that delivers its entries to this object, but does not start it. */
     public final RatisServer raft(RatisServer.Options options, long cluster, Configuration members) throws IOException {
         return new RatisServer(options, connections(), cluster, members, new TermDurability(this::failed));
     }
 
-    /** Connects a new log to this consumer, and echoes the calls that are not Raft's. */
+    /** Connects a new Raft log to this consumer, and echoes all non-Raft calls. */
     final RatisServer.Connections connections() {
         return new RatisServer.Connections(
                 new RatisLog(),
@@ -91,7 +91,7 @@ public class Delivered implements CommitListener {
 
     @Override
     public void leadershipChanged() {
-        // Nobody waits for it.
+        // No test waits for this event.
     }
 
     @Override

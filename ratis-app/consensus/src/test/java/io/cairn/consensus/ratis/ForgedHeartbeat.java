@@ -12,17 +12,17 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 
 /**
- * Says to a follower, in its leader's name, how far the leader has committed.
+ * A heartbeat that impersonates the leader and sends a commit index to a follower.
  *
- * @param commit index
+ * @param commit the leader's commit index
  */
 public record ForgedHeartbeat(long clusterId, long term, long leader, long follower, long commit) {
-    /** Whether the follower took it for one of its leader. Blocks. */
+    /** Sends the heartbeat, waits for the reply, and returns whether the follower accepted it. */
     public boolean heardAt(int port) throws Exception {
         return isTaken(request(), port);
     }
 
-    /** Whether it was appended. Blocks. */
+    /** Sends the request, waits for the reply, and returns whether the follower accepted it. */
     static boolean isTaken(AppendEntriesRequestProto append, int port) throws Exception {
         RpcMethod method = append.getEntriesCount() == 0 ? RpcMethod.HEARTBEAT : RpcMethod.APPEND_ENTRIES;
         try {

@@ -11,12 +11,12 @@ import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 
 /**
- * Says to a follower, in a leader's name, that the leader's log no longer has what the follower needs.
+ * A request that impersonates a leader and notifies a follower that the entries it needs have been purged.
  *
- * @param first oldest entry that the leader has
+ * @param first the oldest entry that the leader has
  */
 record ForgedInstall(long clusterId, long term, long leader, long follower, long first) {
-    /** What the follower says to that. Blocks. */
+    /** Sends the request and waits for the follower's result. */
     InstallSnapshotResult askedAt(int port) throws Exception {
         return InstallSnapshotReplyProto.parseFrom(ScriptedPeer.send(port, RpcMethod.INSTALL_SNAPSHOT, request()))
                 .getResult();

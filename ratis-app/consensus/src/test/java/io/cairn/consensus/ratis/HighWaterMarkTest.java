@@ -6,7 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 class HighWaterMarkTest {
-    /** A follower that becomes leader forgets which commits others told it of, and knows its own only: 88 became 87. */
+    /**
+     * A follower that becomes leader forgets the commit indices of other peers, so the source can drop from 88 to 87.
+     */
     @Test
     void shouldNotDecreaseWithItsSource() {
         AtomicLong source = new AtomicLong(88);

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Objects;
 import org.apache.ratis.server.RaftServer.Division;
 
-/** A real Ratis follower that has heard from its leader once, and whose own timeouts are too long to expire. */
+/** A real Ratis follower that has received one heartbeat, and whose timeouts are too long to expire during a test. */
 public final class IdleFollower implements AutoCloseable {
     private static final long CLUSTER = 9;
 

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peer 1 on a real log, with an empty one; what peers 2 and 3 say to it when they lead is forged. */
+/** Peer 1 has a real, empty Raft log. The test forges the requests that peers 2 and 3 send to it as leaders. */
 class InstallIT {
     private static final long CLUSTER = 9;
     private static final EntryId CLAIM = new EntryId(1, 520);
@@ -36,7 +36,7 @@ class InstallIT {
     private RatisServer server;
     private int port;
 
-    /** @param first where the log of the one who asks begins */
+    /** @param first the first entry in the Raft log of the requesting leader */
     private record Wanted(long leader, EntryId first, CompletableFuture<@Nullable EntryId> fetched) {}
 
     private static final class Receiver extends Delivered {
@@ -89,7 +89,7 @@ class InstallIT {
         return new ForgedInstall(CLUSTER, term, leader, 1, first).askedAt(port);
     }
 
-    /** Whether it takes what this leader appends. */
+    /** Returns whether the peer accepts a heartbeat from this leader. */
     private boolean follows(long leader, long term) throws Exception {
         return new ForgedHeartbeat(CLUSTER, term, leader, 1, 0).heardAt(port);
     }
@@ -100,7 +100,7 @@ class InstallIT {
         return next;
     }
 
-    /** For the leader of term 5, whose log begins at 500. */
+    /** Starts a snapshot install for the leader of term 5, whose Raft log begins at index 500. */
     private Wanted begin() throws Exception {
         assertEquals(InstallSnapshotResult.IN_PROGRESS, ask(2, 5, 500));
         Wanted first = wanted();
@@ -126,7 +126,7 @@ class InstallIT {
         assertTrue(follows(2, 5));
     }
 
-    /** Its log may reach back far enough. */
+    /** The new leader's Raft log may still have the entries that the peer needs. */
     @Test
     void shouldFollowAnotherLeaderWhileItStillFetches() throws Exception {
         Wanted first = begin();
@@ -147,7 +147,7 @@ class InstallIT {
         assertTrue(follows(3, 6), "stuck");
     }
 
-    /** Of another leader, or of the same in a later term. */
+    /** The second request comes from another leader, or from the same leader in a later term. */
     @ParameterizedTest
     @ValueSource(longs = {2, 3})
     void shouldFetchForANewLeaderWhoseLogBeginsEarlier(long leader) throws Exception {

@@ -27,14 +27,14 @@ import org.apache.ratis.server.protocol.TermIndex;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A candidate whose only voter does not speak yet, as when both have just been started. */
+/** Tests a candidate whose only other voter does not respond yet, for example because both have just started. */
 class LateVoterIT {
     private static final long CLUSTER = 9;
 
     /** Long enough for one election only. */
     private static final Duration PATIENT = Duration.ofSeconds(20);
 
-    /** Several elections long. */
+    /** Long enough for several elections. */
     private static final long SILENCE_MILLIS = 1500;
 
     /** More than exponential backoff would allow in a minute. */
@@ -45,7 +45,7 @@ class LateVoterIT {
 
     private final Delivered delivered = new Delivered();
 
-    /** When the voter was. */
+    /** The times at which the voter received vote requests. */
     private final BlockingQueue<Long> asked = new LinkedBlockingQueue<>();
 
     @Test
@@ -69,7 +69,7 @@ class LateVoterIT {
         }
     }
 
-    /** Its port is open, but what it promised before is not known yet. */
+    /** The voter's port is open, but the voter does not know its earlier votes yet. */
     @Test
     void shouldRetryAVoterThatHasNotJoinedYet() throws Exception {
         withRefusingVoter(PATIENT, server -> {

@@ -21,7 +21,7 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A follower on a real log, whose leader is a connection of this test. */
+/** Tests a follower with a real Raft log. A connection from the test acts as its leader. */
 class LeaderExitDetectorIT {
     private static final long CLUSTER = 9;
     private static final long FOLLOWER = 1;
@@ -52,14 +52,14 @@ class LeaderExitDetectorIT {
         }
     }
 
-    /** One heartbeat, then the connection is gone, as when a process is killed. */
+    /** Sends one heartbeat and disconnects, like a leader whose process is killed. */
     private void leadAndDisconnect() throws Exception {
         assertTrue(new ForgedHeartbeat(CLUSTER, 1, LEADER, FOLLOWER, 0).heardAt(port));
     }
 
     private static final RaftPeerId PEER = RaftIds.peerId(LEADER);
 
-    /** Probes a leader whose port gives these answers in turn. */
+    /** Probes a leader whose port rejects or accepts connections in the given order. */
     private List<RaftPeerId> probed(Iterator<Boolean> refusals) throws InterruptedException {
         List<RaftPeerId> died = new ArrayList<>();
         LeaderExitDetector.Followed followed = new LeaderExitDetector.Followed() {
@@ -77,7 +77,7 @@ class LeaderExitDetectorIT {
         return died;
     }
 
-    /** As a firewall does while it loads its rules. */
+    /** A firewall can briefly reject connections while it loads its rules. */
     @Test
     void shouldIgnoreASingleRefusedConnection() throws InterruptedException {
         assertEquals(List.of(), probed(List.of(true, false).iterator()));
@@ -88,7 +88,7 @@ class LeaderExitDetectorIT {
         assertEquals(List.of(PEER), probed(List.of(false, true, true).iterator()));
     }
 
-    /** A connection may also end because the network broke it, or the leader began a new one. */
+    /** A connection may also close because of a network failure, or because the leader opened a new one. */
     @Test
     void shouldDistinguishAnOpenPortFromAClosedOne() throws Exception {
         String address;

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Peer 1 on a real log, whose leader, peer 2, is forged. Indices are in Ratis' numbering. */
+/** Peer 1 has a real Raft log. The test forges the requests of its leader, peer 2. Indices are in Ratis' numbering. */
 class MembershipElectionIT {
     private static final long CLUSTER = 9;
     private static final long OWN = 1;
@@ -49,7 +49,7 @@ class MembershipElectionIT {
     private RatisServer server;
     private long callId;
 
-    /** Starts with one entry, and no timeout that could expire. A negative id is that of a listener. */
+    /** Starts the peer with one entry and with timeouts too long to expire. A negative id denotes a listener. */
     private void start(long... members) throws Exception {
         open(members);
         append(null, entry(TERM, 0, members, new long[0]));
@@ -108,7 +108,10 @@ class MembershipElectionIT {
         assertFalse(new ForgedHeartbeat(CLUSTER, TERM, 2, OWN, 0).heardAt(port));
     }
 
-    /** A peer with a full disk gets no newer configuration until it has told the leader, which may need it. */
+    /**
+     * A peer with a full disk receives no newer configuration until it reports its disk status to the leader. The
+     * leader may need that peer for a quorum.
+     */
     @Test
     void shouldLearnTheAddressOfALeaderThatIsNotInItsConfiguration() throws Exception {
         start(OWN, 2, 3);
@@ -152,7 +155,7 @@ class MembershipElectionIT {
         assertEquals(Role.LISTENER, server.raft().role());
     }
 
-    /** Ratis would shut it down at its first campaign, and the old majority may need it. */
+    /** Ratis would shut the leaving voter down at its first campaign, but the old majority may need its vote. */
     @Test
     void shouldLetALeavingVoterVoteButNotCampaign() throws Exception {
         start(OWN, 2, 3);

@@ -14,14 +14,14 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Stream;
 
 /**
- * Random requests and timeouts that meet in one follower. Runs only under Fray, whose clock advances whenever it is
- * read: see {@code scripts/dev/test/races.sh}.
+ * Races random requests and timeouts against each other in one follower. Runs only under Fray, whose clock advances
+ * whenever it is read. See {@code scripts/dev/test/races.sh}.
  */
 public final class Race {
-    /** For each part of a race. The known faults need two or three steps in all. */
+    /** The maximum number of steps in each phase of a race. The known bugs need two or three steps in total. */
     private static final int STEPS_MAX = 3;
 
-    /** The election timer takes a longer jump of the clock for a pause of the process. */
+    /** The election timer would interpret a larger clock jump as a process pause. */
     private static final Duration TICK = RacedPeer.ELECTION_TIMEOUT.dividedBy(4);
 
     /** The election timer waits for up to two election timeouts. */
@@ -64,7 +64,8 @@ public final class Race {
     public Race(SplittableRandom random) {
         rival = new Sender(3, LEADER.term() + random.nextInt(1, 3));
         cutOffTerm = rival.term() + random.nextInt(3);
-        // A later term voids the leader's requests, so these come first. A timeout shows what the race has left behind.
+        // A later term invalidates the leader's requests, so they come first. A final timeout exposes the resulting
+        // state.
         steps = Stream.of(
                         draw(random, EnumSet.range(Step.APPEND, Step.CAMPAIGN), random.nextInt(1, STEPS_MAX + 1)),
                         draw(random, EnumSet.allOf(Step.class), random.nextInt(1, STEPS_MAX)),
@@ -119,7 +120,7 @@ public final class Race {
         }
     }
 
-    /** Nobody reads the task's result: a request that is rejected promises nothing. */
+    /** Ignores the task's result, because a rejected request cannot violate safety. */
     private static void send(Call call, Sender sender) {
         DaemonThreads.start("request", new FutureTask<>(() -> {
             call.to(sender);

@@ -7,11 +7,14 @@ import java.util.TreeSet;
 import java.util.stream.Stream;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** What one peer of three voters told the others in a {@link Race}, and which rules of Raft that breaks. Thread-safe. */
+/**
+ * Records the messages that one of three voters sent in a {@link Race}, and checks them against the rules of Raft.
+ * Thread-safe.
+ */
 final class RaceHistory {
     sealed interface Event {}
 
-    /** A message of the peer, which promises that its term is on the disk. */
+    /** A message from the peer. The peer must have persisted the term before it sends the message. */
     sealed interface Message extends Event {
         long term();
     }
@@ -21,20 +24,20 @@ final class RaceHistory {
 
     record Voted(long term, long candidate, TermIndex lastEntry) implements Message {}
 
-    /** The peer asked for a vote. With its own, one that is granted makes a majority. */
+    /** The peer requested a vote. One granted vote and the peer's own vote form a majority. */
     record Asked(long term, TermIndex lastEntry, boolean granted) implements Message {}
 
     /** The peer sent entries or a heartbeat. */
     record Led(long term) implements Message {}
 
-    /** The term in the file that a start trusts. */
+    /** The term in the file that is authoritative at startup. */
     record Stored(long term) implements Event {}
 
     record Stopped(String reason) implements Event {}
 
     private final List<Event> events = new ArrayList<>();
 
-    /** Ignores what follows a fail-stop, which would have ended the process. */
+    /** Ignores events after a fail-stop, which would have terminated the process. */
     synchronized void add(Event event) {
         boolean repeated = events.contains(event) && (event instanceof Message || event.equals(new Stored(stored())));
         if (!repeated && all(Stopped.class).findAny().isEmpty()) {
@@ -59,7 +62,7 @@ final class RaceHistory {
         }
     }
 
-    /** A candidate's vote for itself is counted by nobody else, so it is cast when the candidate leads. */
+    /** Only the candidate counts its vote for itself, so the vote is considered cast when it becomes leader. */
     private void checkLeader(long term, List<String> found) {
         List<Asked> requests = all(Asked.class).filter(a -> a.term() == term).toList();
         if (requests.stream().noneMatch(Asked::granted)) {
@@ -87,12 +90,15 @@ final class RaceHistory {
         }
     }
 
-    /** A start raises the term to that of the last entry. */
+    /** At startup, a peer raises its term to the term of its last entry. */
     private static boolean isInLog(Message message) {
         return message instanceof Acknowledged reply && reply.entry().getTerm() == reply.term();
     }
 
-    /** What is safe but worth counting: how far the race got, fail-stops, and requests that Raft would not send. */
+    /**
+     * Returns events that are safe but worth counting: the race's progress, fail-stops, and requests that standard Raft
+     * would not send.
+     */
     synchronized Set<String> observations() {
         Set<String> seen = new TreeSet<>();
         all(Acknowledged.class).forEach(any -> seen.add("acknowledged an entry"));

@@ -25,15 +25,15 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /**
- * The other voters of a {@link Race}. They never answer a leader.
+ * The other voters of a {@link Race}. They never respond to a leader.
  *
- * @param answers what they say to a candidate, by its term
- * @param sent takes note of the peer's messages
+ * @param answers their response to a candidate, by the candidate's term
+ * @param sent records the peer's messages
  */
 record RaceNetwork(LongFunction<Answer> answers, Consumer<Message> sent) implements RaftRpc.Network {
     enum Answer {
         GRANT,
-        /** The pre-vote is granted all the same. */
+        /** Rejects the vote, but still grants the pre-vote. */
         REFUSE,
         NONE
     }

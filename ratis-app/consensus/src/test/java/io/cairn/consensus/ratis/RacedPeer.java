@@ -30,7 +30,10 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** A real log as one of three voters, and the requests that the others can send it. Indices are in Ratis' numbering. */
+/**
+ * One of three voters, with a real Raft log, and the requests that the other two can send to it. Indices are in Ratis'
+ * numbering.
+ */
 final class RacedPeer {
     static final Duration ELECTION_TIMEOUT = Duration.ofMillis(200);
 
@@ -57,7 +60,7 @@ final class RacedPeer {
     private final RatisServer server;
     private final RaftCallGuard guard;
 
-    /** @param answers what the others say to this peer as a candidate, by its term */
+    /** @param answers how the other voters respond to this peer's vote requests, by term */
     RacedPeer(Path directory, RaceHistory history, LongFunction<Answer> answers) throws IOException {
         this.directory = directory;
         this.history = history;
@@ -68,7 +71,7 @@ final class RacedPeer {
         guard = server.guard();
     }
 
-    /** The server is never closed: Fray ends its threads. */
+    /** The server is never closed, because Fray terminates its threads. */
     void follow(Sender leader) throws IOException {
         server.start(CLUSTER);
         server.acceptRaftCalls();
@@ -112,7 +115,7 @@ final class RacedPeer {
                 .build());
     }
 
-    /** Asks twice, as a leader does: the first request starts the fetch, and a later one finds it complete. */
+    /** Sends two requests, as a leader does. The first starts the fetch, and the second finds it complete. */
     void install(Sender leader) throws IOException {
         InstallSnapshotRequestProto request = new ForgedInstall(
                         CLUSTER, leader.term(), leader.id(), ID, SNAPSHOT_INDEX + 1)
@@ -123,7 +126,7 @@ final class RacedPeer {
         guard.installSnapshot(request).join();
     }
 
-    /** Has the election timer campaign soon. */
+    /** Reports the leader as dead, so that the election timer starts a campaign soon. */
     void suspect(Sender leader) {
         server.leaderDied(leader.id());
     }
@@ -133,7 +136,10 @@ final class RacedPeer {
         history.add(message);
     }
 
-    /** A start trusts Cairn's copy of Ratis' file. A stream, unlike a channel, ignores Ratis' interrupts. */
+    /**
+     * Reads Cairn's copy of the Ratis metadata file, which is authoritative at startup. Uses a stream, because an
+     * interrupt from Ratis would close a channel.
+     */
     synchronized void readDisk() {
         Path copy = RatisLog.directory(directory, CLUSTER).resolve("raft-meta.copy");
         try (InputStream file = new FileInputStream(copy.toFile())) {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A follower on a real log, whose directory fsyncs the test counts and can hold up. */
+/** Tests a follower with a real Raft log. The test counts the follower's directory fsyncs and can block them. */
 class RaftCallGuardIT {
     private static final long CLUSTER = 9;
     private static final long OWN = 1;
@@ -189,7 +189,7 @@ class RaftCallGuardIT {
         assertEquals(1, syncs.get());
     }
 
-    /** Otherwise a leader would take a follower with a slow disk for dead, and its clients would wait for each sync. */
+    /** Otherwise a leader would consider a follower with a slow disk dead, and its clients would wait for each sync. */
     @Test
     void shouldAnswerHeartbeatsAndApplyWhatTheyCommitWhileEntriesAreBeingWritten() throws Exception {
         server.acceptRaftCalls();
@@ -264,7 +264,9 @@ class RaftCallGuardIT {
         assertFalse(vote.join().getServerReply().getSuccess(), "voted for a candidate whose log lacks the entry");
     }
 
-    /** Elected without the entry, it would commit another in its place, and then acknowledge this one. */
+    /**
+     * If the peer were elected without the entry, it would commit another at that index and then acknowledge this one.
+     */
     @Test
     void shouldNotCampaignWithoutAnEntryThatItIsAboutToAcknowledge() throws Exception {
         server.acceptRaftCalls();
@@ -324,7 +326,7 @@ class RaftCallGuardIT {
         assertThrows(TimeoutException.class, () -> call.get(200, TimeUnit.MILLISECONDS));
     }
 
-    /** A closed connection may still deliver what was sent on it, after its successor has delivered more. */
+    /** Requests on a closed connection may still arrive after later requests on the new connection. */
     @Test
     void shouldKeepItsConfigurationWhenAnEarlierRequestArrivesLate() throws Exception {
         server.acceptRaftCalls();

@@ -32,8 +32,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A follower on a real log. When it says that it has an entry, the directory must have been synced since the log's files got
- * their names.
+ * Tests a follower with a real Raft log. Before it acknowledges an entry, it must have synced the directory since it
+ * last created or renamed a segment file.
  */
 class RaftLogDurabilityIT {
     private static final long CLUSTER = 9;
@@ -87,7 +87,7 @@ class RaftLogDurabilityIT {
         }
     }
 
-    /** @param before term of the entry before it */
+    /** @param before the term of the previous entry */
     private void append(long term, long before, long index) throws Exception {
         assertTrue(ForgedHeartbeat.isTaken(request(term, before, index), port));
         assertEquals(names(server.raft().files().directory()), durable);
@@ -107,7 +107,9 @@ class RaftLogDurabilityIT {
         return append.build();
     }
 
-    /** The term is synced as well, before the follower names it, which it does from the second answer on. */
+    /**
+     * Sends two heartbeats to get the term synced. The follower syncs a term before reporting it in its second reply.
+     */
     private void settle(long term) throws Exception {
         ForgedHeartbeat heartbeat = new ForgedHeartbeat(CLUSTER, term, LEADER, FOLLOWER, 0);
         assertTrue(heartbeat.heardAt(port));
@@ -145,7 +147,10 @@ class RaftLogDurabilityIT {
         assertEquals(1, syncedIndexAtLastSync);
     }
 
-    /** Ratis gives up between shortening the segment and renaming it if the new name is taken, and leaves what a kill would. */
+    /**
+     * If the new name already exists, Ratis fails between truncating the segment and renaming it. This leaves the same
+     * files as a kill would.
+     */
     @Test
     void shouldRecoverFromAKillBetweenShorteningAClosedSegmentAndRenamingIt() throws Exception {
         append(1, 0, 0);
@@ -159,7 +164,7 @@ class RaftLogDurabilityIT {
 
         CompletableFuture.runAsync(() -> assertDoesNotThrow(() -> ForgedHeartbeat.isTaken(request(3, 1, 1), port)));
         Await.until("the segment is shortened", () -> segment.toFile().length() < length);
-        // If this test closed the division first, Ratis would go on to its next task after the failure.
+        // If this test closed the division first, Ratis would continue with its next task after the failure.
         Await.until(
                 "Ratis has given up",
                 () -> division.getInfo().getLifeCycleState().isClosingOrClosed());

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What we rely on, read back the way Ratis reads it. */
+/** Checks the settings that Cairn relies on by reading them the way Ratis does. */
 class RaftSettingsTest {
     private static final Path DIRECTORY = Path.of("some", "raft").toAbsolutePath();
     private static final RatisServer.Options OPTIONS =
@@ -37,7 +37,9 @@ class RaftSettingsTest {
         assertFalse(Log.asyncFlushEnabled(p));
     }
 
-    /** Ratis takes a value that it finds as a variable or a system property, but only where ours says so. */
+    /**
+     * Ratis substitutes environment variables and system properties, but only where a configured value refers to one.
+     */
     @ParameterizedTest
     @ValueSource(strings = {Log.UNSAFE_FLUSH_ENABLED_KEY, Log.ASYNC_FLUSH_ENABLED_KEY})
     void shouldNotLetUnsafeFlushingBeEnabled(String key) {

@@ -31,15 +31,15 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One voter on a real log. */
+/** Tests a single voter with a real Raft log. */
 class RatisLogIT {
     private static final long CLUSTER = 9;
     private static final Duration WITHIN = Duration.ofSeconds(60);
 
-    /** A leader whose machine stood still for longer steps down, and these tests are of one that leads. */
+    /** A leader steps down if its host stalls for longer than this, and these tests need a stable leader. */
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(2);
 
-    /** Entries of 1 MiB: more than fit in one file. */
+    /** More entries of 1 MiB than fit in one segment file. */
     private static final int BLOCKED = 20;
 
     @TempDir
@@ -96,7 +96,7 @@ class RatisLogIT {
         assertEquals(server.raft().commit(), delivered.last.index());
     }
 
-    /** Another peer may ask too early, and what it sent must not be the end of the thread that looks at it. */
+    /** Another peer may send a proposal too early. That must not terminate the thread that handles it. */
     @Test
     void shouldRefuseProposalsWhileThereIsNoCluster(@TempDir Path other) throws IOException {
         RatisServer.Options options = new RatisServer.Options(other, 2, "127.0.0.1", Ports.free(), ELECTION_TIMEOUT);
@@ -128,7 +128,7 @@ class RatisLogIT {
         assertEquals(term, server.raft().term());
     }
 
-    /** Whoever hears this asks again, so nothing of it may come later. */
+    /** The caller retries after this rejection, so the rejected change must never take effect later. */
     @Test
     void shouldRefuseToChangeAConfigurationThatItDoesNotHave() {
         Configuration other = new Configuration(
@@ -142,7 +142,7 @@ class RatisLogIT {
         assertEquals(now, server.raft().configuration());
     }
 
-    /** Ratis would wait for each learner to catch up, and refuse all other changes meanwhile. */
+    /** Ratis would wait for each learner to catch up, and reject all other changes meanwhile. */
     @Test
     void shouldAddAndRemoveLearnersThatNeverRespond() throws Exception {
         Participant self = server.raft().configuration().current().get(0);
@@ -170,7 +170,7 @@ class RatisLogIT {
         assertEquals(server.raft().commit(), server.raft().clusterCommit());
     }
 
-    /** With either of the flushes that answer first Ratis has a thread more, which flushes meanwhile. */
+    /** In both asynchronous flush modes, Ratis would run an additional thread that flushes in the background. */
     @Test
     void shouldFlushOnTheThreadThatWrites() throws Exception {
         append(1);
@@ -182,11 +182,11 @@ class RatisLogIT {
         assertTrue(threads.stream().noneMatch(name -> name.endsWith("-flush")), threads::toString);
     }
 
-    /** A leader that goes on without a log would lead for ever and commit nothing. */
+    /** A leader that continued after its Raft log failed would remain leader forever and commit nothing. */
     @Test
     void shouldReportAFailedLogWrite() throws Exception {
         append(1);
-        // Ratis finds no such file, and then cannot make it: the directory that the link leads to is not there.
+        // With a dangling symbolic link, Ratis finds no segment file and cannot create one either.
         Path files = server.raft().files().directory();
         for (long index = server.raft().lastIndex(); index < server.raft().lastIndex() + BLOCKED; index++) {
             Files.createSymbolicLink(files.resolve("log_inprogress_" + index), directory.resolve("nowhere/file"));
@@ -209,7 +209,7 @@ class RatisLogIT {
         assertTrue(delivered.batches.size() < appended, "what was not written was committed");
     }
 
-    /** What the vote guard counts on: Ratis writes the term where it is looked for. */
+    /** The vote guard relies on reading the term from the file to which Ratis writes it. */
     @Test
     void shouldReadTheTermThatRatisPersisted() throws Exception {
         assertEquals(server.raft().term(), server.raft().files().term());

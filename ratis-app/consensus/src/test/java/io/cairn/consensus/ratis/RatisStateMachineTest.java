@@ -18,7 +18,7 @@ import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
 import org.junit.jupiter.api.Test;
 
-/** What Ratis calls, without Ratis. */
+/** Invokes the state machine callbacks directly, without a Ratis server. */
 class RatisStateMachineTest {
     private final Delivered delivered = new Delivered();
 
@@ -45,7 +45,7 @@ class RatisStateMachineTest {
                 List.of("the Raft server was shut down", "the Raft server closed"), List.copyOf(delivered.failures));
     }
 
-    /** Ratis would go on with the next entry after some of what is thrown here. */
+    /** After some of these exceptions, Ratis would continue with the next entry. */
     @Test
     void shouldReportAnyExceptionInApply() throws Exception {
         List<String> reported = new ArrayList<>();

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A leader on a real log, and a follower whose replies the test controls. Indices are in Ratis' numbering. */
+/** Tests a real leader and a follower whose replies the test controls. Indices are in Ratis' numbering. */
 class ReplicatorIT {
     private static final long CLUSTER = 9;
     private static final long FOLLOWER = 2;
@@ -70,7 +70,7 @@ class ReplicatorIT {
     private final AtomicInteger installs = new AtomicInteger();
     private volatile InstallSnapshotResult installed = InstallSnapshotResult.IN_PROGRESS;
 
-    /** The highest commit index that the follower was told. Overlapping requests are handled in any order. */
+    /** The highest commit index that the follower has received. Overlapping requests are handled in any order. */
     private final AtomicLong commit = new AtomicLong(-1);
 
     /** Holds up replies to entries, and to the first heartbeat after them. */
@@ -333,7 +333,7 @@ class ReplicatorIT {
         Await.until("it steps down", () -> server.raft().term() >= 1000);
     }
 
-    /** Purges the first segment, and has the follower claim an empty log until it is told to fetch a snapshot. */
+    /** Purges the first segment. The follower then reports an empty Raft log until the leader requests an install. */
     private void beginInstall() throws Exception {
         append(5 << 20);
         append(5 << 20);

@@ -24,7 +24,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A candidate on a real log, whose only voter stands for election as well, and goes first by its id. */
+/** Tests a candidate with a real Raft log. The only other voter also campaigns, and its id gives it priority. */
 class RivalCandidateIT {
     private static final long CLUSTER = 9;
     private static final long RIVAL = 1;
@@ -58,7 +58,7 @@ class RivalCandidateIT {
         }
     }
 
-    /** The same request from the other side. Returns when the candidate has answered it. */
+    /** Sends the same vote request in the opposite direction, and returns the candidate's reply. */
     private RequestVoteReplyProto stand(RequestVoteRequestProto theirs) {
         RaftRpcRequestProto header = theirs.getServerRequest();
         RequestVoteRequestProto own = theirs.toBuilder()
@@ -78,7 +78,7 @@ class RivalCandidateIT {
         });
     }
 
-    /** Stands when it hears of the candidate, and grants whatever it is asked for, but nothing before that. */
+    /** A rival that campaigns when the candidate first contacts it, and only then grants every request. */
     private final class Equal extends ScriptedPeer {
         final CompletableFuture<Long> stood = new CompletableFuture<>();
         final CompletableFuture<Long> asked = new CompletableFuture<>();
@@ -94,7 +94,7 @@ class RivalCandidateIT {
         }
     }
 
-    /** Ratis gives the vote only when its own election has ended, so nobody may go on asking then. */
+    /** Ratis grants the vote only after its own election has finished, so the candidate must stop retrying. */
     @Test
     void shouldEndItsElectionWhenALaterOneHasBegun() throws Exception {
         Ahead rival = new Ahead();
@@ -111,7 +111,7 @@ class RivalCandidateIT {
         });
     }
 
-    /** Says nothing until it is told to, and then that it cannot vote yet. */
+    /** A rival that blocks until the test releases it, and then replies that it cannot vote yet. */
     private static final class Ahead extends ScriptedPeer {
         final CompletableFuture<RequestVoteRequestProto> first = new CompletableFuture<>();
         final CompletableFuture<Void> answer = new CompletableFuture<>();

@@ -61,7 +61,7 @@ class ScriptedPeer implements AutoCloseable {
         };
     }
 
-    /** Responds at once, like a nearby peer. */
+    /** Responds immediately, like a nearby peer. */
     byte[] ping() throws Exception {
         return new byte[0];
     }

@@ -59,7 +59,7 @@ class TruncationRacesIT {
     private RatisServer server;
     private RaftCallGuard guard;
 
-    /** Peer 3, which takes whatever peer 1 sends as the leader. */
+    /** Peer 3, which accepts everything that peer 1 sends as the leader. */
     private final ScriptedPeer third = new ScriptedPeer() {
         @Override
         RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
@@ -221,7 +221,9 @@ class TruncationRacesIT {
         return task;
     }
 
-    /** Gives a race the time to go wrong. The queue keeps the condition from coming true, so that is no failure. */
+    /**
+     * Waits long enough for the race to occur. A timeout is not a failure, because the queue should prevent the race.
+     */
     private static void within(int seconds, BooleanSupplier condition) {
         long deadline = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
         Await.until("the race has had its time", () -> condition.getAsBoolean() || System.nanoTime() - deadline > 0);

@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whoever has voted, and loses power, must remember it, or it votes again in the same term. */
+/** A peer must remember its vote after a power loss. Otherwise it could vote twice in the same term. */
 @Tag("root")
 class VotePowerLossIT {
     private static final RaftStorageMetadata EARLIER = RaftStorageMetadata.valueOf(4, RaftPeerId.valueOf("a"));
@@ -29,7 +29,7 @@ class VotePowerLossIT {
     @TempDir
     Path directory;
 
-    /** What Ratis finds after it wrote a vote and the power went. */
+    /** Returns the metadata that Ratis reads after it has written a vote and lost power. */
     private RaftStorageMetadata afterPowerLoss(boolean guarded) throws IOException {
         LossyDisk disk = disks.on(directory.resolve("disk"));
         TermDurability durability = new TermDurability((what, cause) -> {
@@ -68,7 +68,7 @@ class VotePowerLossIT {
         assertEquals(VOTE, afterPowerLoss(true));
     }
 
-    /** Why there is a guard; once this fails, Ratis has learned it. */
+    /** Shows why the guard exists. If this test fails, Ratis has fixed the problem. */
     @Test
     void shouldForgetItWithoutTheGuard() throws IOException {
         assertEquals(EARLIER, afterPowerLoss(false));

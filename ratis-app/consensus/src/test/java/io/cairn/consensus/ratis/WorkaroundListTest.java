@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-/** Whoever upgrades Ratis strikes off what docs/internals/ratis.md lists, so that must be there. */
+/** A Ratis upgrade uses the workarounds in docs/internals/ratis.md as a checklist, so the list must match the code. */
 class WorkaroundListTest {
     private static final Path MODULES = Path.of("..");
     private static final Path PAGE = Path.of("..", "..", "docs", "internals", "ratis.md");

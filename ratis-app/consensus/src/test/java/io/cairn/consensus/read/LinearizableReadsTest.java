@@ -260,7 +260,7 @@ class LinearizableReadsTest {
                     return method.invoke(time, arguments);
                 });
         reads = reads(clock);
-        // A read takes the time when it is queued, and its round after it has emptied the queue.
+        // The clock is read when a read is queued, and again after its round has drained the queue.
         atNextReading.set(() -> atNextReading.set(reads::close));
 
         assertTrue(reads.linearizable().isCompletedExceptionally());
@@ -308,7 +308,7 @@ class LinearizableReadsTest {
                 staleness(reads.fresh(Duration.ofSeconds(5))));
     }
 
-    /** The proof requires applying: the leader's response alone says nothing about this peer's state. */
+    /** The leader's response proves freshness only after this peer has applied the read index. */
     @Test
     void shouldNotCountAnUnappliedReadIndexAsAProof() throws Exception {
         CompletableFuture<Long> behind = reads.fresh(Duration.ofHours(1));

@@ -84,7 +84,7 @@ class ReadIndexTest {
         assertEquals("term", raft.asked.get(raft.asked.size() - 1), "it must still be in its term at the end");
     }
 
-    /** The follower may have acknowledged that entry. The leader need not wait for it to tell its index. */
+    /** The follower may have acknowledged that entry. The leader can return its index without waiting for the entry. */
     @Test
     void shouldIncludeWhatAFollowerMayHaveCommittedEarly() throws Exception {
         raft.earlyCommit = applied.last() + 2;

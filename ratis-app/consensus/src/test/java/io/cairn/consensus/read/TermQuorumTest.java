@@ -49,13 +49,13 @@ class TermQuorumTest {
                 "12345, '', '23', true",
                 "123, '', '9', false", // not in the configuration
                 "123-45, '', '45', false", // listeners do not count
-                "234, '', '2', false", // nor does the leader where it has no vote
+                "234, '', '2', false", // a leader without a vote does not count
                 "234, '', '23', true",
                 "23-1, '', '2', false",
                 "-1, '', '', false",
                 "124, 123, '2', true",
-                "145, 123, '45', false", // no majority of the old half
-                "145, 123, '23', false", // nor of the new one
+                "145, 123, '45', false", // no majority in the old configuration
+                "145, 123, '23', false", // no majority in the new configuration
                 "145, 123, '42', true",
                 "456, 123, '45', false",
                 "456, 123, '452', true",

@@ -256,7 +256,7 @@ class OpenedStateTest {
         refuses("the Raft log is older than the store");
     }
 
-    /** It may have become a voter again just before it crashed. */
+    /** The joiner may have become a voter again just before it crashed. */
     @Test
     void shouldRejectAJoinerWhoseLogIsGoneAfterItAppliedSomething() throws Exception {
         storeAt(9, 0);
@@ -406,7 +406,7 @@ class OpenedStateTest {
         assertEquals(1, setAside());
     }
 
-    /** Lets the others send a snapshot whose last entry is this one. Returns the indices that they were asked for. */
+    /** Makes the other peers offer a snapshot that ends at this entry. Returns the indices requested from them. */
     private List<Long> othersHave(EntryId last, Path theirs) throws IOException {
         Path files;
         try (Store store = Store.open(theirs.resolve("store"), StoreOptions.DEFAULTS)) {
@@ -448,7 +448,7 @@ class OpenedStateTest {
         assertTrue(Files.exists(raft().resolve("log_inprogress_0")), "it keeps what it has acknowledged");
     }
 
-    /** It led, and the next leader has replaced its last entries. */
+    /** This peer was the leader, and the next leader has replaced its last entries. */
     @Test
     void shouldDiscardALogThatConflictsWithTheFetchedSnapshotAndStartAgainAfterACrash(@TempDir Path theirs)
             throws Exception {
@@ -463,7 +463,7 @@ class OpenedStateTest {
         opensAt(15, 15);
     }
 
-    /** Its log has entries beyond the snapshot's name, but the store shows that they were never committed. */
+    /** The Raft log has entries after the snapshot's index, but the store shows that they were never committed. */
     @Test
     void shouldDiscardALogThatContradictsTheLaterEntriesInASnapshot() throws Exception {
         storeAt(5, 5);
@@ -502,7 +502,9 @@ class OpenedStateTest {
         refuses("entry 13 was stored here");
     }
 
-    /** Version 1.0.0 has replaced the uncommitted entries of term 0 with fewer ones, and left the file alone. */
+    /**
+     * Version 1.0.0 replaced the uncommitted entries of term 0 with fewer entries, and did not update the synced index.
+     */
     @Test
     void shouldIgnoreASyncedIndexFromBeforeARollback() throws Exception {
         storeAt(9, 5);
@@ -512,7 +514,7 @@ class OpenedStateTest {
         assertEquals(12, RatisLog.files(directory.raft(), CLUSTER).syncedIndex());
     }
 
-    /** Ratis acknowledges whatever it finds. */
+    /** Ratis acknowledges every entry that it finds at startup. */
     @Test
     void shouldRecordTheEntriesThatItFindsAsSynced() throws Exception {
         storeAt(9, 5);

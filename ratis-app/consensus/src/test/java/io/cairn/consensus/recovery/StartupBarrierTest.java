@@ -70,7 +70,7 @@ class StartupBarrierTest {
         assertEquals(1, requests.get());
     }
 
-    /** A request that went unanswered because this peer stalled says nothing about the others. */
+    /** A request that timed out because this peer stalled is no evidence that the other peers are down. */
     @Test
     void shouldProbeAgainAfterAPause() throws Exception {
         AtomicLong requests = new AtomicLong();
@@ -89,7 +89,7 @@ class StartupBarrierTest {
         assertTrue(barrier.await(0, () -> false));
     }
 
-    /** On an overloaded machine, every probe can time out while the leader's heartbeats and entries arrive. */
+    /** On an overloaded host, every probe can time out while the leader's heartbeats and entries arrive. */
     @Test
     void shouldCatchUpWhileItHearsALeaderAlthoughItsProbesFail() throws Exception {
         long began = time.nanoTime();

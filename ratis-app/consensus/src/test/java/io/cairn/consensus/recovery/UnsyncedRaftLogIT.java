@@ -25,7 +25,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process was killed between writing entries and syncing them. Ratis acknowledges all that it finds at its next start. */
+/**
+ * Simulates a process that was killed between writing entries and syncing them. After the restart, Ratis acknowledges
+ * every entry that it finds.
+ */
 @Tag("root")
 class UnsyncedRaftLogIT {
     private static final long CLUSTER = 9;
@@ -65,7 +68,7 @@ class UnsyncedRaftLogIT {
                     .put(1, 1, "a")
                     .open(0);
             open(directory);
-            // The start has removed any padding, and Ratis adds it again before its first write.
+            // Startup has removed any padding, and Ratis adds it again before its first write.
             Files.write(segment, new byte[PREALLOCATED], StandardOpenOption.APPEND);
             disk.sync();
             appendAndFailToSync(disk, segment, WrittenRaftLog.putBytes(1, 2, "b"));

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Test;
 class RestoredInitialMembersTest {
     private static final long NOW = Instant.parse("2026-01-02T00:00:00Z").toEpochMilli();
 
-    /** A day at 100,000 revisions a second. */
+    /** One day at 100,000 revisions per second. */
     private static final long BY_CLOCK = 8_640_000_000L;
 
     private static final long YEAR = Duration.ofDays(365).toMillis();

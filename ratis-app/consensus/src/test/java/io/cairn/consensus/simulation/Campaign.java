@@ -10,7 +10,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 
-/** Runs a range of seeds on several threads, and sums up what happened. */
+/** Runs a range of seeds on several threads and aggregates the results. */
 final class Campaign {
     /** About a minute of work for two cores. */
     private static final int SEEDS_PER_PROGRESS_LINE = 10_000;
@@ -21,7 +21,7 @@ final class Campaign {
     private long simulatedMicros;
     private long cpuNanos;
 
-    /** Of the lowest seed that failed. */
+    /** The result of the lowest seed that failed. */
     private volatile Simulation.Result failure;
 
     private Campaign() {}
@@ -30,7 +30,7 @@ final class Campaign {
     static Campaign run(long firstSeed, long seeds, int threads) throws InterruptedException, ExecutionException {
         Campaign campaign = new Campaign();
         AtomicLong next = new AtomicLong(firstSeed);
-        // Threads of their own also have short stacks, which makes the exceptions of failed futures cheaper.
+        // Dedicated threads also have short stacks, which makes the exceptions of failed futures cheaper.
         ExecutorService pool = Executors.newFixedThreadPool(threads);
         try {
             Callable<Object> worker = Executors.callable(() -> campaign.work(next, firstSeed + seeds));

@@ -12,11 +12,11 @@ import java.util.Map;
 import java.util.Set;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
-/** Sees into all peers, and checks each step against what has happened anywhere before. Indices count from 0. */
+/** Observes all peers and checks each step against the history of the whole cluster. Indices count from 0. */
 final class Checker {
     private final World world;
 
-    /** By index. Peers share the objects, so the same entry is the same object. */
+    /** The committed entries by index. Peers share the objects, so entries can be compared by identity. */
     private final List<LogEntryProto> committed = new ArrayList<>();
 
     /** A bit for each peer that has ever synced the entry. */
@@ -24,19 +24,19 @@ final class Checker {
 
     /** The highest commit index that each peer has ever had. */
     private final long[] commits;
-    /** The highest that each has reported. A leader may count it, since that commits nothing new. */
+    /** The highest commit index that each peer has reported. A leader may count it, since that commits nothing new. */
     private final long[] reportedCommits;
 
-    /** The revision that each write made. The n-th write to execute makes revision n. */
+    /** The revision that each write created. The n-th write to execute creates revision n. */
     private final Map<Long, Long> revisions = new HashMap<>();
 
     /** The writes in the order of their execution. */
     private final List<Execution> executions = new ArrayList<>();
 
-    /** The time of each entry with batches, by its position's index. */
+    /** The timestamp of each entry that contains batches, by entry index. */
     private final Map<Long, Long> times = new HashMap<>();
 
-    /** The process that took each write, and the newest write of each process that has been executed. */
+    /** The process that received each write, and the newest executed write of each process. */
     private final Map<Long, SimulatedPeer> proposers = new HashMap<>();
 
     private final Map<SimulatedPeer, Long> newestExecuted = new IdentityHashMap<>();
@@ -77,7 +77,7 @@ final class Checker {
         reached(peer, index);
     }
 
-    /** The peer has committed up to here, from its log or by a snapshot. */
+    /** Records that the peer has committed up to this index, through its Raft log or a snapshot. */
     void reached(int peer, long index) {
         commits[peer] = Math.max(commits[peer], index);
     }
@@ -134,7 +134,9 @@ final class Checker {
                 () -> "write " + write + " is applied after write " + newest + " of the same process");
     }
 
-    /** The simulated clocks are right, so an entry's time is that of its making, which precedes its first apply. */
+    /**
+     * The simulated clocks are accurate, so an entry's timestamp is its creation time, which precedes its first apply.
+     */
     void timed(int peer, EntryId entryId, long millis) {
         long first = times.computeIfAbsent(entryId.index(), index -> millis);
         world.check(

@@ -8,7 +8,7 @@ import java.util.IdentityHashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Sends writes and reads to random peers, without waiting for earlier ones, and has every response checked. */
+/** Sends concurrent writes and reads to random peers, and passes every response to the checker. */
 final class Clients {
     private static final int BURST_MAX = 8;
     private static final int STALENESS_MICROS_MAX = 300_000;
@@ -17,7 +17,7 @@ final class Clients {
     private final Network network;
     private final Checker checker;
 
-    /** The number of requests that each process owes a response. */
+    /** The number of pending requests on each process. */
     private final Map<SimulatedPeer, Integer> pending = new IdentityHashMap<>();
 
     private long writes;
@@ -28,7 +28,7 @@ final class Clients {
         this.checker = checker;
     }
 
-    /** Goes on until the scheduler is closed. */
+    /** Sends requests until the scheduler is closed. */
     void run(Scheduler scheduler) {
         // Bursts fill batches and entries, and make the proposer linger.
         for (int left = world.chance(0.1) ? BURST_MAX : 1; left > 0; left--) {

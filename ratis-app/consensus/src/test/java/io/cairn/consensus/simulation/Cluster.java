@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
 
-/** The peers of a run, and the faults that befall them. */
+/** Manages the peers of a run and injects faults into them. */
 final class Cluster {
     private static final int DOWN_MICROS_MAX = 1_500_000;
     private static final int FIRST_ENTRY_MICROS = 3000;
@@ -40,7 +40,7 @@ final class Cluster {
                 .toList();
     }
 
-    /** Goes on until the scheduler is closed. */
+    /** Injects faults until the scheduler is closed. */
     void injectFaults(Scheduler scheduler) {
         scheduler.schedule(world.upTo(world.scenario.faultMicros()), () -> {
             switch (world.random.nextInt(10)) {
@@ -55,7 +55,7 @@ final class Cluster {
         });
     }
 
-    /** Some leaders fail before their first entry is committed, which random times would hardly ever hit. */
+    /** Fails some leaders before their first entry is committed. Randomly timed faults would rarely hit that window. */
     private void elected(int id) {
         if (world.fault(0.2)) {
             world.scheduler.schedule(world.chance(0.5) ? Duration.ZERO : world.upTo(FIRST_ENTRY_MICROS), () -> {
@@ -68,7 +68,7 @@ final class Cluster {
         }
     }
 
-    /** Often a leader, since most bugs need a change of leader. */
+    /** Picks the target of a fault. Prefers leaders, since most bugs need a leader change. */
     private int target() {
         int any = world.anyPeer();
         return world.chance(0.5)

@@ -2,9 +2,9 @@ package io.cairn.consensus.simulation;
 
 import io.cairn.store.model.EntryId;
 
-/** What survives a crash of a peer. */
+/** The state that survives the crash of a peer. */
 final class Disk {
-    /** @param contents may be ahead of {@code lastIncluded}, since applying goes on while a snapshot is written */
+    /** @param contents may be ahead of {@code lastIncluded}, since the peer keeps applying entries during a snapshot */
     record Snapshot(EntryId lastIncluded, MemoryState.Contents contents) {
         @Override
         public String toString() {
@@ -17,7 +17,7 @@ final class Disk {
     long term;
     int vote;
 
-    /** The newest one. */
+    /** The newest snapshot. */
     Snapshot snapshot = new Snapshot(EntryId.START, MemoryState.Contents.EMPTY);
 
     /** The store as it was last flushed. */

@@ -1,6 +1,6 @@
 package io.cairn.consensus.simulation;
 
-/** What happens in a run. Each event is counted, and has a line in the trace. */
+/** The kinds of event in a run. Each event is counted and has a line in the trace. */
 enum Event {
     MESSAGE,
     MESSAGE_LOST,

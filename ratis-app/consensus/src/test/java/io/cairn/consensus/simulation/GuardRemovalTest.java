@@ -127,7 +127,9 @@ class GuardRemovalTest {
         }
     }
 
-    /** Some mutants are caught only after hundreds of seeds, so a push checks the main ones that are caught early. */
+    /**
+     * Some mutants are caught only after hundreds of seeds, so per-push CI checks the main ones that are caught early.
+     */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = MAIN_GUARDS)
     void shouldFindAViolationWithoutAMainGuard(Guard guard, @TempDir Path scratch) throws Exception {
@@ -159,7 +161,9 @@ class GuardRemovalTest {
         assertTrue(found.startsWith(guard.invariant.name()), found);
     }
 
-    /** Runs among the mutant's classes, so it takes and returns none of Cairn's types. Passes over other violations. */
+    /**
+     * Runs in the mutant's class loader, so its signature uses no Cairn types. Ignores violations of other invariants.
+     */
     static String firstViolation(String invariant) throws InterruptedException, ExecutionException {
         Simulation.Result failure = Campaign.run(1, SEEDS_MAX, 1).failure();
         while (failure != null && failure.violated() != Invariant.valueOf(invariant)) {

@@ -1,6 +1,6 @@
 package io.cairn.consensus.simulation;
 
-/** What must hold in every run. docs/internals/simulation.md defines each. */
+/** The invariants that must hold in every run. docs/internals/simulation.md defines them. */
 enum Invariant {
     COMMITTED_ENTRIES_NEVER_CHANGE,
     COMMITTED_ENTRIES_ARE_ON_A_MAJORITY,

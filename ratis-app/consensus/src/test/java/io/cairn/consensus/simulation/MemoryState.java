@@ -22,7 +22,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 
-/** Stands in for the RocksDB store. It only counts writes, and skips batches by the real {@link DedupTable}. */
+/** Replaces the RocksDB store. It only counts writes, and skips duplicate batches with the real {@link DedupTable}. */
 final class MemoryState implements ReplicatedState {
     /** @param revision the number of writes executed */
     record Contents(EntryId lastEntry, long revision, DedupTable dedup) {
@@ -119,7 +119,7 @@ final class MemoryState implements ReplicatedState {
         throw new UnsupportedOperationException("every entry holds batches or a configuration");
     }
 
-    /** Like the store, never goes back. */
+    /** Ignores contents that are not newer than the current state, as the real store does. */
     void install(Contents incoming) {
         if (!covers(incoming.lastEntry())) {
             contents = incoming;

@@ -11,7 +11,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
-/** Models the receiver of a snapshot: an offer, a hold on the leader if another peer sends, and then the chunks. */
+/**
+ * Models the receiver of a snapshot. It requests an offer, places a retention hold on the leader if the sender is
+ * another peer, and then fetches the chunks.
+ */
 final class ModelFetcher implements Applier.Installs {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 

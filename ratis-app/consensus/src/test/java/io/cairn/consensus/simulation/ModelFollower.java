@@ -28,7 +28,10 @@ final class ModelFollower implements LeaderRequests.Follower {
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
     private static final int THREAD_SWITCH_MICROS = 200;
 
-    /** Far more than other stalls, since a heartbeat holds up few other requests. */
+    /**
+     * The probability that a heartbeat stalls. It is much higher than for other stalls, since few requests wait for
+     * one.
+     */
     private static final double HEARTBEAT_STALLS = 0.2;
 
     private final SimulatedPeer peer;
@@ -108,7 +111,7 @@ final class ModelFollower implements LeaderRequests.Follower {
                     .build());
         }
         CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
-        // Ratis finishes on another thread and outside its lock, so another leader may have been here meanwhile.
+        // Ratis finishes on another thread and outside its lock, so a request from another leader may run in between.
         boolean stalls = request.getEntriesCount() == 0 && peer.world.fault(HEARTBEAT_STALLS);
         Runnable finish = () -> peer.later(
                 stalls ? Scenario.STALL_MICROS : THREAD_SWITCH_MICROS, () -> result.complete(succeed(request, reply)));
@@ -137,7 +140,9 @@ final class ModelFollower implements LeaderRequests.Follower {
         return entry.equals(raftLog.termIndex(entry.getIndex())) || entryId.equals(peer.applier.reported());
     }
 
-    /** Returns whether anything was written. Entries that the log has already are not waited for, synced or not. */
+    /**
+     * Returns whether anything was written. Does not wait for entries that already exist, even if they are unsynced.
+     */
     private boolean write(List<LogEntryProto> entries) {
         boolean written = false;
         for (LogEntryProto entry : entries) {
@@ -162,7 +167,7 @@ final class ModelFollower implements LeaderRequests.Follower {
                 Math.min(request.getLeaderCommit(), request.getPreviousLog().getIndex() + count);
         long before = raft.commitIndex();
         raft.commitUpTo(commit);
-        // Ratis reports what it was told, even if it has committed less for lack of a sync.
+        // Ratis reports the commit index that it received, even if it has committed less because a sync is pending.
         long reported = raft.commitIndex() > before ? commit : before;
         peer.checker.reported(peer.id, reported);
         long match = count == 0 ? NONE : request.getEntries(count - 1).getIndex();

@@ -109,7 +109,7 @@ final class ModelLeader implements LeaderState {
         return replicators.get(follower).getFollower().getCommitIndex();
     }
 
-    /** Commits what a majority has, if the last of it is from this term. */
+    /** Commits up to the last entry that a majority has, if that entry is from this term. */
     private void updateCommit() {
         long[] matches = new long[replicators.size() + 1];
         int count = 0;
@@ -167,7 +167,7 @@ final class ModelLeader implements LeaderState {
         return (AppendEntriesRequestProto) Stub.unknown("newAppendEntriesRequestProto");
     }
 
-    /** What a replicator sees of the server. */
+    /** Returns a stub with the parts of the server that a replicator uses. */
     private Division division(RaftGroupMemberId self, List<RaftPeer> members) {
         DivisionInfo info = Stub.of(DivisionInfo.class, (method, arguments) -> switch (method) {
             case "isAlive", "isLeader" -> !stopped;

@@ -16,9 +16,9 @@ import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
 /**
- * Models Ratis' server: terms, elections, the log's syncs and the apply thread. Without pre-votes and without a leader's
- * check of its quorum, so that it disrupts more and keeps deposed leaders longer than the real one. As in Ratis, indices
- * count from 0, except in the methods of Cairn's interfaces.
+ * Models the Ratis server: terms, elections, Raft log syncs and the apply thread. The model has no pre-vote and no
+ * quorum check on the leader, so it has more disruptive elections and keeps deposed leaders longer than Ratis does. As
+ * in Ratis, indices count from 0, except in the methods of Cairn's interfaces.
  */
 final class ModelRaft implements RaftState, LeaderRaftLog {
     private static final int SYNC_MICROS = 3000;
@@ -215,7 +215,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
         }
     }
 
-    /** The term and the vote are durable at once, as RaftCallGuard makes them before any reply. */
+    /** The term and the vote are durable immediately, because RaftCallGuard syncs them before any reply. */
     void observeTerm(long term) {
         if (term > disk.term) {
             disk.term = term;
@@ -278,7 +278,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
         }
     }
 
-    /** Closes the log, takes on the snapshot that was fetched, and opens the log again. */
+    /** Closes the Raft log, installs the fetched snapshot, and reopens the Raft log. */
     void install() throws IOException {
         peer.applier.install();
         peer.record(Event.INSTALL, peer.applier.reported()::toString);

@@ -51,7 +51,7 @@ final class ModelRaftLog {
         entries.add(entry);
     }
 
-    /** Makes the entries up to the index durable, and passes on those that were not. */
+    /** Makes the entries up to the index durable, and passes each newly durable entry to the consumer. */
     void sync(long index, Consumer<LogEntryProto> durable) {
         while (synced < index) {
             durable.accept(get(++synced));

@@ -24,10 +24,12 @@ final class ModelSnapshots {
     private static final int WRITE_MICROS = 50_000;
     private static final int READ_CHUNK_MICROS = 60_000;
 
-    /** Below the time after which a silent receiver loses its hold. */
+    /** Shorter than the timeout after which an unresponsive receiver loses its retention hold. */
     private static final long HOLD_MICROS = 25_000_000;
 
-    /** The log is measured only now and then, and a snapshot may stall, so the limit can be exceeded for a while. */
+    /**
+     * The Raft log is measured only periodically, and a snapshot may stall, so the limit can be exceeded temporarily.
+     */
     private static final int POLLS_OVER_LIMIT_MAX = 3;
 
     final SnapshotSchedule schedule;
@@ -38,7 +40,7 @@ final class ModelSnapshots {
     private final Disk disk;
     private final OutgoingTransfers outgoing;
 
-    /** The transfers that this peer has agreed to keep its log for, by receiver; recorded apart from the real holds. */
+    /** The transfers for which this peer agreed to retain its Raft log, by receiver. Independent of the real holds. */
     private final Map<Integer, Promise> promises = new TreeMap<>();
 
     private int installs;

@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
-/** Loads Cairn's classes anew, one of them compiled from a changed copy of its source. */
+/** Reloads Cairn's classes, and compiles one of them from a modified copy of its source. */
 final class MutantLoader extends ClassLoader {
     /** Relative to this module, in which its tests run. */
     private static final List<Path> SOURCES =
@@ -27,10 +27,10 @@ final class MutantLoader extends ClassLoader {
     }
 
     /**
-     * The source of a class before and after a piece of it.
+     * Returns the source of a class before and after the given fragment.
      *
-     * @param type the name of the class below io.cairn
-     * @param piece must occur exactly once, whatever the line breaks
+     * @param type the name of the class, relative to io.cairn
+     * @param piece the fragment, which must occur exactly once when line breaks are ignored
      */
     static String[] split(String type, String piece) throws IOException {
         String name = "io/cairn/" + type.replace('.', '/') + ".java";

@@ -11,8 +11,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 
 /**
- * Carries requests and responses. Each has its own delay, so they overtake each other. As with TCP, the caller learns
- * of a lost message by an error, and a message that meets a partition is delivered or lost when that ends.
+ * Delivers requests and responses. Each message has its own delay, so messages can be reordered. As with TCP, the
+ * caller gets an error for a lost message. A message that a partition blocks is delivered or lost when the partition
+ * heals.
  */
 final class Network {
     private static final int LATENCY_MICROS = 2000;
@@ -33,7 +34,7 @@ final class Network {
     private final boolean[][] cut;
     private final List<Runnable> blocked = new ArrayList<>();
 
-    /** The calls that have arrived and are not responded to yet. */
+    /** The calls that have arrived and have no response yet. */
     private final List<Call<?>> serving = new ArrayList<>();
 
     Network(World world) {

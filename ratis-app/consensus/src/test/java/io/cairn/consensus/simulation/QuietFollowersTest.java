@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the leader spares the followers whose clients wait for nothing, on a network without faults. */
+/** Tests which messages the leader omits for followers that have no waiting clients. The network has no faults. */
 class QuietFollowersTest {
     private static final int WRITES = 200;
     private static final Duration STEP = Duration.ofNanos(50_000);
@@ -47,7 +47,7 @@ class QuietFollowersTest {
         assertNull(world.violation());
     }
 
-    /** Returns how long it took. */
+    /** Waits for the condition and returns the elapsed simulated time. */
     private Duration await(BooleanSupplier condition) {
         long since = world.micros();
         while (!condition.getAsBoolean()) {

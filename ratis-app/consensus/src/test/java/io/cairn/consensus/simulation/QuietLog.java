@@ -7,7 +7,7 @@ import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
-/** Turns Cairn's log off during a test class. Thousands of runs would write gigabytes. */
+/** Disables Cairn's logging during a test class. Thousands of runs would write gigabytes. */
 final class QuietLog implements BeforeAllCallback, AfterAllCallback {
     private final Logger cairn = (Logger) LoggerFactory.getLogger("io.cairn");
     private Level before;

@@ -9,18 +9,19 @@ import java.util.SplittableRandom;
 import java.util.stream.LongStream;
 
 /**
- * The settings of one run. They differ widely between seeds, because a bug may need a calm network as much as a bad one.
+ * The settings of one run. They vary widely between seeds, because some bugs need a healthy network and others need a
+ * faulty one.
  *
- * @param micros how long requests and faults go on
+ * @param micros how long requests and faults continue
  * @param requestMicros the longest time between two client requests
  * @param faultMicros the longest time between two faults
- * @param loss the share of messages that are lost
- * @param duplication the share of requests that arrive twice
- * @param stalls the share of messages, syncs and thread switches that take up to {@link #STALL_MICROS}
- * @param distanceMicros what a message takes at least between peers in different zones
- * @param zones peer n is in zone n modulo this
+ * @param loss the fraction of messages that are lost
+ * @param duplication the fraction of requests that arrive twice
+ * @param stalls the fraction of messages, syncs and thread switches that take up to {@link #STALL_MICROS}
+ * @param distanceMicros the minimum message latency between peers in different zones
+ * @param zones the number of zones. Peer n is in zone n modulo this number
  * @param chunks the size of a snapshot
- * @param reads the share of requests that are reads. The leader treats followers without readers differently
+ * @param reads the fraction of requests that are reads. The leader treats followers without readers differently
  */
 record Scenario(
         int peers,
@@ -40,7 +41,7 @@ record Scenario(
     /** Long enough for another leader to be elected and to commit meanwhile. */
     static final int STALL_MICROS = 4 * ELECTION_TIMEOUT_MICROS;
 
-    /** What any entry counts towards the size of a log; about what an entry of the workload takes. */
+    /** The bytes that each entry adds to the size of the Raft log. This approximates an entry of the workload. */
     static final int ENTRY_BYTES = 64;
 
     static final int SEGMENT_ENTRIES = 8;

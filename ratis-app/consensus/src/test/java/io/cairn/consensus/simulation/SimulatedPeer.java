@@ -34,7 +34,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** One process of a peer, from its start to its crash: Cairn's classes, wired as RaftNode does, on the models. */
+/** One peer process, from startup to crash. Wires Cairn's real classes to the models in the same way as RaftNode. */
 final class SimulatedPeer {
     private static final ApplyTimes UNMEASURED = new ApplyTimes() {
         @Override
@@ -172,7 +172,7 @@ final class SimulatedPeer {
         proposer.start();
     }
 
-    /** Loses power. Some of what was not synced reaches the disk by chance. */
+    /** Simulates a power loss. A random part of the unsynced data reaches the disk. */
     void crash() {
         record(Event.CRASH, () -> "");
         thread.close();

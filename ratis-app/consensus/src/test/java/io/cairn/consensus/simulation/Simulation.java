@@ -9,7 +9,9 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** One run: some seconds of requests and faults, and then the recovery. It depends on nothing but its seed. */
+/**
+ * One run, which consists of a few seconds of requests and faults followed by recovery. It depends only on its seed.
+ */
 final class Simulation {
     private static final Duration SLICE = Duration.ofMillis(20);
 

@@ -31,13 +31,15 @@ class SimulationTest {
     private static final int SEEDS_PER_PUSH = 500;
     private static final int SEEDS_IN_LONG_TIER = 100_000;
 
-    /** Replaces the default timeout of a test, which a slow machine exceeds with that many seeds. */
+    /** Replaces the default timeout of a test, which a slow host exceeds with that many seeds. */
     private static final int LONG_TIER_TIMEOUT_HOURS = 3;
 
-    /** The share of seeds in which each event must occur, or the simulation has become too tame. */
+    /**
+     * The fraction of seeds in which each event must occur. A lower value means that the simulation has lost coverage.
+     */
     private static final double SHARE_MIN = 0.05;
 
-    /** These need a fault that lasts, and so occur in about one seed of a hundred. */
+    /** These events need a long fault, so they occur in about 1% of the seeds. */
     private static final Set<Event> RARE = EnumSet.of(Event.WRITE_TIMED_OUT, Event.HOLD_OVERRIDDEN);
 
     private static final int TRACE_LINES_SHOWN = 40;
@@ -53,7 +55,9 @@ class SimulationTest {
         }
     }
 
-    /** In a JVM of its own: those of tests have no optimizing compiler, and would take several times as long. */
+    /**
+     * Runs in a separate JVM, because test JVMs disable the optimizing compiler and would take several times as long.
+     */
     @Test
     @Tag("slow")
     @Timeout(value = LONG_TIER_TIMEOUT_HOURS, unit = TimeUnit.HOURS)
@@ -83,7 +87,7 @@ class SimulationTest {
 
     /** @param arguments the number of seeds */
     public static void main(String[] arguments) throws Exception {
-        // Maven kills a JVM of tests that takes too long, and this one would then keep all cores busy.
+        // Exit with the parent. If Maven kills the test JVM on a timeout, this JVM would otherwise keep all cores busy.
         ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
         new QuietLog().beforeAll(null);
         run(1, Long.parseLong(arguments[0]));
@@ -98,7 +102,7 @@ class SimulationTest {
             fail("seed " + failure.seed() + " failed, but not in its replay: " + failure.violation());
         }
         for (Event event : Event.values()) {
-            // Fewer seeds say little about a share.
+            // With fewer seeds, the fraction is not statistically meaningful.
             int rarity = RARE.contains(event) ? 10 : 1;
             assertTrue(
                     seeds < rarity * SEEDS_PER_PUSH || campaign.share(event) >= SHARE_MIN / rarity,
@@ -132,7 +136,7 @@ class SimulationTest {
         }
     }
 
-    /** Seeds fail without a trace and are replayed with one. */
+    /** Seeds first run without a trace, and a failing seed is replayed with one. */
     @Test
     void shouldRunTheSameWithAndWithoutATrace() {
         for (long seed = 1; seed <= 10; seed++) {

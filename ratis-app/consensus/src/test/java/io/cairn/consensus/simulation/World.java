@@ -8,11 +8,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 
-/** The time, the chance and the record of one run. Everything else in a run follows from them. */
+/**
+ * The clock, random number generator and event trace of one run. The clock and the generator determine the whole run.
+ */
 final class World {
     final SimulatedTime time = new SimulatedTime();
 
-    /** For what outlives a peer: the network, the clients and the faults. */
+    /** Runs the tasks that outlive a peer: the network, the clients and the faults. */
     final Scheduler scheduler = time.newScheduler();
 
     final SplittableRandom random;
@@ -45,7 +47,7 @@ final class World {
         return Duration.ofNanos(1000L * random.nextInt(1, micros + 1));
     }
 
-    /** How long something takes that normally takes at most this long. */
+    /** Returns a random latency of at most the given time, unless a stall is injected. */
     Duration latency(int micros) {
         return upTo(fault(scenario.stalls()) ? Scenario.STALL_MICROS : micros);
     }

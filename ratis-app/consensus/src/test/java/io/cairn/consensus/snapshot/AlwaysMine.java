@@ -3,7 +3,7 @@ package io.cairn.consensus.snapshot;
 import io.cairn.consensus.snapshot.SnapshotSchedule.Turns;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Always grants the snapshot turn, unless a test says otherwise. */
+/** Grants the snapshot turn by default. A test can withhold it. */
 final class AlwaysMine implements Turns {
     final AtomicInteger over = new AtomicInteger();
     volatile boolean mine = true;

@@ -127,7 +127,7 @@ class FollowerTransferTest {
         senders.put(3L, new Sender(3, 40));
         receiver = new AppliedEntries(directory.resolve("receiver"));
         peer = new ReceivingPeer(directory.resolve("receiver"), receiver, (what, cause) -> {}, time);
-        // The files of these snapshots are no tables, so they have no blocks to check.
+        // These snapshot files are not RocksDB tables, so they have no blocks to check.
         var self = new SnapshotFetcher.Receiver(
                 1,
                 "n1",
@@ -136,7 +136,7 @@ class FollowerTransferTest {
                 () -> freeBytes,
                 ScriptedBlockCheck.NONE,
                 (what, cause) -> {});
-        // Everything runs on this one thread, which is also the only one to move the time.
+        // Everything runs on this thread, and no other thread advances the clock.
         fetcher = peer.fetcher(self, this::carry, new PooledScheduler("fetcher"));
     }
 
@@ -175,7 +175,7 @@ class FollowerTransferTest {
         return fetcher.fetch(leader, new EntryId(5, first), raft.configuration).get(60, TimeUnit.SECONDS);
     }
 
-    /** The peers that were asked for chunks, in order. */
+    /** Returns the peers that received chunk requests, in order. */
     private List<Long> askedForChunks() {
         return requests.stream()
                 .filter(PeerRequest::hasChunk)
@@ -306,7 +306,7 @@ class FollowerTransferTest {
         assertEquals(List.of(3L, 3L), wanted, "the former leader was contacted too");
     }
 
-    /** The leader changed before it asked again. */
+    /** The leader changed before it repeated its install request. */
     @Test
     void shouldNotRefetchWhenTheResultWasNotInstalled() throws Exception {
         assertEquals(new EntryId(5, 40), fetch(31));
@@ -326,7 +326,7 @@ class FollowerTransferTest {
         assertFetchedEachByteOnce();
     }
 
-    /** The leader died too; the next leader asks again. */
+    /** The leader died too, and the next leader requests the install again. */
     @Test
     void shouldResumeFromTheSameFollowerAtTheNextAttempt() throws Exception {
         followerIsCut = () -> true;

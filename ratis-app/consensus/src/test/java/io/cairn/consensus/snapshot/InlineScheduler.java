@@ -5,7 +5,10 @@ import io.cairn.common.concurrent.SimulatedTime;
 import java.time.Duration;
 import java.util.concurrent.Future;
 
-/** Runs tasks without a delay on the caller's thread, so that the caller can wait for them; others in simulated time. */
+/**
+ * Runs immediate tasks on the caller's thread, so that the caller can wait for them. Runs delayed tasks in simulated
+ * time.
+ */
 record InlineScheduler(Scheduler later) implements Scheduler {
     InlineScheduler(SimulatedTime time) {
         this(time.newScheduler());

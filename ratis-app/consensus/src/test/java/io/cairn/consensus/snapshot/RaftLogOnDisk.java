@@ -30,7 +30,7 @@ final class RaftLogOnDisk implements PurgeableRaftLog {
     /** How many of the next purges fail. */
     final AtomicInteger failingPurges = new AtomicInteger();
 
-    /** @param progress says how far the log may be purged */
+    /** @param progress reports how far the Raft log may be purged */
     RaftLogOnDisk(Path directory, ApplyProgress progress) throws IOException {
         this.directory = directory;
         this.progress = progress;

@@ -4,7 +4,7 @@ import io.cairn.common.snapshot.IncomingFiles;
 import java.io.IOException;
 import java.nio.file.Path;
 
-/** A block check for files that are no database, or that fails in a given way. */
+/** A fake block check that either accepts files that are not a database or fails in a given way. */
 record ScriptedBlockCheck(IncomingFiles.FileCheck check) implements BlockCheck {
     static final BlockCheck NONE = new ScriptedBlockCheck(file -> {});
 

@@ -403,7 +403,7 @@ class SnapshotTransferTest {
         assertEquals(fetchedOnce, fetcher.fetchedBytes(), "nor is a later one with the same table");
     }
 
-    /** Asks again as the leader does, until the time has passed. Returns how often the snapshot was requested. */
+    /** Retries for the given duration, as the leader does. Returns how often the snapshot was requested. */
     private long offersWithin(Duration duration) {
         long end = time.nanoTime() + duration.toNanos();
         requests.clear();

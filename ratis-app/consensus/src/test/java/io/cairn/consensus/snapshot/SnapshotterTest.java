@@ -35,12 +35,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When snapshots of a real store are taken. The log files hold no entries. Each put is a 100-byte batch. */
+/** Tests when snapshots of a real store are taken. The segment files hold no entries. Each put is a 100-byte batch. */
 class SnapshotterTest {
     private static final long NEVER = 1L << 40;
     private static final Duration NOT_TODAY = Duration.ofDays(1);
 
-    /** In segments: urgent at 7.5, full at 8. */
+    /** With this limit, a snapshot is urgent at 7.5 segments and the Raft log is full at 8. */
     private static final long LOG_MAX = 10 * RatisLog.SEGMENT_BYTES;
 
     /** Spans several polls, even of an idle peer. */
@@ -359,7 +359,7 @@ class SnapshotterTest {
         }
     }
 
-    /** A large snapshot takes seconds, and the purge follows it at once. */
+    /** A large snapshot takes seconds, and the purge follows immediately. */
     @Test
     void shouldHonourAHoldThatBeginsDuringTheSnapshot() throws Exception {
         start(100, NEVER, NOT_TODAY);

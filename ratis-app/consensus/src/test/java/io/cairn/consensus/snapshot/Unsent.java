@@ -9,7 +9,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** Records the snapshots that a sender could not send, and sets the damaged ones aside. */
+/** Records the snapshots that a sender could not send, and quarantines the corrupt ones. */
 record Unsent(SnapshotStore snapshots, List<Long> wanted, List<String> corruptFiles)
         implements SnapshotService.Listener {
     Unsent(SnapshotStore snapshots) {

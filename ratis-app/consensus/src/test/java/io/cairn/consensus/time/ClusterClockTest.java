@@ -27,7 +27,7 @@ class ClusterClockTest {
 
     private final SimulatedTime time = new SimulatedTime();
 
-    /** By member id; a member without one is down. */
+    /** The clock error of each member, by id. A member that is not in the map is down. */
     private final Map<Long, Long> errors = new HashMap<>();
 
     private final List<Participant> members = new ArrayList<>();

@@ -53,7 +53,7 @@ class FrameCodecTest {
         assertThrows(CorruptedFrameException.class, () -> receiver.writeInbound(header));
     }
 
-    /** Its handlers are gone, so Netty would log a stack trace for each write. */
+    /** A closed connection has no handlers, so Netty would log a stack trace for each write. */
     @Test
     void shouldNotReportTheWritesThatFailOnAClosedConnection() {
         sender.close();

@@ -30,7 +30,7 @@ class TransportTlsIT {
         shown = certificates.renew();
     }
 
-    /** Only one side has the list, so each has to act on its own. */
+    /** Only one side has the revocation list, so either side must be able to close the connection. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void shouldCloseAnOpenConnectionOnRevocation(boolean portHasTheList) throws IOException {
@@ -50,7 +50,7 @@ class TransportTlsIT {
     @ValueSource(booleans = {true, false})
     void shouldCloseAnOpenConnectionWhenItsAuthorityIsRemoved(boolean portRemovesIt) throws IOException {
         LiveCredentials old = LiveCredentials.forPeers(certificates.withClientCertificates(false), "127.0.0.1");
-        // From here on it keeps the files as they were.
+        // Closed credentials no longer reload their files.
         old.close();
         try (LiveCredentials live = LiveCredentials.forPeers(certificates.withRevocations(), "127.0.0.1");
                 PeerPort port = echo("127.0.0.1", portRemovesIt ? live : old);

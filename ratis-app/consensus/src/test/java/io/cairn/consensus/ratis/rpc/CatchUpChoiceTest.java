@@ -9,7 +9,7 @@ import java.time.Duration;
 import org.junit.jupiter.api.Test;
 
 class CatchUpChoiceTest {
-    /** An entry takes a millisecond, and an install a second. */
+    /** Replaying an entry takes 1 ms, and installing a snapshot takes 1 s. */
     private static final class Costs implements CatchUpCosts {
         @Override
         public Duration replayTime(long entries) {

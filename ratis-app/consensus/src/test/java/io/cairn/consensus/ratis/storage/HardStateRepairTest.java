@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ratis' own file of term and vote, as Ratis writes and reads it, with something wrong in it or in our copy. */
+/** Tests repair when the Ratis file with the term and vote, or Cairn's copy of that file, is corrupt or stale. */
 class HardStateRepairTest {
     private static final RaftPeerId NOBODY = RaftStorageMetadata.getDefault().getVotedFor();
     private static final RaftStorageMetadata PROMISED = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("b"));
@@ -62,7 +62,7 @@ class HardStateRepairTest {
         }
     }
 
-    /** What Ratis begins with. */
+    /** Runs the repair and returns the metadata that Ratis reads at startup. */
     private RaftStorageMetadata started(long storeTerm) throws IOException {
         raftLog.files().repairHardState(storeTerm);
         try (RaftStorage storage = ratis()) {
@@ -87,7 +87,7 @@ class HardStateRepairTest {
         }
     }
 
-    /** Ratis wrote a vote, and the process ended before the copy was made: nobody was told. */
+    /** Ratis wrote a vote, but the process died before the copy was made, so the vote was never sent. */
     @Test
     void shouldRevertAStateThatWasNeverSent() throws IOException {
         persist(RaftStorageMetadata.valueOf(8, RaftPeerId.valueOf("c")));
@@ -102,7 +102,7 @@ class HardStateRepairTest {
         }
     }
 
-    /** The leader of a later term sent entries, and the process ended before it answered. */
+    /** The leader of a later term sent entries, and this process died before it replied. */
     @Test
     void shouldNotFallBehindItsOwnLogNorItsStore() throws IOException {
         raftLog.put(7, 1, "a").put(9, 2, "b").open(100);
@@ -119,7 +119,7 @@ class HardStateRepairTest {
         assertEquals(RaftStorageMetadata.valueOf(9, NOBODY), started(7));
     }
 
-    /** A power loss can bring Ratis' file of before back, and leave the copy. */
+    /** A power loss can revert the Ratis file to its previous content while the copy survives. */
     @Test
     void shouldUseTheCopyWhenItIsAhead() throws IOException {
         persist(RaftStorageMetadata.valueOf(6, RaftPeerId.valueOf("a")));

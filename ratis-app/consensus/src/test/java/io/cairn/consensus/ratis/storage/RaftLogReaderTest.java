@@ -23,7 +23,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Cuts what nobody was told of, names all other damage, and never takes one for the other. */
+/** The reader must truncate unacknowledged writes, report all other corruption, and never confuse the two. */
 class RaftLogReaderTest {
     private static final int ZEROS = 2000;
     private static final long TERM = 300;
@@ -35,7 +35,7 @@ class RaftLogReaderTest {
     private Path closed;
     private Path open;
 
-    /** Entries 1 to 3 in a closed file, 4 to 6 in the open one, which is zeros behind them. */
+    /** Writes entries 1 to 3 to a closed segment, and entries 4 to 6 to the open segment, followed by zeros. */
     @BeforeEach
     void write() throws IOException {
         raftLog = new WrittenRaftLog(directory, 9).term(TERM);
@@ -100,7 +100,7 @@ class RaftLogReaderTest {
                         .toList());
     }
 
-    /** Whatever part of the last entry got to the disk: the rest is zeros, or the file ends. */
+    /** Any prefix of the last entry may have reached the disk, followed by zeros or by the end of the file. */
     @Test
     void shouldCutAnEntryOfWhichTheEndIsMissing() throws IOException {
         byte[] whole = Files.readAllBytes(open);
@@ -122,7 +122,7 @@ class RaftLogReaderTest {
         }
     }
 
-    /** Also of the very last entry: it was whole once, so somebody may have been told of it. */
+    /** This includes the last entry. It was completely written, so it may have been acknowledged. */
     @Test
     void shouldNeverTakeAChangedByteForATornTail() throws IOException {
         for (Path file : List.of(closed, open)) {

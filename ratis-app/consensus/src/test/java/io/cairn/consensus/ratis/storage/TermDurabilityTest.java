@@ -61,7 +61,7 @@ class TermDurabilityTest {
         assertEquals(2, synced.size());
     }
 
-    /** The same term, known since a vote was refused in it, is written a second time when a vote is given in it. */
+    /** A peer that learned a term when it rejected a vote writes the same term again when it grants a vote. */
     @Test
     void shouldSyncEveryVote() throws IOException {
         durability.open();
@@ -87,7 +87,7 @@ class TermDurabilityTest {
         assertEquals(List.of("write of the term", "write of the term"), failures);
     }
 
-    /** So Ratis ends an election that another peer has won; a channel that a thread uses then is closed under it. */
+    /** Ratis interrupts its election thread when another peer wins. The interrupt closes any channel in use. */
     @Test
     void shouldOnlyHoldTheMessageBackWhenItsThreadIsInterrupted() throws IOException {
         durability = new TermDurability((what, cause) -> failures.add(what), DurableFiles::sync);

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Generated tears and bit rot in a segment that holds one synced entry and one write of further entries. */
+/** Generates torn writes and bit rot in a segment that holds one synced entry and one write of further entries. */
 @Tag("thorough")
 class TornTailTest {
     private static final int SECTOR = 512;
@@ -41,7 +41,7 @@ class TornTailTest {
         raftLog = new WrittenRaftLog(directory, 9).term(TERM).synced(1);
     }
 
-    /** @param shift moves the write against the sectors */
+    /** @param shift shifts the write relative to the sector boundaries */
     private void write(int shift, byte[]... entries) throws IOException {
         writeBegin = raftLog.from(1).data(TERM, noise(200 + shift)).offset();
         for (byte[] entry : entries) {
@@ -57,7 +57,7 @@ class TornTailTest {
         return bytes;
     }
 
-    /** A value that has blank sectors of its own. */
+    /** Returns a value that contains whole sectors of zeros. */
     private byte[] sparse(int length) {
         byte[] bytes = noise(length);
         Arrays.fill(bytes, 30, length, (byte) 0);
@@ -108,7 +108,7 @@ class TornTailTest {
         }
     }
 
-    /** The length of the file may be an old one, too. */
+    /** The crash may also leave the file at an earlier length. */
     @Test
     void shouldAcceptRandomTearsOfLongWrites() throws IOException {
         for (int trial = 0; trial < 500; trial++) {
@@ -143,7 +143,7 @@ class TornTailTest {
             int lost = subset;
             RaftLogContents contents = read(without(sector -> (lost >> sector & 1) == 1));
             RaftLogCorruption corruption = contents.corruption();
-            // A log that just ends early is refused when it is compared with the synced index.
+            // A Raft log that only ends early is rejected later, when it is compared with the synced index.
             assertTrue(corruption == null ? contents.last().index() < 4 : !corruption.torn(), "subset " + subset);
         }
     }

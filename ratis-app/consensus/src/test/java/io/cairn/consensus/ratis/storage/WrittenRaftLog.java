@@ -25,14 +25,14 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 
-/** A log as Ratis leaves it on disk, made by a test. */
+/** Writes Raft log files for a test in the on-disk format of Ratis. */
 public final class WrittenRaftLog {
     private final Path current;
     private final List<byte[]> entries = new ArrayList<>();
     private long fileFirst = 1;
     private long next = 1;
 
-    /** @param raft directory of the logs of a peer */
+    /** @param raft the peer's Raft storage directory */
     public WrittenRaftLog(Path raft, long cluster) throws IOException {
         this.current = Files.createDirectories(RatisLog.directory(raft, cluster));
     }
@@ -41,7 +41,7 @@ public final class WrittenRaftLog {
         return current;
     }
 
-    /** From which entry on it is written; before anything else. */
+    /** Sets the index of the first entry in the next segment. Call this before adding entries to the segment. */
     public WrittenRaftLog from(long first) {
         next = first;
         fileFirst = first;
@@ -64,7 +64,7 @@ public final class WrittenRaftLog {
         return this;
     }
 
-    /** As if a truncation of the entries after this one had begun. */
+    /** Records that a truncation of the entries after this index has begun. */
     public WrittenRaftLog truncating(long lastKept) throws IOException {
         try (SyncedIndexFile file = SyncedIndexFile.open(current)) {
             file.record(lastKept, Long.MAX_VALUE);
@@ -85,7 +85,7 @@ public final class WrittenRaftLog {
                 + entries.stream().mapToInt(entry -> entry.length).sum();
     }
 
-    /** Of peer 2, whose batches must come in order. */
+    /** Adds a put from peer 2. Sequence numbers must be in order. */
     public WrittenRaftLog put(long term, long sequence, String key) {
         Batch batch = new Batch(2, 1, 1, sequence, List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))));
         return entry(entry(term, next)
@@ -139,7 +139,7 @@ public final class WrittenRaftLog {
         }
     }
 
-    /** Bytes of an entry that comes next, as it would be written. */
+    /** Returns the on-disk encoding of a put entry without adding it. */
     public static byte[] putBytes(long term, long index, String key) {
         Batch batch = new Batch(2, 1, 1, index, List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))));
         return frame(entry(term, index)
@@ -148,12 +148,12 @@ public final class WrittenRaftLog {
                 .build());
     }
 
-    /** What was added since the last file becomes one that is complete. */
+    /** Writes the entries that were added since the last segment as a closed segment. */
     public Path close() throws IOException {
         return write("log_" + (fileFirst - 1) + "-" + (next - 2), 0);
     }
 
-    /** What was added since the last file becomes one that is still written to. */
+    /** Writes the entries that were added since the last segment as an open segment, followed by zeros. */
     public Path open(int zeros) throws IOException {
         return write("log_inprogress_" + (fileFirst - 1), zeros);
     }

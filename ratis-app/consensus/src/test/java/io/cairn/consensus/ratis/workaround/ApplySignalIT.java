@@ -65,7 +65,7 @@ class ApplySignalIT {
         assertTrue(lines.list.get(0).getMessage().endsWith("--enable-final-field-mutation=ALL-UNNAMED"));
     }
 
-    /** Earlier versions do not start with the flag. */
+    /** Earlier Java versions fail to start with this flag. */
     @ParameterizedTest
     @CsvSource({"25, false", "26, true"})
     void shouldBePermittedByTheScriptsFromJava26On(int java, boolean permitted) throws IOException {

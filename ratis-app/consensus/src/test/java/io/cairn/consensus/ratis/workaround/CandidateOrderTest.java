@@ -11,7 +11,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
 import org.junit.jupiter.api.Test;
 
-/** Peer 2 stands for election. */
+/** Peer 2 is the candidate. */
 class CandidateOrderTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final long TERM = 3;

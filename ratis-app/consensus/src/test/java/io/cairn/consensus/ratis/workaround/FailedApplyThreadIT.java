@@ -38,7 +38,10 @@ class FailedApplyThreadIT {
         }
     }
 
-    /** An apply thread that fails closes its division itself. Ratis unregisters an MBean early in that, which lets the test pause it. */
+    /**
+     * A failed apply thread closes its own division. Ratis unregisters an MBean early during the close, which lets the
+     * test pause the thread.
+     */
     @Test
     void shouldWaitForAFailedThreadThatIsClosingItsDivision(@TempDir Path directory) throws Exception {
         IdleFollower follower = new IdleFollower(directory);

@@ -187,7 +187,7 @@ class LeaderRequestsTest {
         assertEquals(-1, reply.getMatchIndex());
     }
 
-    /** The write in progress may be replacing them. */
+    /** The write in progress may be replacing those entries. */
     @Test
     void shouldNotCommitWhatItHasAcknowledgedToAnEarlierLeader() {
         append(0, 2);
