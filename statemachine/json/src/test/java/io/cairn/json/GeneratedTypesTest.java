@@ -21,7 +21,10 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Compiles random records and sealed interfaces, with random values of them. Each must come back equal, or its type must be refused. */
+/**
+ * Compiles random records and sealed interfaces, and generates random values for them. Each value must survive a round
+ * trip through the codec, unless the codec rejects its type.
+ */
 class GeneratedTypesTest {
     private static final int TYPES = Integer.getInteger("cairn.types", 60);
     private static final int VALUES = 3;
@@ -32,7 +35,7 @@ class GeneratedTypesTest {
      *
      * @param value returns an expression for a random value
      * @param isKey whether it can be the key of a map
-     * @param isSupported false if the codec must refuse it
+     * @param isSupported false if the codec must reject it
      */
     private record Type(String name, Supplier<String> value, boolean isKey, boolean isSupported) {}
 

@@ -43,7 +43,7 @@ public final class Fixture implements AutoCloseable {
     public final Store store;
     public long index;
     public long sequence;
-    /** Of the next entries. */
+    /** The timestamp of the next entries. */
     public long timeMillis;
 
     public Fixture(Path directory) throws IOException {

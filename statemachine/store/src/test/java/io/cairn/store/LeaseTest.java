@@ -38,7 +38,7 @@ import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.DBOptions;
 import org.rocksdb.RocksDB;
 
-/** What leases do to keys. */
+/** Tests how leases affect keys. */
 class LeaseTest {
     @TempDir
     Path directory;

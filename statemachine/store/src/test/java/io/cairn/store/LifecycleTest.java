@@ -133,7 +133,7 @@ class LifecycleTest {
         assertThrows(FaultException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
     }
 
-    /** A flip that yields a non-ASCII byte must also count as damage, not as a disk error, which is never repaired. */
+    /** A flip that yields a non-ASCII byte must also count as corruption. A disk error would never be repaired. */
     @Test
     void shouldTreatEveryFlippedBitOfThePointerAsCorruption() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {

@@ -125,7 +125,7 @@ class RevisionTimesTest {
         }
     }
 
-    /** Data that was imported from etcd has none. */
+    /** Data that was imported from etcd has no timestamps. */
     @Test
     void shouldBeginWithTheFirstEntryThatHasATime() {
         fixture.apply(put("k", "v"));

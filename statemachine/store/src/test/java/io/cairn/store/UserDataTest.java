@@ -42,7 +42,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Logs, timers and the machine's keys in the store's size, hash and snapshots, and under the CORRUPT alarm. */
+/**
+ * Tests how logs, timers and the state machine's keys affect the store's size, hash and snapshots, and how they behave
+ * under the CORRUPT alarm.
+ */
 class UserDataTest {
     private static final int RECORD_BYTES = 100_000;
 
@@ -104,7 +107,7 @@ class UserDataTest {
     private static List<String> stored(Fixture peer) {
         List<String> rows = new ArrayList<>();
         try (PinnedView view = (PinnedView) peer.store.view()) {
-            // A restore changes only the sequence numbers to come, and what is held back.
+            // A restore changes only future sequence numbers and the pause of retention and timers.
             EnumSet.complementOf(EnumSet.of(UserDataRows.LOG_SEQUENCE, UserDataRows.HOLD))
                     .forEach(kind -> view.rows()
                             .userData()

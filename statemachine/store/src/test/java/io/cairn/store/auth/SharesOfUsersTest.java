@@ -38,7 +38,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What one user can take of the limits that all users share. Ana owns the prefix "a", and Bob, who owns "b", may read every key. */
+/**
+ * Tests how much of the shared limits one user can consume. Ana owns the prefix "a". Bob owns the prefix "b" and may
+ * read every key.
+ */
 class SharesOfUsersTest {
     private static final PasswordHash HASH = new PasswordHash(Bytes.utf8("$2a$10$a-hash"));
     private static final Bytes ZERO = Bytes.EMPTY.next();
@@ -86,7 +89,7 @@ class SharesOfUsersTest {
         return fixture.applyOne(by(user, new Operation.AcquireCursor(new CursorId(logs, name), OptionalLong.empty())));
     }
 
-    /** Creates cursors until one is refused, and returns their number. */
+    /** Creates cursors until one is rejected, and returns the number created. */
     private long fill(String user, String log) {
         return IntStream.range(0, 2000)
                 .takeWhile(i -> acquire(user, LogSelector.log(log), log + user + i) instanceof Outcome.Cursor)

@@ -200,7 +200,7 @@ class ClusterRulesTest {
     void shouldKeepTheBackupStatusAcrossARestart() throws IOException {
         assertEquals(BackupStatus.NONE, backups());
         accept(new RecordBackup(new BackupStatus(0, 2000, 60, false)));
-        // After the clock is set back, the latest note still wins.
+        // After the clock is set back, the most recently recorded status still wins.
         accept(new RecordBackup(new BackupStatus(0, 1000, 60, false)));
         accept(new RecordBackup(new BackupStatus(0, 0, 90, false)));
         accept(add(NEW, true, "http://b:2380"));

@@ -59,7 +59,7 @@ class FlushTest {
         database.release();
     }
 
-    /** A checkpoint asks for a flush while the previous one is still under way. */
+    /** A checkpoint requests a flush while the previous flush is still running. */
     @Test
     void shouldAcceptWritesWhileTwoMemtablesWaitToBeFlushed() throws IOException, RocksDBException {
         Database database = Database.open(directory, StoreOptions.DEFAULTS, true);
@@ -78,8 +78,9 @@ class FlushTest {
     }
 
     /**
-     * One family is only in the earlier flush, and RocksDB waits for its memtable's number in the other family. The later
-     * memtable is large, so that it is still being written when the earlier flush ends.
+     * One column family has data only in the earlier flush, and RocksDB then waits for that family's memtable number in
+     * the other family. The later memtable is large, so that it is still being written when the earlier flush
+     * completes.
      */
     @Test
     void shouldWaitForItsOwnMemtablesWhileAnEarlierFlushIsRunning() throws Exception {

@@ -17,7 +17,7 @@ import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Intermediate states of garbage collection, since a snapshot may be taken at any moment. */
+/** Tests the intermediate states of garbage collection, since a snapshot may be taken at any time. */
 class HistoryCollectorTest {
     private static final Bytes KEY = Bytes.utf8("k");
 

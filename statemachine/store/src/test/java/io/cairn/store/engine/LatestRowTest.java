@@ -45,7 +45,7 @@ class LatestRowTest {
         }
     }
 
-    /** With the values gone, whatever loads one fails. */
+    /** The test deletes the stored values, so any read that loads a value fails. */
     @Test
     void shouldLoadAValueOnlyIfItIsAskedFor() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {

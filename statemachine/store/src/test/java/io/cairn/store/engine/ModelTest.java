@@ -116,7 +116,9 @@ class ModelTest {
         }
     }
 
-    /** Whichever of the two the store chose has just been compared with the model. */
+    /**
+     * Compares the two cursor types with each other. The one that the store chose was already compared with the model.
+     */
     private static void compareCursors(Rows rows, Range range, String where) {
         long at = range.revision();
         if (at > 0 && at >= rows.compactedRevision() && at <= rows.revision()) {

@@ -24,8 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ReadOptions;
 
 /**
- * Lists that are long enough for {@link HistoricalCounts}, which those of {@link ModelTest} are not. They begin with
- * {@link RecentCursor} and end with {@link HistoricalCursor}.
+ * Tests paginated lists that are long enough to use {@link HistoricalCounts}, unlike those in {@link ModelTest}. The
+ * first pages use {@link RecentCursor}, and the last use {@link HistoricalCursor}.
  */
 class PagedListTest {
     private static final int KEYS = 20 * RangeCounter.STRIDE;

@@ -80,7 +80,7 @@ class RangeCacheTest {
         assertEquals(0, cachedKeys());
     }
 
-    /** As when each client looks for the holders of its own lock, and finds none. */
+    /** Simulates many clients that each look for the holders of a different lock and find none. */
     @Test
     void shouldNotOpenAnIteratorForEachEmptyRangeThatWasRead() {
         for (int i = 0; i < 2000; i++) {
@@ -131,7 +131,7 @@ class RangeCacheTest {
         assertEquals("changed", fixture.all().get(1).value().text());
     }
 
-    /** Old views stay open, so they meet newer pages, and offer keys that have changed since. */
+    /** Old views stay open, so they encounter newer cache pages and try to cache keys that have since changed. */
     @Test
     void shouldShowEachViewItsOwnState() {
         System.out.println("RangeCacheTest: -Dcairn.seed=" + seed);

@@ -27,7 +27,7 @@ class RangeCounterTest {
         assertTrue(state.visited < KEYS * 3 / 2, state.visited + " keys visited");
     }
 
-    /** Clients that balance their requests ask each peer for every third page. */
+    /** A client that balances its requests across three peers requests every third page from each. */
     @Test
     void shouldNotNeedToSeeEveryPage() {
         fill();

@@ -18,7 +18,7 @@ class RowChangesTest {
     private static final int KEYS = 8;
     private static final int KEY_BYTES = 1 << 20;
 
-    /** The entry's budget has no room for that, and a key of zeros is twice as long in the index. */
+    /** The entry's memory budget has no room for copies, and a key of zeros is twice as long in the index. */
     @Test
     void shouldNotCopyTheKeysOfAnEntry(@TempDir Path directory) throws IOException {
         try (Fixture fixture = new Fixture(directory);

@@ -38,8 +38,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Scans and counts against a set of numbers, with runs of keys that are long enough for a {@link ScanHints}. Each number is
- * a key with a lease, and a key of the state machine. Old views are read too, while later entries are applied.
+ * Compares scans and counts with a model that is a set of numbers. The runs of keys are long enough to use
+ * {@link ScanHints}. Each number represents both a leased key and a key of the state machine. The test also reads old
+ * views while later entries are applied.
  */
 @Tag("thorough")
 class ScanHintsModelTest {
@@ -64,7 +65,7 @@ class ScanHintsModelTest {
     private final Random random = new Random(seed);
     private final BitSet live = new BitSet();
 
-    /** By revision, since the last compaction. */
+    /** The live numbers at each revision since the last compaction. */
     private final NavigableMap<Long, BitSet> past = new TreeMap<>();
 
     private final List<Pinned> views = new ArrayList<>();
@@ -145,7 +146,9 @@ class ScanHintsModelTest {
         }
     }
 
-    /** Applies one entry, which leaves this share of the numbers in a run, and counts within the entry. */
+    /**
+     * Applies one entry that leaves this fraction of the range's numbers live, and checks a count within that entry.
+     */
     private void change(int from, int to, double share) {
         List<Command> commands = new ArrayList<>();
         if (share < 0.5 || random.nextBoolean()) {

@@ -74,10 +74,7 @@ class StateHashTest {
         };
     }
 
-    /**
-     * After garbage collection, a client can read every row that is left, also the index and the state at the
-     * compaction.
-     */
+    /** After garbage collection, every remaining row affects reads, including the index and the compacted revision. */
     @Test
     void shouldChangeWithTheLossOfAnyRowThatIsNotLocal() throws IOException, RocksDBException {
         try (Fixture peer = new Fixture(directory)) {
@@ -123,7 +120,7 @@ class StateHashTest {
         }
     }
 
-    /** Builds of one cluster version run side by side, and the minority would discard its store. */
+    /** Different builds can share a cluster version. If their hashes differed, the minority would discard its store. */
     @Test
     void shouldBeTheSameInEveryBuild() throws IOException {
         try (Fixture peer = new Fixture(directory)) {

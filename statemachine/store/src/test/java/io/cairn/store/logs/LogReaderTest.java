@@ -86,7 +86,9 @@ class LogReaderTest {
         Bookmark bookmark;
         boolean mustStop;
 
-        /** Whether a log that had lost records before the reader began was deleted, which may stop it. */
+        /**
+         * Whether the reader may stop at a gap, because a log that lost records before the reader began was deleted.
+         */
         boolean mayStop;
 
         Reader(LogSelector logs, List<Stored> due, Bookmark bookmark) {

@@ -244,7 +244,7 @@ class LogsTest {
         Random random = new Random(seed);
         List<ListLog> logs = List.of(new ListLog("a"), new ListLog("ab"), new ListLog("b"));
         for (int entry = 0; entry < 600; entry++) {
-            // The model expires exactly, the store once a second.
+            // The model expires records at the exact time, but the store expires them once per second.
             fixture.timeMillis += 1000;
             List<Command> commands = new ArrayList<>();
             logs.forEach(log -> log.retain(fixture.timeMillis));

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a restore does to sequence numbers, cursors, retention and timers. */
+/** Tests how a restore affects sequence numbers, cursors, retention and timers. */
 class RestoredLogsTest {
     private static final long DAY_MILLIS = Duration.ofDays(1).toMillis();
     private static final long BACKUP_MILLIS =

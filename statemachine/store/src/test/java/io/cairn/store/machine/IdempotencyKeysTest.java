@@ -99,7 +99,7 @@ class IdempotencyKeysTest {
         assertEquals("call 1", result(PAY));
     }
 
-    /** Appending its CRC to any text gives bytes with one and the same CRC. */
+    /** Any text followed by its own CRC has the same constant CRC. */
     private static Submit withFixedChecksum(String text) {
         byte[] bytes = Bytes.utf8(text).toByteArray();
         CRC32C crc = new CRC32C();

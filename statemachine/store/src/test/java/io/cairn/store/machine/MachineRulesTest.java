@@ -41,7 +41,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * The code of these tests returns the contents of its jar, and stores them under the shared key that its command names.
+ * The state machine in these tests returns the contents of its jar, and stores them under the shared key that the
+ * command names.
  */
 class MachineRulesTest {
     private static final Submit WRITE = new Submit(Bytes.utf8("shop/total"));

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a state machine can do. */
+/** Tests the operations that are available to a state machine. */
 class MachineRunnerTest {
     private static final Bytes A = Bytes.utf8("a");
     private static final Bytes B = Bytes.utf8("b");
@@ -243,7 +243,7 @@ class MachineRunnerTest {
         assertEquals(new Outcome.Rejected(1, Reason.TOO_LARGE), outcome);
     }
 
-    /** A peer's determinism check does not pass such deletes on, and a recovery replays the log without that check. */
+    /** A peer's determinism check drops such deletes, but recovery replays the Raft log without that check. */
     @Test
     void shouldChargeNothingForDeletingAKeyThatDoesNotExist() {
         activate();

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecordFilesTest {
     private static final int RECORD_BYTES = 16 << 10;
 
-    /** The records of one append, which just make a bulk entry. */
+    /** The number of records per append, which is just enough for a bulk entry. */
     private static final int RECORDS = 8;
 
     private final Random random = new Random(0);
@@ -234,7 +234,7 @@ class RecordFilesTest {
         assertEquals(List.of(), files());
     }
 
-    /** A corruption check holds its view for minutes, during which a log with a retention can turn over many times. */
+    /** A corruption check holds its view for minutes. Meanwhile, retention can replace a log's records many times. */
     @Test
     void shouldDeleteTheFilesThatAnOlderViewCannotRead() throws IOException {
         append("log");

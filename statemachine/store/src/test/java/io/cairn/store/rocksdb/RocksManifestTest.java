@@ -112,7 +112,7 @@ class RocksManifestTest {
         return files.resolve(Files.readString(files.resolve("CURRENT")).strip());
     }
 
-    /** In place, since a compaction may append to the file meanwhile. */
+    /** Flips in place, since a compaction may append to the file concurrently. */
     private static void flip(Path path, long at) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.seek(at);

@@ -37,7 +37,8 @@ class RocksTuningTest {
                 database.rocks().put(history, RowKeys.history(revision, 0, false), new byte[100]);
                 database.flush();
                 awaitCompactions(database);
-                // As after each entry. It makes RocksDB look for tables to rewrite.
+                // Release a snapshot, as the store does after each entry. This makes RocksDB look for tables to
+                // rewrite.
                 database.rocks().releaseSnapshot(database.rocks().getSnapshot());
                 awaitCompactions(database);
             }
