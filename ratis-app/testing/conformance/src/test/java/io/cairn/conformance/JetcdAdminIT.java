@@ -286,7 +286,7 @@ class JetcdAdminIT {
         assertEquals(List.of(), result(auth.userList()).getUsers());
     }
 
-    /** Each peer checks credentials against the state that it has applied, and jetcd takes turns among the peers. */
+    /** Each peer checks credentials against the state that it has applied, and jetcd uses the peers round-robin. */
     private static void awaitOnAllPeers(boolean authentication) {
         for (ComparedServer endpoint : cairn.endpoints()) {
             try (Client anonymous = client(List.of(endpoint))) {

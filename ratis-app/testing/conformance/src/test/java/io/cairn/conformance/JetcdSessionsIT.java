@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class JetcdSessionsIT {
 
-    /** Longer than a loaded machine stalls between two keep-alives. */
+    /** Longer than a loaded host stalls between two keep-alives. */
     private static final long LEASE_SECONDS = 9;
 
     /** Keep-alives are a third of the TTL apart, so this many outlast the original lease. */

@@ -48,7 +48,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 class KubernetesWatchIT {
     private static final String COMPACTED = "etcdserver: mvcc: required revision has been compacted";
 
-    /** Long enough to write the lease's keys, even on a slow machine. */
+    /** Long enough to write the lease's keys, even on a slow host. */
     private static final Duration LEASE_TTL = Duration.ofSeconds(10);
 
     @TempDir

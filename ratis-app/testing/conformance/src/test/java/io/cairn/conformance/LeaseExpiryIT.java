@@ -35,7 +35,7 @@ class LeaseExpiryIT {
     private static final int TTL_MIN_SECONDS = 3;
     private static final int TTL_SPREAD_SECONDS = 4;
 
-    /** TTL as a multiple of the earlier writes' duration: no lease may expire during writes, even on a slow machine. */
+    /** TTL as a multiple of the earlier writes' duration: no lease may expire during writes, even on a slow host. */
     private static final int TTL_FACTOR = 4;
 
     private static final RangeRequest ALL =
@@ -52,7 +52,7 @@ class LeaseExpiryIT {
             LeaseRequests requests = new LeaseRequests(random);
             List<ComparedServer> servers = Stream.concat(Stream.of(etcd.endpoint()), cairn.endpoints().stream())
                     .toList();
-            // No expiring lease exists yet: these writes measure the machine's speed.
+            // No expiring lease exists yet: these writes measure the host's speed.
             LeaseRequests.LONG_LIVED.forEach(id -> run.exchange(grant(id, 100_000 + id)));
             Duration pace = write(run, requests);
             long ttl = TTL_MIN_SECONDS + TTL_FACTOR * (pace.toMillis() / 1000 + 1);

@@ -163,7 +163,7 @@ final class ObservedWatch implements AutoCloseable {
                 .toList();
     }
 
-    /** Waits until the server, or the connection to it, has ended the stream. */
+    /** Waits until the server closes the stream or the connection fails. */
     Status awaitEnd() {
         long deadline = System.nanoTime() + END_TIMEOUT.toNanos();
         synchronized (responses) {

@@ -253,7 +253,7 @@ class WatchConformanceIT {
         }
     }
 
-    /** No client request may end the stream or disturb its other watches. */
+    /** No client request may close the stream or disturb its other watches. */
     @ParameterizedTest
     @MethodSource("both")
     void shouldSurviveHostileRequests(String server) {

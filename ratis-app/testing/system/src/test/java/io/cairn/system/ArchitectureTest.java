@@ -216,7 +216,10 @@ class ArchitectureTest {
                 .check(peer);
     }
 
-    /** Shading leaves these two to the program, and Hadoop brings SLF4J 1.7 and Dropwizard Metrics 3.2. */
+    /**
+     * These two libraries are not shaded, so the application chooses their versions. Hadoop uses SLF4J 1.7 and
+     * Dropwizard Metrics 3.2.
+     */
     @Test
     void shouldKeepToOlderInterfacesOfSharedLibraries() {
         noClasses()

@@ -90,7 +90,7 @@ class DocsTest {
         assertEquals(List.of(), broken);
     }
 
-    /** A reader has the build that the pages describe; history is in git. */
+    /** The documentation describes the current build. History belongs in git. */
     @Test
     void shouldCiteNoCommits() throws IOException {
         List<String> cited = new ArrayList<>();
@@ -111,7 +111,7 @@ class DocsTest {
                         .toList());
     }
 
-    /** As GitHub derives them from the headings. */
+    /** Returns the anchors that GitHub derives from the headings. */
     private static List<String> anchors(Path page) throws IOException {
         return matches(HEADING, prose(page)).stream()
                 .map(heading -> heading.toLowerCase(Locale.ROOT)
@@ -128,7 +128,7 @@ class DocsTest {
         return FENCED.matcher(Files.readString(page)).replaceAll("");
     }
 
-    /** All but the changelog, which names what was removed. */
+    /** Returns all pages except the changelog, which mentions removed names. */
     private static List<Path> pages() throws IOException {
         try (Stream<Path> top = Files.list(Checkout.ROOT);
                 Stream<Path> docs = Files.walk(Checkout.ROOT.resolve("docs"))) {

@@ -21,9 +21,11 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import picocli.CommandLine;
 
-/** Holds the lists in docs/internals/inventories.md to the code, so that nothing can be added without a rule. */
+/**
+ * Checks the lists in docs/internals/inventories.md against the code, so that every addition needs a documented rule.
+ */
 class InventoriesTest {
-    /** How the sources bound a queue, a pool or a share, or refuse work because one is full. */
+    /** Matches code that bounds a queue, a pool or a share, or that rejects work because one is full. */
     private static final Pattern LIMIT =
             Pattern.compile("TOO_MANY_(REQUESTS|FOLLOWERS)|TOO_BUSY|ENTRY_FULL|\\.mayHold\\("
                     + "|new (Budget|Shares|FairPool|FairQueue|ArrayBlockingQueue|Semaphore|SynchronousQueue)\\b");
@@ -31,7 +33,7 @@ class InventoriesTest {
     private static final Pattern SERVER_MODULE =
             Pattern.compile("ratis-app/(server|consensus|tls)/|statemachine/store/");
 
-    /** How the sources can open a connection to another process. */
+    /** Matches code that opens a connection to another process. */
     private static final Pattern CONNECTION = Pattern.compile(String.join(
             "|",
             "(Netty|Managed)ChannelBuilder\\.for|Grpc\\.newChannelBuilder|usePlaintext",

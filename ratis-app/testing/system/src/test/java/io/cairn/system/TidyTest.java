@@ -27,7 +27,7 @@ class TidyTest {
     /** Paths specific to the author's machine. */
     private static final Pattern MACHINE = Pattern.compile("\"/(work|root|home|tmp)/");
 
-    /** A sleep of a fixed length. Await's pause without one is a load generator's backoff. */
+    /** Matches a fixed-length sleep. Await.pause() without an argument is allowed as a load generator's backoff. */
     private static final Pattern SLEEP =
             Pattern.compile("(\\bThread|[A-Z]*SECONDS|MINUTES)\\.sleep\\(|LockSupport\\.park|Await\\.pause\\((?!\\))");
 

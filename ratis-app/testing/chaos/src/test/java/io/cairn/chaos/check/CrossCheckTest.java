@@ -84,7 +84,7 @@ class CrossCheckTest {
                 });
     }
 
-    /** Revisions that changed the key, which was there before, and were acknowledged before the read was called. */
+    /** Returns the revisions that overwrote the existing key and were acknowledged before the read began. */
     private static Stream<Long> overwritten(MutatedHistory mutant, Invocation read) {
         if (!(read.request() instanceof RangeRequest range)
                 || !range.getRangeEnd().isEmpty()
@@ -100,7 +100,7 @@ class CrossCheckTest {
                         .anyMatch(e -> e.getKv().getKey().equals(range.getKey())));
     }
 
-    /** Three clients: two puts at once, and reads that see them in opposite orders. */
+    /** Three clients issue two concurrent puts, and reads that see the puts in opposite orders. */
     @Test
     void shouldDecideWhatEverybodyKnows() {
         Register one = new Register(ByteString.copyFromUtf8("1"), 1, 1);

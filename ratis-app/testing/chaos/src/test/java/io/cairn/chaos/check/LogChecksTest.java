@@ -35,7 +35,7 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
-/** Most tests first pass a legal history, then add what must be found. Calls follow each other unless they say so. */
+/** Most tests first check that a legal history passes, and then add a violation. Calls are sequential unless noted. */
 class LogChecksTest {
     private static final String LOG = "j";
     private static final Ending UNKNOWN = new Ending(Applied.UNKNOWN, 0, "TIMEOUT: late");
@@ -338,7 +338,7 @@ class LogChecksTest {
         read(reader, records);
     }
 
-    /** Makes a revision, and returns a time after it. */
+    /** Creates a revision, and returns a time after it. */
     private long put() {
         PutResponse done = PutResponse.newBuilder()
                 .setHeader(ResponseHeader.newBuilder().setRevision(++revision))

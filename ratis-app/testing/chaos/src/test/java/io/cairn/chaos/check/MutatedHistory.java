@@ -52,7 +52,7 @@ final class MutatedHistory {
         return any(WatchReceived.class, received -> fits.test(received.response()));
     }
 
-    /** The history with other entries in place of one. */
+    /** Returns the history with one entry replaced by the given entries. */
     History with(HistoryEntry old, HistoryEntry... instead) {
         List<HistoryEntry> entries = new ArrayList<>();
         for (HistoryEntry entry : history().entries()) {

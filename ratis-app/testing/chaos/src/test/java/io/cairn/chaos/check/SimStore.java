@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.NavigableMap;
 import java.util.TreeMap;
 
-/** A store that does everything right, one change at a time. It shares no code with the model of the checkers. */
+/** A correct store that applies one change at a time. It shares no code with the model of the checkers. */
 final class SimStore {
     /** The state and the events at each revision. */
     final List<NavigableMap<String, KeyValue>> states = new ArrayList<>();
@@ -67,7 +67,7 @@ final class SimStore {
                 .build());
     }
 
-    /** Ends a request: what it changed becomes one revision, if it changed anything. */
+    /** Completes a request. Its changes, if any, become one revision. */
     long commit() {
         if (!made.isEmpty()) {
             states.add(new TreeMap<>(now));

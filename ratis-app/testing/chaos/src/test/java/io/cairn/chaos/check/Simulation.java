@@ -31,8 +31,8 @@ import java.util.PriorityQueue;
 import java.util.Random;
 
 /**
- * Generates a history that is legal by construction: operations take effect sequentially, and each is then given a call
- * time before that moment and a return time after it. Some get no response, and some of those take effect later.
+ * Generates a history that is legal by construction. Operations take effect sequentially, and each then gets an earlier
+ * call time and a later return time. Some operations get no response, and some of those take effect later.
  */
 final class Simulation {
     /** A bug that the store exhibits once, if it gets the chance. */

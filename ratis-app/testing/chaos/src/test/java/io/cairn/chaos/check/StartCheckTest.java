@@ -31,8 +31,8 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 /**
- * In every history clients of n1 write revisions 2 to 40, one each second, and n2 is started again at second 20: it has to
- * know revision 20, written just before.
+ * In every history, clients of n1 write revisions 2 to 40 at one per second. n2 restarts at second 20 and must know
+ * revision 20, which was written just before.
  */
 class StartCheckTest {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

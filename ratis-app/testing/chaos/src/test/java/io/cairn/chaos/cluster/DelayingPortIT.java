@@ -97,7 +97,7 @@ class DelayingPortIT {
         }
     }
 
-    /** Whether the connection ends, by EOF or reset. */
+    /** Returns whether the connection is closed, by EOF or reset. */
     private static boolean ends(Socket socket) throws IOException {
         try {
             return socket.getInputStream().read() == -1;

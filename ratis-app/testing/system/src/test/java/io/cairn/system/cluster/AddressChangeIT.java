@@ -109,7 +109,7 @@ class AddressChangeIT {
         moved.flags(cluster.joinerFlags(moved));
         moved.start();
         Await.response("its status", moved::status);
-        // The moved peer is to win the election.
+        // Make the moved peer win the election.
         others.forEach(peer -> peer.start("--election-timeout=10000"));
 
         others.forEach(PeerProcess::awaitReady);

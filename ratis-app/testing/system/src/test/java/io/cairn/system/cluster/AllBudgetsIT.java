@@ -46,7 +46,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers with the smallest heap, whose leader has all its budgets exhausted at once. */
+/** Exhausts all of the leader's memory budgets concurrently, on peers with the smallest heap. */
 @Tag("slow")
 class AllBudgetsIT {
     private static final Pattern SHORTAGES = Pattern.compile("cairn_budget_shortages_total\\{(.*)} [1-9]");
@@ -125,7 +125,9 @@ class AllBudgetsIT {
                 .build()));
     }
 
-    /** So long that the watches exhaust their number and the budget for their keys together. */
+    /**
+     * Returns a name of such a length that the watches reach their count limit and their key budget at the same time.
+     */
     private static String name(int number) {
         return "%084d".formatted(number);
     }

@@ -148,7 +148,7 @@ class BackupIT {
         return peer.client().members().stream().map(Member::getID).collect(Collectors.toSet());
     }
 
-    /** Restores all three directories to their original locations . */
+    /** Restores all three directories to their original locations. */
     private void restore(Cluster cluster, Path backup) throws Exception {
         for (PeerProcess peer : cluster.peers()) {
             Files.move(peer.data(), lost(peer));

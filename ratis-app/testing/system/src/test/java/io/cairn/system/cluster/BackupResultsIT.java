@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A backup command that succeeds has done what it says, with real peers and real schedules. */
+/** Checks with real peers and schedules that a successful backup command has done what it reports. */
 @Tag("slow")
 @Tag("storage")
 class BackupResultsIT {

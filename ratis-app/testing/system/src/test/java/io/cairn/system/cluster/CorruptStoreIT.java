@@ -61,7 +61,7 @@ class CorruptStoreIT {
         }
         damaged.terminate();
         assertEquals(0, damaged.exitCode(Await.LONG));
-        // A leader that truncated its Raft log would send a snapshot, which replaces the damaged store unread.
+        // A leader that purged its Raft log would send a snapshot, which replaces the corrupt store before it is read.
         List<PeerProcess> followers = new ArrayList<>(others);
         followers.remove(cluster.awaitLeader());
         followers.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
@@ -84,7 +84,7 @@ class CorruptStoreIT {
         cluster.assertSameState();
     }
 
-    /** Every snapshot copies the MANIFEST, so two more of them would leave nothing to start from. */
+    /** Every snapshot copies the MANIFEST, so two more snapshots would leave no intact copy to recover from. */
     @Test
     void shouldKeepTheDataOfAnOnlyMemberWhoseManifestDecays() throws IOException {
         PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
@@ -96,7 +96,7 @@ class CorruptStoreIT {
         assertTrue(logged.contains("the store was repaired"), logged);
     }
 
-    /** RocksDB takes a record that is longer than the file for a torn write, and opens the store as it was before. */
+    /** RocksDB treats a record that extends past the end of the file as a torn write, and opens an earlier state. */
     @Test
     void shouldKeepTheDataOfAnOnlyMemberWhoseManifestLooksTorn() throws IOException {
         PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
@@ -111,7 +111,7 @@ class CorruptStoreIT {
         assertTrue(logged.contains("restoring the snapshot"), logged);
     }
 
-    /** The open store goes on working, but no snapshot would ever succeed again. */
+    /** The open store continues to work, but no snapshot would ever succeed again. */
     @ParameterizedTest
     @ValueSource(strings = {"MANIFEST-.*", "OPTIONS-.*", ".*sst", "CURRENT|MANIFEST-.*", ".*"})
     void shouldKeepTheDataOfAnOnlyMemberWhoseFilesAreDeleted(String names) throws IOException {
@@ -238,7 +238,7 @@ class CorruptStoreIT {
         }
     }
 
-    /** Damages one table of the live store and of each snapshot; usually these are the same file. */
+    /** Corrupts one table of the live store and of each snapshot. Usually these are the same file. */
     private static void damage(Path data) throws IOException {
         Set<Object> damaged = new HashSet<>();
         List<Path> places = new ArrayList<>(List.of(data.resolve("store")));

@@ -11,12 +11,12 @@ import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/** Counts its commands in a key of its own. Each sets a timer, and these count themselves in a shared key. */
+/** Counts its commands in a private key. Each command sets a timer, and fired timers are counted in a shared key. */
 public final class CountingMachine implements StateMachine {
     static final Bytes COMMANDS = Bytes.utf8("commands");
     static final Bytes FIRED = Bytes.utf8("fired");
 
-    /** Packs this class. */
+    /** Writes a jar that contains this class. */
     static Path jar(Path file) throws IOException {
         String name = CountingMachine.class.getName().replace('.', '/') + ".class";
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file));

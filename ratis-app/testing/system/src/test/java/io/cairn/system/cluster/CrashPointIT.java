@@ -31,7 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class CrashPointIT {
     private static final int SAMPLE = 4;
 
-    /** Each step is brief; spurious elections on a busy machine are out of scope here. */
+    /** Each step is brief; spurious elections on a busy host are out of scope here. */
     private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2s";
 
     /** A peer with this timeout lets any other peer be elected first. */

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Both peers of a cluster go down long before a flush or a snapshot, and only one comes back. */
+/** Both peers of a cluster crash long before a flush or a snapshot, and only one restarts. */
 class CrashWithoutMajorityIT {
     @RegisterExtension
     final LossyDisks disks = new LossyDisks();

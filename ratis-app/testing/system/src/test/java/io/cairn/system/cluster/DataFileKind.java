@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 
 /** The kinds of files in a data directory. */
 enum DataFileKind {
-    /** All get a flipped bit at once: they are either never read or checked against a manifest's checksums. */
+    /** These files are all corrupted together, because each is either never read or verified against a manifest. */
     UNREAD(
             "lock",
             "raft/.*/in_use\\.lock",
@@ -30,7 +30,7 @@ enum DataFileKind {
     SYNCED_INDEX("raft/.*/synced-index"),
     CLOSED_LOG("raft/.*/log_\\d+-\\d+"),
     OPEN_LOG("raft/.*/log_inprogress_\\d+"),
-    /** Linked into all snapshots that have it. */
+    /** A table is hard-linked into every snapshot that contains it. */
     TABLE("store/.*\\.(sst|blob|records)"),
     STORE_CURRENT("store/.*/CURRENT"),
     STORE_MANIFEST("store/.*/MANIFEST-\\d+"),

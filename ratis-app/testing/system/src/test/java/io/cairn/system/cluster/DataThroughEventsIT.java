@@ -48,7 +48,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each kind of data through each event, on three real peers: the table in docs/internals/reliability.md. */
+/**
+ * Tests that each kind of data survives each event in the table of docs/internals/reliability.md, on three real peers.
+ */
 @Tag("slow") // On each push: RestoredLogsTest, CursorRulesTest, UserDataTest, LogServiceIT
 @Tag("storage")
 class DataThroughEventsIT {
@@ -56,13 +58,16 @@ class DataThroughEventsIT {
     private static final Duration RETENTION = Duration.ofSeconds(5);
 
     enum Event {
-        /** All peers are killed at once. */
+        /** All peers are killed simultaneously. */
         CRASH,
         /** A peer is wiped and gets a snapshot. */
         INSTALL,
-        /** A peer's tables are damaged. */
+        /** A peer's tables are corrupted. */
         REPAIR,
-        /** All peers are lost, and a backup comes back without the last writes and after timers and retention are due. */
+        /**
+         * All peers are lost. A backup that lacks the last writes is restored after timers and retention have become
+         * due.
+         */
         RESTORE,
         QUOTA,
         /** The leader's clock is a year ahead. */
@@ -225,7 +230,7 @@ class DataThroughEventsIT {
         assertEquals(kind, assertThrows(CairnException.class, call).kind());
     }
 
-    /** A write of the application that needs space. */
+    /** Checks the outcome of an application write that needs more space. */
     private void assertGrows(Executable write) throws Throwable {
         switch (event) {
             case QUOTA -> assertFails(Kind.NO_SPACE, write);

@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Something else fills peers' disks. The remaining peers carry on; when too few remain, the cluster rejects writes
+ * Another process fills the peers' disks. The remaining peers continue. When too few remain, the cluster rejects writes
  * until space is freed.
  */
 @Tag("root")

@@ -94,7 +94,7 @@ class ExactlyOnceIT {
         }
     }
 
-    /** On a busy machine a cold peer may be too slow to confirm that it supports sessions. */
+    /** On a busy host a cold peer may be too slow to confirm that it supports sessions. */
     private static void awaitSessions(PeerProcess peer) {
         AtomicBoolean opened = new AtomicBoolean();
         Await.until("a session", () -> {

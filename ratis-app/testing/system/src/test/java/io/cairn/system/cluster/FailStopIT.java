@@ -25,7 +25,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer that can no longer write its log exits with a one-line message; the others carry on. */
+/** A peer that can no longer write its Raft log exits with a one-line message, and the other peers continue. */
 @Tag("slow")
 @Tag("storage")
 class FailStopIT {
@@ -60,7 +60,7 @@ class FailStopIT {
     void shouldExitSoonWhenItsLogIsDeletedWhileIdle() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
-        // An auth command syncs the commit index at once. A pending sync would stop the peer with another message.
+        // An auth command syncs the commit index immediately. A pending sync would stop the peer with another message.
         AuthGrpc.newBlockingStub(broken.client().channel())
                 .withDeadlineAfter(SOON)
                 .roleAdd(AuthRoleAddRequest.newBuilder().setName("any").build());
@@ -73,7 +73,7 @@ class FailStopIT {
         cluster.others(broken).forEach(p -> p.client().put("others go on", p.name()));
     }
 
-    /** With the safeguards that normally prevent this turned off. */
+    /** Disables the safeguards that normally prevent a full disk. */
     @Test
     @Tag("root")
     void shouldExitWhenTheDiskIsFull() throws IOException {

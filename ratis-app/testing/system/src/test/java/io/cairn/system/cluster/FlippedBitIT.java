@@ -37,7 +37,7 @@ class FlippedBitIT {
     private static final int REFUSED = 2;
     private static final int FAULT = 3;
 
-    /** One start to hit the corruption and one to repair it. */
+    /** The first startup detects the corruption, and the second repairs it. */
     private static final int STARTS_MAX = 2;
 
     /** Fills the first log segment and part of the second. */
@@ -105,7 +105,7 @@ class FlippedBitIT {
         allWriters.add(writers);
         try (writers) {
             victim.kill();
-            // Otherwise it would refuse a second repair on this day.
+            // Otherwise the peer would reject a second repair within one day.
             Directories.delete(victim.data().resolve("evidence"));
             List<Path> files = kind.flip(victim.data(), random);
             System.out.println(kind + ": " + files);

@@ -33,7 +33,7 @@ class ForwardIT {
     /** Half the heartbeat interval, which writes would wait for if followers were not notified of commits. */
     private static final Duration WAITS_MAX = Duration.ofMillis(250);
 
-    /** How many times slower a write may be through a follower than through the leader, on a slow machine. */
+    /** How many times slower a write may be through a follower than through the leader, on a slow host. */
     private static final int SLOWER_MAX = 10;
 
     private static final int ATTEMPTS = 3;
@@ -103,7 +103,7 @@ class ForwardIT {
         return nanos[nanos.length / 4];
     }
 
-    /** A machine stall of an election timeout can also depose the leader, but not on every attempt. */
+    /** A host stall of an election timeout can also depose the leader, but not on every attempt. */
     @Test
     void shouldForwardTheLargestRequests() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

@@ -35,7 +35,7 @@ class FromEtcdIT {
     private static final String EXACT = " --bump-revision=0 --no-mark-compacted";
     private static final int REFUSED = 2;
 
-    /** Long enough for a client to renew its lease on a busy machine. */
+    /** Long enough for a client to renew its lease on a busy host. */
     private static final int SHORT_TTL = 6;
 
     /** Fits the default --max-request-bytes in a put, but not in a transaction with conditions. */

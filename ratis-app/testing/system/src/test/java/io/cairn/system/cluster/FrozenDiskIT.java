@@ -23,12 +23,12 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** One peer's disk hangs, as a remote volume can: the others carry on, and no request waits forever. */
+/** One peer's disk hangs, as a remote volume can. The other peers continue, and no request waits forever. */
 @Tag("root")
 @Tag("slow")
 @Tag("storage")
 class FrozenDiskIT {
-    /** The peer's request timeout plus slack for a busy machine. */
+    /** The peer's request timeout plus slack for a busy host. */
     private static final Duration RESPONSE_MAX = Duration.ofSeconds(20);
 
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
-/** Three real peers in this process, which restarts them. CorruptionAdviceIT has processes that repair themselves. */
+/** Runs three real peers in this JVM and restarts them manually. CorruptionAdviceIT covers automatic repair. */
 @Timeout(300)
 @Tag("slow")
 @Tag("storage")
@@ -65,7 +65,7 @@ class FullCheckIT {
 
     private int size = 3;
 
-    /** Of the peer that started last. */
+    /** The metrics of the peer that started last. */
     private MetricRegistry metrics = new MetricRegistry();
 
     @AfterEach
@@ -124,8 +124,7 @@ class FullCheckIT {
         restartWith(1, 'x');
         lead(0);
         client.kv().put("other", "value");
-        // The read waits until n1 has applied the put. Otherwise n1 would keep its snapshot of the data before the
-        // damage.
+        // The read waits until n1 has applied the put. Otherwise n1 would keep its snapshot from before the corruption.
         assertEquals("valux", valueAt(1));
         Stream.of(0, 1).forEach(i -> client.snapshots().create(addresses.get(i).clientUrl(), Await.LONG));
         wipe(2);
@@ -137,7 +136,7 @@ class FullCheckIT {
                 () -> !client.maintenance().alarms().alarms().isEmpty());
         assertEquals(List.of(), List.copyOf(stops));
 
-        // What docs/reference/alerts.md advises: the member with the right data leads, and the others are reset.
+        // As docs/reference/alerts.md advises, the member with the correct data leads, and the others are reset.
         wipe(1);
         wipe(2);
         assertEquals(
@@ -161,7 +160,7 @@ class FullCheckIT {
         peers[2].close();
         forge(2, 'x');
 
-        // It serves only after it has judged itself.
+        // With this flag, the peer serves requests only after it has checked its own data.
         start(2, UNSCHEDULED, "--initial-corrupt-check");
         awaitReady(2);
 
@@ -294,7 +293,7 @@ class FullCheckIT {
 
     private void outvotesOnceTheAlarmIsCleared() throws Exception {
         restartWith(1, 'e');
-        // It serves only after it has judged itself.
+        // With --initial-corrupt-check, the peer serves requests only after it has checked its own data.
         peers[2].close();
         start(2, "--initial-corrupt-check");
         awaitReady(2);

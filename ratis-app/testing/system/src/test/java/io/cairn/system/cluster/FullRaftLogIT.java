@@ -37,7 +37,7 @@ class FullRaftLogIT {
         peer.close();
     }
 
-    /** Writes until a no-space error. On a stalled machine a write may time out first. */
+    /** Writes until a no-space error. On a stalled host a write may time out first. */
     private void fill() {
         for (int i = 0; i < 2 * BOUND_MIB; i++) {
             try {

@@ -49,7 +49,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Whatever bytes come as peer calls at the real peer port of a peer that leads: a response or a refusal, and it keeps running. */
+/**
+ * Sends arbitrary bytes to a leader's real peer port. The leader must respond to or reject each call and keep running.
+ */
 class FuzzedPeerCallsIT {
     private static final int CALLS = 2_000;
     private static final int AT_ONCE = 50;
@@ -59,7 +61,7 @@ class FuzzedPeerCallsIT {
     private static final OneofDescriptor CALL =
             PeerRequest.getDescriptor().getOneofs().get(0);
 
-    /** Of a peer that has no place in the cluster, so it is skipped when it is applied. */
+    /** A batch from a peer that is not a member, so it is skipped when it is applied. */
     private static final byte[] BATCH =
             BatchCodec.encode(new Batch(OTHER, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v")))));
 
@@ -124,7 +126,7 @@ class FuzzedPeerCallsIT {
         }
     }
 
-    /** One good call of every kind but "you were removed", after which a peer rightly ends. */
+    /** Returns one valid call of every kind except the removal notification, which correctly terminates a peer. */
     private List<byte[]> good() {
         InitialMember joiner = InitialMember.newBuilder()
                 .setName("n2")
@@ -174,7 +176,7 @@ class FuzzedPeerCallsIT {
                 .toList();
     }
 
-    /** Damaged as a whole; only within the call, which then gets to whoever serves it; or only within its batch. */
+    /** Corrupts the whole request, only the inner call so that it reaches its handler, or only the call's batch. */
     private byte[] damaged(byte[] good, Random random, Mutations mutations) {
         PeerRequest request = parsed(good);
         return switch (random.nextInt(4)) {
@@ -183,7 +185,7 @@ class FuzzedPeerCallsIT {
             default -> {
                 FieldDescriptor call = request.getOneofFieldDescriptor(CALL);
                 byte[] inner = mutations.of(((Message) request.getField(call)).toByteArray());
-                // A message is written like bytes, so unknown bytes can stand in its place.
+                // Protobuf encodes a nested message like a bytes field, so an unknown bytes field can replace it.
                 UnknownFieldSet.Field field = UnknownFieldSet.Field.newBuilder()
                         .addLengthDelimited(ByteString.copyFrom(inner))
                         .build();
@@ -198,7 +200,7 @@ class FuzzedPeerCallsIT {
         };
     }
 
-    /** A changed field number can turn any call into that one, which is then not malformed. */
+    /** A changed field number can turn any call into a valid removal notification. */
     private static boolean saysRemoved(byte[] call) {
         try {
             return PeerRequest.parseFrom(call).hasRemoved();

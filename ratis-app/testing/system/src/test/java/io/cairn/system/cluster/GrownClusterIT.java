@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A cluster that has grown from one peer to three. The flags of the first still name nobody else. */
+/** Tests a cluster that has grown from one peer to three. The first peer's flags still list only that peer. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
 class GrownClusterIT {
@@ -54,7 +54,7 @@ class GrownClusterIT {
         }
     }
 
-    /** The longer timeout is how long it waits for a call, which a busy machine may delay. */
+    /** The election timeout also sets how long the peer waits to be contacted, so it is raised for busy hosts. */
     @Test
     void shouldRejoinWhenTheFirstPeerLosesItsDisk() {
         first.kill();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The peers' JVMs are set to cache lookups for ever, so that a peer which leaves it at that fails without any timing. */
+/** The peers' JVMs cache DNS lookups forever, so a peer that does not override this setting fails deterministically. */
 @Tag("slow")
 class HostNameIT {
     @RegisterExtension
@@ -46,7 +46,7 @@ class HostNameIT {
                     "--listen-peer-urls=http://" + address + ":" + port,
                     "--initial-advertise-peer-urls=http://moving.test:" + port);
             moving.awaitReady();
-            // Either peer may lead, but a read through n1 always takes a call to n2.
+            // Either peer may lead, but a read through n1 always requires a call to n2.
             Await.until("n1 reaches " + address, () -> staying.client().revision() > 0);
             moving.kill();
         }

@@ -174,7 +174,7 @@ class JobQueueIT {
         assertNoPeerHasStopped();
     }
 
-    /** With authentication, and across a restart of the other members. */
+    /** Runs with authentication enabled, and across a restart of the other members. */
     private void skipATimerWhileAMemberIsDown() throws IOException {
         cairn = cairn.asNewRoot();
         cluster.peer(3).terminate();

@@ -42,7 +42,7 @@ class LaggingPeerIT {
         peers.forEach(LocalPeer::close);
     }
 
-    /** Tells a follower that its leader is far ahead; it remembers that across leader changes. */
+    /** Reports to a follower that its leader is far ahead. The follower remembers that across leader changes. */
     private LocalPeer leaveBehind() {
         AtomicReference<LocalPeer> received = new AtomicReference<>();
         Await.until("a follower accepts the forged heartbeat", () -> {

@@ -51,7 +51,7 @@ class LaterStartIT {
                 (client, member) -> assertEquals(List.of(updated), member.getPeerURLsList()));
     }
 
-    /** Runs the check once the peer has published its URLs, which a new client URL shows. */
+    /** Runs the check once the peer has published its URLs. Each run advertises a new client URL to detect this. */
     private void run(String initial, BiConsumer<EtcdClient, Member> check) throws Exception {
         String advertised = "http://start_" + ++starts + ":2379";
         try (Peer peer = Peer.start(config(advertised, initial), (what, cause) -> {});

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Leases on real peers always expire, and never early, whatever happens to leaders. */
 @Tag("slow")
 class LeaseIT {
-    /** Longer than a loaded machine stalls between two renewals. */
+    /** Longer than a loaded host stalls between two renewals. */
     private static final long TTL_SECONDS = 6;
 
     private static final Duration TTL = Duration.ofSeconds(TTL_SECONDS);
@@ -42,7 +42,7 @@ class LeaseIT {
 
     private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(500);
 
-    /** The target is two seconds (compare the printed time); ten times that is enough on any machine. */
+    /** The target is two seconds (compare the printed time); ten times that is enough on any host. */
     private static final Duration LATE_MAX = Duration.ofSeconds(20);
 
     private static final int TXN_OPERATIONS = 100;
@@ -163,7 +163,7 @@ class LeaseIT {
         assertTrue(moves > 1);
     }
 
-    /** On a busy machine a transfer may time out. */
+    /** On a busy host a transfer may time out. */
     private void moveLeaderTo(PeerProcess next) {
         Await.until(next.name() + " leads", () -> {
             cluster.awaitLeader()

@@ -72,7 +72,7 @@ final class LeaseStubs {
         return new KeepAliveClient(client.channel());
     }
 
-    /** Grants ids 1 to count, many calls at once. */
+    /** Grants ids 1 to count with many concurrent calls. */
     void grantAll(int count, long ttlSeconds) {
         Semaphore slots = new Semaphore(IN_FLIGHT);
         AtomicReference<Throwable> failure = new AtomicReference<>();

@@ -47,7 +47,7 @@ final class LocalPeer implements AutoCloseable {
         all.add("--data-dir=" + data);
         all.addAll(address.flags());
         all.add("--initial-cluster=" + initialMembers);
-        // Do not depend on the test machine's free disk space.
+        // Do not depend on the test host's free disk space.
         all.addAll(List.of("--disk-refuse-bytes=0", "--disk-reserve-bytes=0"));
         return new LocalPeer(all, data, address);
     }

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Locks and elections across peers: a holder that dies loses them when its lease expires, not before. */
 @Tag("slow")
 class LockIT {
-    /** Longer than a loaded machine stalls while acquiring a lock. */
+    /** Longer than a loaded host stalls while acquiring a lock. */
     private static final Duration DYING = Duration.ofSeconds(5);
 
     /** Outlasts the test. */

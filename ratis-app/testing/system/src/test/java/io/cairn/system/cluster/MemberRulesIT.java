@@ -20,7 +20,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The leader's rules for membership changes, as an operator meets them at the command line. */
+/** Tests the leader's rules for membership changes through the command line. */
 @Tag("slow")
 class MemberRulesIT {
     private static final int EXIT_REMOVED = 4;

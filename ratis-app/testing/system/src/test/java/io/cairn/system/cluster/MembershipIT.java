@@ -24,7 +24,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members come and go while clients write. */
+/** Adds and removes members while clients write. */
 @Tag("slow")
 class MembershipIT {
     private static final int EXIT_REFUSED = 2;
@@ -155,7 +155,7 @@ class MembershipIT {
         long downId = down.status().getId();
         long otherId = other.status().getId();
         down.kill();
-        // At once, while the leader's last response from the killed peer is still recent.
+        // Try immediately, while the leader's last response from the killed peer is still recent.
         assertEquals("etcdserver: unhealthy cluster", error(() -> MemberRequests.remove(leader, otherId)));
         Await.until(
                 "the leader notices that it is down",
@@ -205,7 +205,7 @@ class MembershipIT {
     @Test
     void shouldMoveLeadership() {
         Cluster cluster = clusters.of(3, directory).start();
-        // Retry in case a machine stall got another peer elected.
+        // Retry in case a host stall got another peer elected.
         Await.passes(() -> moveLeadership(cluster));
     }
 

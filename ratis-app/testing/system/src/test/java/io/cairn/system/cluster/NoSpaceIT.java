@@ -18,7 +18,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** When no snapshot can be taken the log cannot shrink: writes are refused before it outgrows its bound. */
+/** Without snapshots the Raft log cannot shrink, so writes are rejected before it exceeds its bound. */
 @Tag("storage")
 class NoSpaceIT {
     private static final long BOUND = 64L << 20;

@@ -153,7 +153,7 @@ final class Overwriters implements AutoCloseable {
 
     /**
      * Checks that no write failed permanently, was lost or was applied twice, and that each key holds its last write.
-     * To tolerate machine stalls, a write may have hit the peer's timeout and been retried.
+     * To tolerate host stalls, a write may have hit the peer's timeout and been retried.
      */
     void assertKept(EtcdClient reader) {
         assertEquals(List.of(), List.copyOf(errors), "writes that failed");

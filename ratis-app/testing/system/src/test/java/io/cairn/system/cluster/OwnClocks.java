@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Gives peers wall clocks of their own, with libfaketime. */
+/** Gives each peer an independent wall clock with libfaketime. */
 final class OwnClocks {
     /** Generous, since the tests move clocks by much more. */
     private static final Duration TOLERANCE = Duration.ofMinutes(1);
@@ -38,7 +38,7 @@ final class OwnClocks {
         return new ServerAddress(prefix, "127.0.0.1", Ports.free(), Ports.free(), Ports.free(), false);
     }
 
-    /** Returns once the peer's metrics show the error. */
+    /** Sets the peer's clock ahead, and returns once the peer's metrics show the offset. */
     static void set(Path directory, PeerProcess peer, Duration ahead) throws IOException {
         Files.writeString(directory.resolve(peer.name() + ".clock"), String.format("%+d%n", ahead.toSeconds()));
         Await.until(

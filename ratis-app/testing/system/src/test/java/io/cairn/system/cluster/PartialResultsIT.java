@@ -17,7 +17,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Commands that could do only a part of their job fail, or say what is missing. The list is in docs/internals/inventories.md. */
+/**
+ * A command that completes only partially must fail or report what is missing. docs/internals/inventories.md lists
+ * these commands.
+ */
 @Tag("slow")
 class PartialResultsIT {
     @RegisterExtension

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Peers that speak TLS with each other, after they did not. */
+/** Tests TLS between peers, including a migration from plaintext. */
 @Tag("slow")
 class PeerTlsIT {
     private static final int READ_TIMEOUT_MILLIS = 30_000;
@@ -63,7 +63,7 @@ class PeerTlsIT {
                     peer.name() + " shows its new certificate",
                     () -> renewed.certificate().equals(shown(peer, certificates, renewed)));
         }
-        // Those who are left have to meet anew, and the one who was away too.
+        // Force new handshakes, first between the remaining peers and then with the restarted peer.
         leader.kill();
         PeerProcess next = cluster.awaitLeader(cluster.others(leader).toArray(PeerProcess[]::new));
         next.client().put("renewed", "1");
@@ -103,7 +103,7 @@ class PeerTlsIT {
                 .anyMatch(found -> found.getRule().equals("tls_reload_failed"));
     }
 
-    /** It has let the others in, and they have let it in, before its certificate was revoked. */
+    /** The peer has connections in both directions before its certificate is revoked. */
     @Test
     void shouldStopSendingToAPeerWhoseCertificateIsRevoked() throws Exception {
         TestCertificates certificates = new TestCertificates(directory);

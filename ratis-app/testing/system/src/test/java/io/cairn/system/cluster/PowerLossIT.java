@@ -55,7 +55,7 @@ class PowerLossIT {
     /** The size of a record that the store writes to a record file. */
     private static final int BULK_RECORD_BYTES = 256 << 10;
 
-    /** These disks are slow on a busy machine, which must not trigger an election. */
+    /** These disks are slow on a busy host, which must not trigger an election. */
     private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2s";
 
     /** The disks are smaller than the thresholds at which a peer rejects writes. */

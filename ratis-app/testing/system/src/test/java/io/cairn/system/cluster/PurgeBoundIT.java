@@ -58,7 +58,7 @@ class PurgeBoundIT {
         }
         assertTrue(log.highest() <= BOUND, () -> "the log took " + log.highest() + " of " + BOUND + " bytes");
         assertTrue(log.polls() > 100, () -> "sampled only " + log.polls() + " times");
-        writers.assertNoneFailed(); // the bound must not cost a write
+        writers.assertNoneFailed(); // the bound must not cause a write to fail
 
         absent.start();
         absent.awaitReady();

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** A client that randomly puts and deletes a few keys, several at once, through any peer that responds. */
+/** A client that randomly puts and deletes a few keys, several per transaction, through any peer that responds. */
 final class RandomTxns implements AutoCloseable {
     static final String PREFIX = "c/";
     private static final int KEYS = 8;

@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 
-/** Writes of all kinds, many to an entry, and what they say about the state at any revision. Not thread-safe. */
+/** Generates writes of all kinds, many per entry, and records the expected state at each revision. Not thread-safe. */
 final class RecordedLoad {
     private static final int TRANSACTIONS = 40;
 
@@ -30,13 +30,15 @@ final class RecordedLoad {
     private final String endpoint;
     private final Random random;
 
-    /** Of the transactions, each of which appended one record and ran one command of the {@link CountingMachine}. */
+    /**
+     * The revisions of the transactions. Each appended one record and ran one command of the {@link CountingMachine}.
+     */
     private final List<Long> transactions = new ArrayList<>();
 
     /** The live cluster's HashKV at some revisions, each taken before the next compaction. */
     private final NavigableMap<Long, Long> hashes = new TreeMap<>();
 
-    /** Each user was added, and the lease of that number granted, between two revisions. */
+    /** For each id, the two revisions between which its user was added and its lease was granted. */
     private final List<Between> grants = new ArrayList<>();
 
     private record Between(long id, long before, long after) {}

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Guards the speed of recovery with counts, which unlike times do not depend on the machine. */
+/** Guards the speed of recovery with counts, which unlike times do not depend on the host. */
 class RecoveryCostIT {
     private static final int PUTS = 1000;
 
@@ -90,7 +90,7 @@ class RecoveryCostIT {
         }
     }
 
-    /** Reads the store's files, as the next start would. */
+    /** Reads the store's files, as the next startup would. */
     private long unflushedEntries(PeerProcess peer) throws IOException {
         return peer.status().getApplied()
                 - Inspection.of(Inspection.live(peer.data().resolve("store")))
@@ -99,7 +99,7 @@ class RecoveryCostIT {
                         .index();
     }
 
-    /** @param readByAStart what a start reads without a transfer, most of which is classes */
+    /** @param readByAStart the bytes that startup reads without a transfer, most of which are class files */
     private static void assertTransferCost(Cluster cluster, PeerProcess leader, PeerProcess wiped, long readByAStart)
             throws IOException {
         wiped.kill();

@@ -156,7 +156,7 @@ class ReplacementIT {
         }
         writers.assertNoneFailed();
         writers.assertExactlyOnce(leader.client(), before);
-        // Only a leader tells it of its removal, and it knows only the founders.
+        // Only a leader notifies the dead peer of its removal, and that peer knows only the initial members.
         moveLeadership(cluster, leader);
         dead.start();
         assertEquals(EXIT_REMOVED, dead.exitCode(Await.LONG), "exit code of the one replaced");

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Peers are killed or stopped cleanly, then restarted. */
 @Tag("slow")
 class RestartIT {
-    /** Long, so that the outage after a leader simply exits cannot be mistaken for a slow machine. */
+    /** Long, so that the outage after a leader simply exits cannot be mistaken for a slow host. */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
     /** More writes than the old leader can have acknowledged without their being counted yet. */

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Members that were restored one by one, as on separate machines, found their cluster. */
+/** Members that were restored individually, as on separate hosts, bootstrap their cluster. */
 @Tag("storage")
 class RestoreIT {
     private static final int EXIT_REFUSED = 2;
@@ -156,7 +156,7 @@ class RestoreIT {
         assertEquals(List.of(), cluster.peer(1).client().all("lost"));
     }
 
-    /** Each founder crashes before the founding takes effect, then after it, and then once more. */
+    /** The initial members crash repeatedly, both before and after the bootstrap takes effect. */
     @Test
     @Tag("slow") // On each push: RestoreBackupTest
     void shouldFoundTheClusterThroughCrashes() throws Exception {

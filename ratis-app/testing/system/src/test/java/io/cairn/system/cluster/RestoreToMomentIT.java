@@ -41,7 +41,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line archives the Raft log of a cluster under load, and restores it to moments whose state is known. */
+/** The CLI archives the Raft log of a cluster under load, and restores it to points in time whose state is known. */
 @Tag("slow")
 @Tag("storage")
 class RestoreToMomentIT {
@@ -267,7 +267,7 @@ class RestoreToMomentIT {
                         .anyMatch(file -> file.revision() >= revision));
     }
 
-    /** Of all clusters. */
+    /** Returns the archive files of all clusters. */
     private List<Path> archived() throws IOException {
         List<Path> files = new ArrayList<>();
         if (Files.exists(backups.resolve("log"))) {
@@ -278,14 +278,17 @@ class RestoreToMomentIT {
         return files;
     }
 
-    /** The hash of the peer's present state after a restore, which changes the checksum of the code. No archive is involved. */
+    /**
+     * Backs up and restores the peer's current state without an archive, and returns the resulting hash. The live hash
+     * would differ, because a restore changes the checksum of the state machine's code.
+     */
     private String stateHash() throws IOException {
         Path copy = folder.resolve("copy-" + ++restores);
         client.backups().save(endpoint(), copy, Await.LONG, (done, all) -> {});
         return restore(copy, "--run-code").get("state_hash").getAsString();
     }
 
-    /** Whether the state machine may run is part of the state, so the hashes are equal only if it may. */
+    /** The permission to run the state machine is part of the state, so the hashes match only with --run-code. */
     private String restoredHash(String... flags) throws IOException {
         String[] all = Stream.concat(Stream.of("--run-code"), Stream.of(flags)).toArray(String[]::new);
         return restore(all).get("state_hash").getAsString();

@@ -68,7 +68,7 @@ class SelfRepairIT {
         assertEquals(0, victim.exitCode(Await.LONG));
     }
 
-    /** The faster cousin is in OpenedStateTest. */
+    /** OpenedStateTest has a faster version of this test. */
     @Test
     @Tag("slow")
     void shouldNotRepairAgainUntilTheEvidenceIsRemoved() throws RocksDBException, IOException {

@@ -41,7 +41,7 @@ class SlowTransferIT {
     /** Transfer time as a multiple of the log's retention time, at the most recently measured write rate. */
     private static final int TIMES_TOO_SLOW = 3;
 
-    /** Applies however fast the machine is: the work before and after the transfer also takes a few seconds. */
+    /** Applies however fast the host is: the work before and after the transfer also takes a few seconds. */
     private static final long SNAPSHOT_BYTES_MIN = 2 * MIB;
 
     /** More than one may be needed if the writers happen to slow down sharply. */
@@ -78,7 +78,7 @@ class SlowTransferIT {
                 .getBytes();
     }
 
-    /** Runs concurrently with writes; a read may fail on a stalled machine. */
+    /** Runs concurrently with writes; a read may fail on a stalled host. */
     private static void awaitSameState(Cluster cluster) {
         Await.until("the same state", () -> {
             cluster.assertSameState();

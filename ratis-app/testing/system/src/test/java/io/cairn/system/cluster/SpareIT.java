@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A spare takes over among real processes, and the operator uses the commands of the guide. */
+/** A spare replaces a voter in a cluster of real processes, and the test runs the commands from the guide. */
 @Tag("slow")
 class SpareIT {
     private static final int EXIT_REMOVED = 4;

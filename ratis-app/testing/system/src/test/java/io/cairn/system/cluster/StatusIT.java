@@ -61,7 +61,7 @@ class StatusIT {
         return peer.client().maintenance().status(StatusRequest.getDefaultInstance());
     }
 
-    /** The metrics queried by the alert rules and dashboard that archive with etcd 3.7 (contrib/mixin). */
+    /** The metrics queried by the alert rules and dashboard that ship with etcd 3.7 (contrib/mixin). */
     private static final List<String> ETCD_MIXIN_METRICS = List.of(
             "etcd_disk_backend_commit_duration_seconds_bucket{",
             "etcd_disk_wal_fsync_duration_seconds_bucket{",

@@ -53,7 +53,7 @@ class ThreePeersTest {
         peers.forEach(peer -> assertEquals(List.of(), peer.stops()));
     }
 
-    /** Retries, because a busy machine can cause an election. */
+    /** Retries, because a busy host can cause an election. */
     private void put(String key, String value) {
         Await.until(key + " is written", () -> peers.get(0).client().put(key, value) != null);
     }

@@ -73,7 +73,7 @@ class TrafficIT {
             auth.enable();
         }
         root = at(first).user("root", "r").build();
-        // Her calls are counted, and opening a session would be one more.
+        // The test counts Eve's calls, and opening a session would add one.
         eve = at(second).user("eve", "e").exactlyOnce(false).build();
         root.kv().get("e/");
         eve.kv().get("e/");

@@ -114,7 +114,7 @@ final class Writers implements AutoCloseable {
         return List.copyOf(errors);
     }
 
-    /** To tolerate a machine stall, each writer may have had one write hit its peer's timeout. */
+    /** To tolerate a host stall, each writer may have had one write hit its peer's timeout. */
     void assertNoneFailed() {
         assertNoneFailedBut(List.of());
     }

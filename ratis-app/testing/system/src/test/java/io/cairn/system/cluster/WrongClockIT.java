@@ -72,7 +72,7 @@ class WrongClockIT {
             others.get(0).kill();
             assertTrueTime(client);
 
-            // Without samples from before, and with only one other clock.
+            // After a restart, the peer has no earlier samples and only one other clock to compare with.
             leader.kill();
             leader.start();
             leader.awaitReady();
