@@ -18,7 +18,7 @@ class BenchIT {
     void shouldRunEveryWorkloadWithoutErrors(@TempDir Path directory) throws IOException {
         try (RealEtcd etcd = new RealEtcd(directory)) {
             for (String kind : List.of("put", "get", "txn", "mixed", "range", "list", "watch", "renew")) {
-                // On a busy machine a run this short can end before its first response.
+                // On a busy host a run this short can end before its first response.
                 Await.passes(() -> {
                     CommandLineRun run = CommandLineRun.of(
                             "--endpoints=" + etcd.address().clientUrl(),

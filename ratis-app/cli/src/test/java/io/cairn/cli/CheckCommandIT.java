@@ -15,7 +15,7 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** How a full check is shown. CorruptionAdviceIT runs it with real peers, and follows the advice. */
+/** Tests the output of a full check. CorruptionAdviceIT runs the check on real peers and follows its advice. */
 class CheckCommandIT {
     private final FakeCairn cluster = new FakeCairn(new long[] {5, 5, 5}, 7, 7, 7);
 

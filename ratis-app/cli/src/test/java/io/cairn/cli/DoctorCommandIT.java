@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The leader, n2, finds that n3 cannot take entries. What n3 says of itself decides the cause. */
+/** The leader, n2, finds that n3 cannot accept entries. The status that n3 reports determines the diagnosis. */
 class DoctorCommandIT {
     private static final Pattern RULE_OF_N3 = Pattern.compile("\"member\": ?\"n3\",\\s*\"rule\": ?\"(\\w*)\"");
 

@@ -11,7 +11,7 @@ final class EtcdctlOutput {
 
     private EtcdctlOutput() {}
 
-    /** The first line that is an error; etcdctl also logs, and repeats itself. */
+    /** Returns the first error line. etcdctl also prints log lines and repeats the error. */
     static String errorLine(String err) {
         return err.lines()
                 .filter(line -> line.startsWith("Error: "))

@@ -27,7 +27,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @RequiresEtcd
 class EtcdctlTextIT {
-    /** How long to let a watch print past events. Slow machines fall back to the longer durations. */
+    /** How long to let a watch print past events. Slow hosts fall back to the longer durations. */
     private static final List<Duration> WATCHED_FOR =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
 

@@ -83,7 +83,7 @@ final class FakeCairn implements AutoCloseable {
     private final int[] hashes;
     private final AtomicInteger emptyMemberLists = new AtomicInteger();
 
-    /** What the peers describe, in turn; the last one stays. */
+    /** The responses that the peers return, in order. The last one is repeated. */
     final Queue<DescribeCheckResponse> check = new ConcurrentLinkedQueue<>();
 
     volatile Checks checks = Checks.getDefaultInstance();
@@ -161,7 +161,7 @@ final class FakeCairn implements AutoCloseable {
         upgraded = peers;
     }
 
-    /** Of n1. */
+    /** Sets the clock skew of n1. */
     void skewClock(Duration ahead) {
         skewMillis = ahead.toMillis();
     }
@@ -195,12 +195,12 @@ final class FakeCairn implements AutoCloseable {
         led = false;
     }
 
-    /** All peers now run at other client and peer addresses than the member list says. */
+    /** Simulates that all peers run at client and peer addresses that differ from those in the member list. */
     void move() {
         moved = true;
     }
 
-    /** As a peer that was killed before its first snapshot, and has no leader to replay its log. */
+    /** Simulates peers that were killed before their first snapshot and cannot replay the Raft log without a leader. */
     void forgetMembers() {
         emptyMemberLists.set(Integer.MAX_VALUE);
     }
@@ -386,7 +386,7 @@ final class FakeCairn implements AutoCloseable {
             response(reply, standings.build());
         }
 
-        /** Plans the removal of a voter, which it refuses while the last peer is stopped. */
+        /** Plans the removal of a voter, and rejects it while the last peer is stopped. */
         @Override
         public void planMemberChange(PlanMemberChangeRequest request, StreamObserver<PlanMemberChangeResponse> reply) {
             if (!request.hasRemove()) {

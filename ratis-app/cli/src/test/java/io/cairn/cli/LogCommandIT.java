@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Against one log in memory, since this module has no server. scripts/dev/test/logs.sh uses a real cluster. */
+/** Uses one in-memory log, because this module has no server. scripts/dev/test/logs.sh uses a real cluster. */
 class LogCommandIT {
     private static final int REQUEST_BYTES = 1000;
 

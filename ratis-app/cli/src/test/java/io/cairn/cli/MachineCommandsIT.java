@@ -21,7 +21,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Against a machine that echoes. JobQueueIT uses a real cluster. */
+/** Uses a fake state machine that echoes its input. JobQueueIT uses a real cluster. */
 class MachineCommandsIT {
     private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
     private Server server;

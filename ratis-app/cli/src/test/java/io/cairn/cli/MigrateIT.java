@@ -43,7 +43,7 @@ class MigrateIT {
     /** More than the operation limit of a transaction. */
     private static final int MANY = 300;
 
-    /** Longer than a busy machine stalls a writer, or the renewal of a lease. */
+    /** Longer than any delay of a write or a lease renewal on a busy host. */
     private static final long STALL_SECONDS = 6;
 
     @TempDir

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What the commands say about a cluster in trouble. OutageAdviceIT follows their advice with real peers. */
+/** Tests what the commands print during an outage. OutageAdviceIT follows their advice with real peers. */
 class OutageCommandsIT {
     private final List<FakeCairn> clusters = new ArrayList<>();
 
@@ -92,7 +92,10 @@ class OutageCommandsIT {
         assertPrints("\nn1 ", run(living, "status").out());
     }
 
-    /** The one endpoint responds to everything else, so the command would succeed if it took that peer for the cluster. */
+    /**
+     * The endpoint serves all other requests, so the command would succeed if it treated that peer as the whole
+     * cluster.
+     */
     @ParameterizedTest
     @ValueSource(strings = {"hash", "snapshot list --cluster", "status"})
     void shouldNotReportSuccessForTheClusterWithoutItsMemberList(String command) throws IOException {

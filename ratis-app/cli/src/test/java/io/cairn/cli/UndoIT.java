@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** diff, undo and revert against a real etcd. RevertIT runs them against Cairn, with times and backups. */
 @RequiresEtcd
 class UndoIT {
-    /** Less than the command puts into a transaction, so that it has to split them. */
+    /** Fewer operations than the command puts into one transaction, which forces it to split its transactions. */
     private static final int TXN_OPS = 64;
 
     private static final int REQUEST_BYTES = 100_000;
@@ -108,7 +108,7 @@ class UndoIT {
         return cairn(command, "never printed", () -> {});
     }
 
-    /** Runs the action in the middle of the command, when that first prints this text. */
+    /** Runs the command, and runs the action when the command first prints the given text. */
     private CommandLineRun cairn(String command, String text, Runnable action) {
         class Output extends ByteArrayOutputStream {
             @Override

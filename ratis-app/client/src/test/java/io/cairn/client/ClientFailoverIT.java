@@ -24,10 +24,10 @@ import org.junit.jupiter.api.Test;
 
 /** Uses real gRPC. The first endpoint is chosen at random, so tests that depend on it are repeated. */
 class ClientFailoverIT {
-    /** Timeout for calls that succeed or fail immediately; generous enough for a slow machine. */
+    /** Timeout for calls that succeed or fail immediately; generous enough for a slow host. */
     private static final Duration LONG_TIMEOUT = Duration.ofSeconds(120);
 
-    /** Ends well before the deadline of a call, which would also cancel it. */
+    /** Expires well before the call's deadline, which would also cancel the call. */
     private static final Duration BEFORE_DEADLINE = LONG_TIMEOUT.dividedBy(2);
 
     /** Timeout for calls that get no response. The request must arrive within half of it. */
@@ -181,7 +181,9 @@ class ClientFailoverIT {
         assertTrue(System.nanoTime() - start < LONG_TIMEOUT.toNanos() / 2);
     }
 
-    /** Reconnect backoff must not fail calls for as long again as the outage lasted (up to two minutes). */
+    /**
+     * After an outage, reconnect backoff must not keep failing calls. Exponential backoff could add up to two minutes.
+     */
     @Test
     void shouldReconnectQuicklyAfterALongOutage() throws IOException {
         FakeServer gone = FakeServer.responding();

@@ -26,13 +26,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Peers 1 to 3 are scripted. A client begins at a random one. */
+/** Peers 1 to 3 are scripted. A client first connects to a random one. */
 class LeaderSearchIT {
     private final AtomicLong lastWritten = new AtomicLong();
     private final AtomicInteger statuses = new AtomicInteger();
     private final List<FakeServer> servers = new ArrayList<>();
 
-    /** The leader that each peer names. A peer that is absent never responds to a request for its status. */
+    /** The leader that each peer reports. A peer that is not in the map never responds to status requests. */
     private final Map<Long, Long> leaders = new ConcurrentHashMap<>();
 
     private CairnClient client;
@@ -108,7 +108,7 @@ class LeaderSearchIT {
         servers.forEach(FakeServer::close);
     }
 
-    /** Returns the peer that took the append. */
+    /** Appends a record and returns the peer that received it. */
     private long append() {
         client.log("l").append("x");
         return lastWritten.get();

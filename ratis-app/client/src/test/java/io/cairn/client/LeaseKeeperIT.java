@@ -24,9 +24,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** Over real gRPC. */
+/** Tests lease renewal over real gRPC connections. */
 class LeaseKeeperIT {
-    /** Longer than a stall on a loaded machine. */
+    /** Longer than a stall on a loaded host. */
     private static final long TTL_SECONDS = 5;
 
     private static final long TIMEOUT_SECONDS = 60;

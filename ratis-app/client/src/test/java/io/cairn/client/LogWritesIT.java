@@ -35,7 +35,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the client sends, and tells its caller, after each possible response to an append. */
+/** Tests what the client sends and what it returns to its caller after each possible response to an append. */
 class LogWritesIT {
     private static final Status BROKEN = Status.UNAVAILABLE.withDescription("gone");
     private static final Status UNKNOWN = Status.INTERNAL.withDescription("who knows");

@@ -16,7 +16,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
-/** How a split delete ends early. {@code LargeDeleteIT} in cairn-embedded has it succeed against a peer. */
+/** Tests how a split delete stops early. {@code LargeDeleteIT} in cairn-embedded covers success against a real peer. */
 class RangeDeleteTest {
     private static final Header HEADER = new Header(1, 1, 1, 1);
 

@@ -15,7 +15,7 @@ class TransportSecurityTest {
                 Stream.of(endpoints).map(Endpoint::parse).toList(), settings ? Tls.DEFAULT.context() : null);
     }
 
-    /** What a client does with each of three URLs of a member that it was not given. */
+    /** Returns how a client treats three URLs of a member that is not among its configured endpoints. */
     private static List<String> decisions(TransportSecurity security) {
         return Stream.of("http://other:1", "other:1", "https://other:1")
                 .map(Endpoint::parse)

@@ -21,14 +21,14 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Guards what an append costs in bytes. Unlike time, that does not depend on the machine or on its other load. */
+/** Limits the bytes that an append writes and allocates. Unlike time, these do not depend on the host or its load. */
 class AppendCostIT {
     private static final int PEERS = 3;
     private static final int LOGS = 16;
     private static final int RECORD_BYTES = 4096;
     private static final int RECORDS_PER_APPEND = 64;
 
-    /** Three segments of the Raft log. The first is filled with zeros, since nothing says yet that entries are large. */
+    /** Three Raft log segments. The first is zero-filled, because the peer does not know yet that entries are large. */
     private static final long WARM_UP_BYTES = 24 << 20;
 
     private static final long MEASURED_BYTES = 64 << 20;
@@ -119,7 +119,7 @@ class AppendCostIT {
                         ? wchar(thread)
                         : 0;
             } catch (IOException ended) {
-                // The network threads last as long as the cluster, so this was another one.
+                // The thread has exited. It was not a network thread, because those live as long as the cluster.
             }
         }
         return bytes;
@@ -129,7 +129,7 @@ class AppendCostIT {
         return Long.parseLong(Files.readAllLines(task.resolve("io")).get(1).substring("wchar: ".length()));
     }
 
-    /** By all threads. One that ends takes its count with it, which can only make a difference smaller. */
+    /** Returns the bytes allocated by all live threads. A thread that exits can only reduce a measured difference. */
     private static long allocatedBytes() {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         return LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))

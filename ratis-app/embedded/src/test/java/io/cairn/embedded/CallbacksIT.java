@@ -73,7 +73,10 @@ class CallbacksIT {
         return peer;
     }
 
-    /** A callback runs on the caller's thread if the call has ended before it is attached, so this tries until it has not. */
+    /**
+     * Retries until the callback runs on another thread. It runs on the caller's thread if the call has already
+     * completed when the callback is attached.
+     */
     private static String callbackThread(Supplier<CompletableFuture<?>> call) {
         String own = Thread.currentThread().getName();
         return Await.value(

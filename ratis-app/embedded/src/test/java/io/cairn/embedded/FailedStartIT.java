@@ -23,13 +23,13 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.Marker;
 
-/** A program may try again after a start that failed with an {@link Error}, such as a missing class. */
+/** An application may retry after startup has failed with an {@link Error}, such as a missing class. */
 @Tag("slow")
 class FailedStartIT {
-    /** Idle threads of a pool that nobody shut down would end after a minute. */
+    /** Less than one minute, after which the idle threads of a leaked pool would terminate anyway. */
     private static final Duration THREADS_END = Duration.ofSeconds(20);
 
-    /** Throws from the first log call of this thread that is made below a method, given with its class. */
+    /** Throws from this thread's first logging call inside the given method, which is qualified by its class name. */
     private static final class FailIn extends TurboFilter {
         private final Thread thread = Thread.currentThread();
         private final String method;
@@ -62,7 +62,7 @@ class FailedStartIT {
         try (LoopbackPorts ports = new LoopbackPorts()) {
             CairnPeer.Builder builder = CairnPeer.builder("n1", directory).setting("election-timeout", "200ms");
             ports.addresses(List.of("n1")).get("n1").forEach(builder::setting);
-            // Also initializes the classes, which an error in a static initializer would break for good.
+            // This also initializes the classes. An error in a static initializer would break them permanently.
             startAndClose(builder);
 
             for (String method : List.of(

@@ -29,7 +29,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** What clients see of the faults that users' tests can inject. */
+/** Tests how clients observe the faults that application tests can inject. */
 @Tag("slow")
 class FaultsIT {
     private static final KeyRange KEY = KeyRange.key("k");
@@ -84,13 +84,13 @@ class FaultsIT {
             try {
                 cluster.submit(Bytes.EMPTY);
                 put = client.kv().async().put("k", "once");
-                // On the same connection, so the put has arrived.
+                // This read uses the same connection, so its response proves that the put has arrived.
                 client.kv().range(KEY, GetOptions.DEFAULTS.serializable());
                 cluster.pause("n1");
             } finally {
                 held.complete(Bytes.EMPTY);
             }
-            // Clients take turns, so a later command may overtake the put.
+            // Clients are served round-robin, so a later command may overtake the put.
             Await.until(
                     "the put is applied",
                     () -> cluster.peer("n1")
@@ -147,7 +147,7 @@ class FaultsIT {
     void shouldSuspendAStateMachineThatDiffersAndContinueFromTheChosenCopy() throws Exception {
         try (CairnCluster cluster =
                 CairnCluster.builder().peers(3).stateMachine(new Forgetful()).start()) {
-            // A new cluster on a loaded machine may lose its leader. Only the first application differs, so retrying is
+            // A new cluster on a loaded host may lose its leader. Only the first application differs, so retrying is
             // safe.
             Await.value(
                     "the command is applied",

@@ -54,7 +54,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
-/** Logs through the Java client, on one cluster whose requests are limited to much less than a batch. */
+/** Tests logs through the Java client, on one cluster whose request size limit is much smaller than a batch. */
 class LogClusterIT {
     private static final int REQUEST_BYTES = 16 << 10;
 
@@ -401,7 +401,7 @@ class LogClusterIT {
         appendThroughKills("many kills", 12);
     }
 
-    /** Each client picks a peer at random, so there are several. */
+    /** Uses several clients, because each one picks a peer at random. */
     private static void appendThroughKills(String name, int kills) throws Exception {
         List<CairnClient> clients = Stream.generate(
                         () -> patient(cluster.endpoints()).build())

@@ -37,7 +37,7 @@ final class LossyProxy implements AutoCloseable {
         return "127.0.0.1:" + listener.getLocalPort();
     }
 
-    /** On the connections that are open. */
+    /** Starts dropping responses on the currently open connections. */
     void loseResponses() {
         lossy.addAll(sockets);
     }

@@ -32,7 +32,7 @@ class MachineCallsIT {
     private static final String REASON = "kein Geld: 5 \u20ac\n100% sure";
     private static final int KEYS = 100;
 
-    /** With a scan in every frame, a busy machine reaches the query's timeout before the end of the stack. */
+    /** With a scan in every stack frame, the query would time out on a busy host before the stack overflows. */
     private static final int FRAMES_PER_SCAN = 32;
 
     private final Semaphore stuck = new Semaphore(0);
@@ -109,7 +109,7 @@ class MachineCallsIT {
                         .peers(1)
                         .stateMachine(new Awkward())
                         .start();
-                // Each command writes many keys, which takes seconds in a cold JVM on a busy machine.
+                // Each command writes many keys, which takes seconds in a cold JVM on a busy host.
                 CairnClient client = CairnClient.builder(cluster.endpoints())
                         .requestTimeout(Await.LONG)
                         .build()) {
@@ -125,7 +125,7 @@ class MachineCallsIT {
             assertFails(Kind.MACHINE_FAILED, "StackOverflowError", () -> machine.query("recurse"));
             assertFails(Kind.MACHINE_FAILED, "--max-request-bytes is 1572864", () -> machine.query("large"));
 
-            // As many as a peer runs at a time.
+            // This is the number of queries that a peer runs concurrently.
             List<CompletableFuture<Bytes>> endless = IntStream.range(0, 4)
                     .mapToObj(i -> machine.async().query("stuck" + i))
                     .toList();

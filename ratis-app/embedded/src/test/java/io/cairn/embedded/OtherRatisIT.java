@@ -21,12 +21,12 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A program whose build puts another version of one Ratis module first on the class path. */
+/** Tests an application whose build puts another version of one Ratis module first on the class path. */
 class OtherRatisIT {
     @TempDir
     Path directory;
 
-    /** Runs in the program's class loader. */
+    /** Runs in the application's class loader. */
     public static final class Program implements Consumer<Path> {
         @Override
         public void accept(Path data) {
@@ -46,7 +46,7 @@ class OtherRatisIT {
         Path data = directory.resolve("data");
 
         try (var loader = new URLClassLoader(classPath.toArray(URL[]::new), ClassLoader.getPlatformClassLoader())) {
-            @SuppressWarnings("unchecked") // Program is one.
+            @SuppressWarnings("unchecked") // Program implements Consumer<Path>.
             var program = (Consumer<Path>)
                     loader.loadClass(Program.class.getName()).getConstructor().newInstance();
 

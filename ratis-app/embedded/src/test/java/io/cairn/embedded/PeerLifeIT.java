@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer from its start to after its end, as the program around it sees it. */
+/** Tests the lifecycle of a peer as the embedding application sees it, from startup until after shutdown. */
 @Tag("slow")
 class PeerLifeIT {
     private static final Bytes ONE = Bytes.utf8("1");
@@ -97,7 +97,7 @@ class PeerLifeIT {
         assertTrue(refusal.endsWith("set listen-peer-urls"), refusal);
     }
 
-    /** Founds a cluster of two, runs the step once it has a leader, and halts both peers. */
+    /** Bootstraps a cluster of two peers, runs the step once it has a leader, and halts both peers. */
     private void withTwoPeers(BlockingQueue<Boolean> leads, BiConsumer<CairnPeer, CairnPeer> step) throws Exception {
         try (LoopbackPorts ports = new LoopbackPorts()) {
             var addresses = ports.addresses(List.of("n1", "n2"));

@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** No command of an application stops a peer, or keeps the application from freeing space. */
+/** No application command may stop a peer or prevent the application from freeing space. */
 @Tag("slow")
 class PoisonIT {
     private static final Bytes ONE = Bytes.utf8("1");

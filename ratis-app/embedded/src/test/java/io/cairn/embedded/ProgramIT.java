@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 import org.slf4j.helpers.NOP_FallbackServiceProvider;
 
-/** What a whole program shows of its peers. Each runs in a JVM of its own. */
+/** Tests the externally visible behavior of applications that embed peers. Each application runs in its own JVM. */
 @Tag("slow")
 class ProgramIT {
     @TempDir
@@ -46,7 +46,7 @@ class ProgramIT {
         }
     }
 
-    /** The test of docs/guides/testing.md. */
+    /** The example test from docs/guides/testing.md. */
     static final class ShortTest {
         public static void main(String[] args) throws InterruptedException {
             try (CairnCluster cluster = CairnCluster.start(3)) {
@@ -65,7 +65,7 @@ class ProgramIT {
             assertFalse(program.exited(Duration.ofMillis(300)), output());
             assertEquals(List.of(), listeningSockets(program.pid()));
 
-            // The index files stay, or a pending sync of them could stop the peer first, with another message.
+            // Keep the index files. Otherwise their pending sync could stop the peer first, with a different message.
             Directories.files(directory.resolve("data/raft")).stream()
                     .filter(file -> !file.endsWith("commit-index") && !file.endsWith("synced-index"))
                     .forEach(Directories::delete);
@@ -88,7 +88,8 @@ class ProgramIT {
         try (ChildProcess program = start(ShortTest.class, "-Dlogback.configurationFile=logback.xml")) {
             assertEquals(0, program.exitCode(Await.LONG), output());
 
-            // About ten; a busy machine adds elections and slow requests. With Ratis' lines there are about 400.
+            // Expect about ten lines, plus elections and slow requests on a busy host. Ratis would raise that to about
+            // 400.
             assertTrue(
                     output().lines()
                                     .filter(line -> line.startsWith("LOGGED INFO"))
@@ -137,7 +138,7 @@ class ProgramIT {
                 try {
                     open.add(Files.readSymbolicLink(descriptor).toString());
                 } catch (NoSuchFileException closedMeanwhile) {
-                    // Not a port, then.
+                    // The descriptor has been closed, so it is not a listening socket.
                 }
             }
             for (Path table : tables) {

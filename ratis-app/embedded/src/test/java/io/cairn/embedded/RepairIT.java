@@ -18,7 +18,7 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer inside a program does not restart itself. */
+/** An embedded peer does not restart automatically. */
 class RepairIT {
     private static final String VALUE = "x".repeat(1 << 20);
 

@@ -23,20 +23,23 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Embedded peers share their JVM and machine with each other and with the application. */
+/** Embedded peers share their JVM and host with each other and with the application. */
 @Tag("slow")
 class SharedHostIT {
     /**
-     * Daemon threads that the whole JVM shares, and that outlive the code that started them: the JDK's for futures, and Ratis'
-     * timers, of which a leadership transfer starts one if the leader happens to close first.
+     * JVM-wide daemon threads that outlive the code that started them. These are the JDK's threads for futures and the
+     * Ratis timers. A leadership transfer starts such a timer if the leader happens to close first.
      */
     private static final Pattern SHARED_THREADS =
             Pattern.compile("CompletableFutureDelayScheduler|ForkJoinPool\\.commonPool-.*|timer\\d");
 
-    /** Several, because the work in progress when a peer closes varies. */
+    /** The test uses several clusters, because the work in progress when a peer closes varies. */
     private static final int CLUSTERS = 3;
 
-    /** Like several etcd members on one machine, configured with only client and peer addresses. An embedded peer has no usual port. */
+    /**
+     * Resembles several etcd members on one host that configure only client and peer addresses. An embedded peer has no
+     * default metrics port.
+     */
     @Test
     void shouldServeMetricsElsewhereWhenTheUsualPortIsTaken(@TempDir Path directory) throws Exception {
         try (ServerSocket taken = new ServerSocket();

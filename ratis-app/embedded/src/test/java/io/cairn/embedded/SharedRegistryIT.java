@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A program that passes its own registry to its peers, as docs/guides/embedded.md describes. */
+/** Tests an application that passes its own registry to its peers, as docs/guides/embedded.md describes. */
 @Tag("slow")
 class SharedRegistryIT {
     private static final String FSYNCS = "cairn.n1.etcd_disk_wal_fsync_duration";

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots that an operator asks for, on Raft logs far shorter than a segment. */
+/** Tests snapshots that an operator requests, on Raft logs far shorter than a segment. */
 class TruncationIT {
     private CairnCluster cluster;
     private CairnClient client;
@@ -28,7 +28,7 @@ class TruncationIT {
         warmUp();
     }
 
-    /** A new JVM's first append may exceed the default timeout, which the appends beside a truncation must keep. */
+    /** The first append in a cold JVM may exceed the default timeout, which appends during a truncation must meet. */
     private void warmUp() {
         try (CairnClient patient = CairnClient.builder(cluster.endpoints())
                 .requestTimeout(Await.LONG)

@@ -48,7 +48,7 @@ class ClientRecipesIT {
     private static final Path THIS = Path.of("src/test/java/io/cairn/junit/ClientRecipesIT.java");
     private static final Pattern EXAMPLE = Pattern.compile("```java\n(.*?)```", Pattern.DOTALL);
 
-    /** What a leader does. */
+    /** A service that runs only on the elected leader. */
     private static final class Scheduler {
         private final BlockingQueue<String> did = new LinkedBlockingQueue<>();
 
@@ -65,7 +65,7 @@ class ClientRecipesIT {
         }
     }
 
-    /** Something that follows the store. */
+    /** A component that subscribes to changes in the store. */
     private static final class SearchIndex {
         private long next;
 

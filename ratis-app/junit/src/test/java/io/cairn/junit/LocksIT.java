@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 class LocksIT {
     private static final long TIMEOUT_SECONDS = 120;
 
-    /** Longer than a stall on a loaded machine. */
+    /** Longer than a stall on a loaded host. */
     private static final Duration TTL = Duration.ofSeconds(30);
 
     private static final Duration LONG = Duration.ofSeconds(TIMEOUT_SECONDS);

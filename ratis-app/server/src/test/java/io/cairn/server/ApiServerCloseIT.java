@@ -39,7 +39,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** However far an {@link ApiServer} got, closing it releases its ports and threads, while its log is still open. */
+/**
+ * Closing an {@link ApiServer} at any stage of startup releases its ports and threads while the Raft log is still open.
+ */
 class ApiServerCloseIT {
     private static final Pattern ETCD_THREADS = Pattern.compile(
             "watch-pump|lease.*|lessor|quota|garbage-collector|auto-compactor|cairn-(http|gateway|read|reply|overview).*");
@@ -135,7 +137,7 @@ class ApiServerCloseIT {
     private void assertReleased() throws IOException {
         bind(clientPort()).close();
         bind(config.api().http().listen().get(0)).close();
-        // Shorter than the time after which an idle pool ends its threads by itself.
+        // Shorter than the timeout after which a pool terminates its idle threads automatically.
         Await.until(
                 () -> "these end: " + threads(),
                 Duration.ofSeconds(8),

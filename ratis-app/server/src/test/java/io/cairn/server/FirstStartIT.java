@@ -52,7 +52,7 @@ class FirstStartIT {
         assertEquals("rwxr-x---", PosixFilePermissions.toString(Files.getPosixFilePermissions(data)));
     }
 
-    /** The first member of a cluster that has grown still has the flags that it founded the cluster with. */
+    /** The first member of a cluster that has grown still has the flags with which it bootstrapped the cluster. */
     @Test
     void shouldNotFoundAnEmptyClusterAfterAReset() throws Exception {
         DataDirectory.open(data, "n1", "t").close();

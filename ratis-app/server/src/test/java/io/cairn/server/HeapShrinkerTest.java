@@ -37,7 +37,7 @@ class HeapShrinkerTest {
             return Objects.requireNonNull(flags.get(name));
         }
 
-        /** Checks what HotSpot checks. */
+        /** Validates the flags as HotSpot does. */
         @Override
         public void setFlag(String name, String value) {
             flags.put(name, value);

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.slf4j.LoggerFactory;
 
-/** Of all tests this one alone changes the JVM's logging; it puts back what it found. */
+/** This is the only test that changes the JVM's logging configuration. It restores the configuration afterwards. */
 class JavaLoggingTest {
     private static final String NAME = "io.grpc.Some";
 
@@ -50,7 +50,7 @@ class JavaLoggingTest {
     @Test
     void shouldLogWhatLibrariesLogWithJavaLoggingAtItsLevelAndNowhereElse() {
         System.setErr(new PrintStream(errors, true, StandardCharsets.UTF_8));
-        // As a process begins: its handler writes to standard error.
+        // Simulate a new process, whose default handler writes to standard error.
         root.addHandler(new java.util.logging.ConsoleHandler());
         PeerMain.routeJavaLogging();
         java.util.logging.Logger library = java.util.logging.Logger.getLogger(NAME);

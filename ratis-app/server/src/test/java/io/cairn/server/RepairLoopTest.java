@@ -14,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** In simulated time. SelfRepairIT has real peers. */
+/** Runs in simulated time. SelfRepairIT uses real peers. */
 class RepairLoopTest implements Clock {
     private static final Exception DAMAGE = new FailStop.RepairableException(new IOException("a bad block"));
 
@@ -33,7 +33,7 @@ class RepairLoopTest implements Clock {
         return 0;
     }
 
-    /** Simulated time stands still if the halt is to end, so that it cannot time out by chance. */
+    /** If the halt is expected to complete, simulated time does not advance, so the halt cannot time out by chance. */
     @Override
     public void sleep(Duration time) throws InterruptedException {
         if (disk.isDone()) {
@@ -48,7 +48,7 @@ class RepairLoopTest implements Clock {
         disk.complete(null);
     }
 
-    /** Each run of the peer is found damaged after the next of these times. */
+    /** Runs the loop. Each time the peer starts, it detects corruption after the next of the given lifetimes. */
     private void run(RepairLoop.Running peer, Duration... lifetimes) throws Exception {
         RepairLoop.Starter starter = (failStop, isCorrupt) -> {
             nanos += lifetimes[starts++].toNanos();

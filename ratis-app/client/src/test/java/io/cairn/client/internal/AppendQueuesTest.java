@@ -102,7 +102,7 @@ class AppendQueuesTest {
         assertEquals(0, sent.size());
     }
 
-    /** Whatever is batched, each append ends as it would have if all were sent one by one. */
+    /** Regardless of batching, each append has the same outcome as if the appends were sent one at a time. */
     @Test
     void shouldEndEachAppendAsItWouldAlone() {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
@@ -288,12 +288,14 @@ class AppendQueuesTest {
         Await.until("the next batch", () -> sent.size() == 1);
     }
 
-    /** Appends again after each response, as a caller does that keeps a fixed number in flight. */
+    /** Appends again after each response, like a caller that keeps a fixed number of appends in flight. */
     private void appendInALoop(Executor caller) {
         append("r").thenRunAsync(() -> appendInALoop(caller), caller);
     }
 
-    /** The caller returns after the callbacks, so without a wait, the groups of 1 and 7 would take turns for ever. */
+    /**
+     * The caller appends again only after the callbacks. Unless the queue waits, batches of 1 and 7 alternate forever.
+     */
     @Test
     void shouldJoinTheGroupsOfACallerThatKeepsAFixedNumberInFlight() {
         Queue<Runnable> caller = new ArrayDeque<>();

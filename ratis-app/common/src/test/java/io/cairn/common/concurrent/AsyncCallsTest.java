@@ -112,7 +112,7 @@ class AsyncCallsTest {
     @Test
     void shouldHoldBackACallerWhileCallbacksAreFarBehind() {
         CompletableFuture<Void> released = new CompletableFuture<>();
-        // Only ten threads a second take over from those that block.
+        // The executor replaces only ten blocked threads per second.
         for (int i = 0; i < CallbackExecutor.BACKLOG_MAX + 1000; i++) {
             callbacks.execute(released::join);
         }

@@ -7,7 +7,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** A clock that moves only when told to, and schedulers whose tasks run on the thread that moves it. Not thread-safe. */
+/** A manually advanced clock, with schedulers whose tasks run on the thread that advances it. Not thread-safe. */
 public final class SimulatedTime implements Clock {
     /** Close to the overflow, so that code which compares times instead of subtracting them fails. */
     private static final long ORIGIN_NANOS = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(1);
@@ -47,7 +47,7 @@ public final class SimulatedTime implements Clock {
         elapsedNanos = Math.max(elapsedNanos, end);
     }
 
-    /** Lets time pass as in a process that is suspended: the tasks that become due run late, at the next advance. */
+    /** Simulates a suspended process. Tasks that become due during the pause run late, at the next advance. */
     public void pause(Duration time) {
         elapsedNanos += time.toNanos();
     }
@@ -62,7 +62,7 @@ public final class SimulatedTime implements Clock {
         return new SimulatedScheduler();
     }
 
-    /** A loop whose steps run on the scheduler, and end when that is closed. */
+    /** Returns a loop that runs its steps on the scheduler until the scheduler is closed. */
     public static StepLoop loopOn(Scheduler scheduler) {
         return new SimulatedLoop(scheduler);
     }
@@ -72,7 +72,9 @@ public final class SimulatedTime implements Clock {
         private LongSupplier step;
         private Future<?> timer = new Handle();
 
-        /** Whether wakeups are needless: before the start, while a step is due, and after the end. */
+        /**
+         * Whether wakeups are ignored. They are before the loop starts, while a step is due, and after the loop stops.
+         */
         private boolean awake = true;
 
         SimulatedLoop(Scheduler scheduler) {

@@ -5,7 +5,7 @@ import io.cairn.embedded.CairnCluster;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 
-/** A replicated counter: adds what it is given to a key, and answers with the sum. */
+/** A replicated counter that adds each command's number to a key and returns the sum. */
 public final class Counter implements StateMachine {
     private static final Bytes COUNT = Bytes.utf8("count");
 

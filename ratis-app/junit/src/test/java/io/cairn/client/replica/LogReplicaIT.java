@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
-/** Here rather than in cairn-client, which has no cluster to test with. Each test has a log of its own. */
+/** These tests are not in cairn-client, because that module cannot start a cluster. Each test uses its own log. */
 @CairnTest
 @Timeout(300)
 class LogReplicaIT {
@@ -65,7 +65,7 @@ class LogReplicaIT {
         this.snapshots = new SnapshotPair<>(client, name, Words::new);
     }
 
-    /** Every command so far. */
+    /** A state that records every applied command. */
     private static class Words implements MemoryState {
         final List<String> all = new ArrayList<>();
         int applied;
@@ -342,7 +342,7 @@ class LogReplicaIT {
         }
     }
 
-    /** Kotlin has no checked exceptions. */
+    /** Kotlin code can throw checked exceptions without declaring them. */
     @Test
     void shouldStopRatherThanSkipACommandThatFails() {
         for (Exception failure : List.of(new IllegalArgumentException("unknown command"), new IOException("checked"))) {
@@ -362,7 +362,7 @@ class LogReplicaIT {
         }
     }
 
-    /** Marks each word with the version that was active at its place in the log. */
+    /** Marks each word with the version that was active at its position in the log. */
     private static final class NewWords extends Words {
         private int active;
 
@@ -457,7 +457,7 @@ class LogReplicaIT {
                         .noneMatch(thread -> thread.getName().endsWith(name)));
     }
 
-    /** The second cluster stands for a restored one: it has another ID and other records, and its log is the longer. */
+    /** The second cluster simulates a restored one. It has a different ID, different records and a longer log. */
     @Test
     @Tag("slow")
     void shouldOutlastAnOutageAndStartOverInARestoredCluster(CairnCluster shared) throws Exception {

@@ -8,7 +8,7 @@ import io.cairn.statemachine.Transaction;
 import java.time.Instant;
 import java.util.Objects;
 
-/** Takes "TEXT SECONDS", and appends the text to the log "reminders" that much later. */
+/** Accepts the command "TEXT SECONDS", and appends the text to the log "reminders" after that many seconds. */
 final class Reminders implements StateMachine {
     @Override
     public Bytes apply(Bytes command, Transaction transaction) {

@@ -9,7 +9,7 @@ public final class TestBudgets {
 
     private TestBudgets() {}
 
-    /** Too large for a test to notice. */
+    /** Returns budgets that are too large to affect a test. */
     public static PortBudgets ample() {
         return of(256 << 20, 256 << 20, 256 << 20);
     }

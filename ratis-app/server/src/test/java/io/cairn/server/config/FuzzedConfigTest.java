@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Any input yields either a configuration or a {@link ConfigException} that says what is wrong. */
+/** Any input yields either a configuration or a {@link ConfigException} that describes the error. */
 @Tag("thorough")
 final class FuzzedConfigTest {
     private static final int TRIES = 3_000;

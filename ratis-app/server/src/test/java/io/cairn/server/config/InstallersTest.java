@@ -24,7 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The settings that installers give etcd, as their sources had them in 2026, for the member "a" at 10.0.0.1. */
+/** Tests the settings that installers pass to etcd for the member "a" at 10.0.0.1, taken from their sources in 2026. */
 final class InstallersTest {
     private static final String A = "a=https://10.0.0.1:2380";
     private static final String B = "b=https://10.0.0.2:2380";
@@ -61,7 +61,7 @@ final class InstallersTest {
           reuse-port: true
         """;
 
-    /** What all that follow have in common. */
+    /** The settings that all of the following installers share. */
     private static final String MEMBER = ADVERTISED + """
          name=a advertise-client-urls=https://10.0.0.1:2379
         client-cert-auth=true cert-file=server.crt key-file=server.key trusted-ca-file=ca.crt
@@ -87,7 +87,7 @@ final class InstallersTest {
         VARIABLES
     }
 
-    /** Each has its settings for all starts, then those added to found a cluster, to join one, and to start again. */
+    /** Each installer has common settings, followed by additional settings for bootstrap, join and restart. */
     private enum Installer {
         K3S(
                 Form.FILE,
@@ -256,7 +256,7 @@ final class InstallersTest {
                 .contains("https://127.0.0.1:2382"));
     }
 
-    /** The list of hardening guides, with Go's short names and suites that Java 24 turned off. */
+    /** Uses the list from hardening guides, which includes Go's short names and suites that Java 24 disabled. */
     @Test
     void shouldTakeTheCipherSuitesOfGo() throws Exception {
         String weak = "TLS_ECDHE_RSA_WITH_3DES_EDE_CBC_SHA";

@@ -7,7 +7,7 @@ import io.cairn.consensus.MemoryPlan;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
 
-/** Where a peer's memory limit comes from, and which limits are refused. */
+/** Tests where a peer's memory limit comes from, and which limits are rejected. */
 final class MemoryLimitTest {
     private static final long MIB = 1 << 20;
     private static final Map<String, String> NO_CGROUP = Map.of();

@@ -17,7 +17,7 @@ import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The start scripts size the JVM for the limit that the peer then reads, and the sizing table says what both do. */
+/** Checks that the start scripts, the peer and the documented sizing table agree on how to use a memory limit. */
 final class MemoryScriptIT {
     private static final Path ROOT = Path.of("..", "..");
     private static final long MIB = 1 << 20;

@@ -46,7 +46,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Real stores and calls between them, in simulated time. A peer diverges by applying another value. */
+/** Runs real stores that call each other in simulated time. A peer diverges by applying a different value. */
 class DivergenceCheckTest {
     private static final Duration PROMISED = Duration.ofSeconds(2);
     private static final Duration LONG = Duration.ofMinutes(1);
@@ -162,7 +162,7 @@ class DivergenceCheckTest {
         return nodes.get(id - 1);
     }
 
-    /** Each of these peers puts a value of its own. */
+    /** Makes each of these peers put a different value. */
     private void diverge(Long... ids) {
         propose(node -> put(List.of(ids).contains(node.id) ? "wrong " + node.id : "right"));
     }
@@ -171,7 +171,7 @@ class DivergenceCheckTest {
         return Operation.Put.of(Bytes.utf8("key"), Bytes.utf8(value));
     }
 
-    /** Ten entries a second. */
+    /** Writes ten entries per second. */
     private void write(Duration length) {
         for (long left = length.toMillis(); left > 0; left -= 100) {
             propose(node -> put("same"));
@@ -304,7 +304,7 @@ class DivergenceCheckTest {
         assertEquals(List.of(), alarms());
     }
 
-    /** For some rounds after the check, the entries that are compared are still those before it. */
+    /** For a few rounds after the check, the peers still compare entries from before the check. */
     @Test
     void shouldLeaveTheAlarmClearedAfterACompleteCheck() throws IOException {
         cluster(3, 0);
@@ -321,7 +321,7 @@ class DivergenceCheckTest {
         assertEquals(List.of(), alarms());
     }
 
-    /** The third voter comes back with the same wrong data. */
+    /** The third voter rejoins with the same wrong data. */
     @Test
     void shouldStopNobodyAfterADisputeUntilTheAlarmIsDisarmed() throws IOException {
         cluster(3, 0);
@@ -350,7 +350,7 @@ class DivergenceCheckTest {
         node(3).catchUp();
     }
 
-    /** The next entry runs the state machine, which has a result of its own on each of these peers. */
+    /** Makes the next entry run the state machine, with a different result on each of these peers. */
     private long runMachine(Long... differing) {
         long index = log.size() + 2L;
         machine.put(index, node -> List.of(differing).contains(node.id) ? (int) node.id : 0);
@@ -377,7 +377,7 @@ class DivergenceCheckTest {
         assertEquals(0, calls);
     }
 
-    /** The state machine writes a value of its own on each of these peers. */
+    /** Makes the state machine write a different value on each of these peers. */
     private void divergeByMachine(Long... ids) {
         runMachine(ids);
         propose(node ->

@@ -152,7 +152,7 @@ class LogServiceIT {
             return this;
         }
 
-        /** Throws the status that ends the call. */
+        /** Returns the next response, or throws the status with which the call failed. */
         FollowResponse any() {
             call.request(1);
             Object next = Await.value("a response", () -> received.poll(1, TimeUnit.SECONDS), Objects::nonNull);
@@ -189,7 +189,7 @@ class LogServiceIT {
         public void onCompleted() {}
     }
 
-    /** Returns once the peer has accepted the follower. */
+    /** Returns once the peer has accepted the subscriber. */
     private Following followEmpty(long id, Metadata headers) {
         Following following = new Following(headers).create(id, from(1));
         assertEquals(List.of(), texts(following.next()));
@@ -371,7 +371,7 @@ class LogServiceIT {
         append("l", Collections.nCopies(5000, "").toArray(String[]::new));
         String third = "x".repeat(RecordPage.BYTES_MAX / 3);
         append("l", third, third, third, third);
-        // As a state machine may.
+        // A state machine can append a record this large.
         run.apply(new Operation.Append("l", Records.of(List.of(Bytes.unsafeWrap(new byte[3 << 20]), Bytes.EMPTY)), 0));
 
         assertEquals(4096, logs.read(from(1).setLimit(Long.MAX_VALUE).build()).getRecordsCount());

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** This peer is member 2 of three. Member 1 has the copy 10, which the operator chooses. */
+/** This peer is member 2 of three. The operator chooses member 1's copy of the data, which is identified as 10. */
 class DivergenceResolverTest {
     private static final long INDEX = 5;
     private static final long SILENT_LEARNER = 4;
@@ -44,7 +44,7 @@ class DivergenceResolverTest {
                 time);
     }
 
-    /** @param copies the copy of each member; 0 for a member that does not respond */
+    /** @param copies identifies each member's copy of the data, or is 0 if the member does not respond */
     private static MachineReports reports(long... copies) {
         Map<Long, MachineReport> received = new HashMap<>();
         for (int i = 0; i < copies.length; i++) {

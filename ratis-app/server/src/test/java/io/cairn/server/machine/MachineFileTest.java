@@ -171,7 +171,7 @@ class MachineFileTest {
                 .needsV11());
     }
 
-    /** If the JVM itself refused the allocation, a peer would exit. */
+    /** If the allocation failed in the JVM itself, the peer would exit. */
     @Test
     void shouldRejectAnAllocationThatDoesNotFitBeforeTheJvmDoes() throws Exception {
         List<String> allocations = List.of(

@@ -21,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** This peer is voter 1. Voter 2 responds at once, and member 3 does not. */
+/** This peer is voter 1. Voter 2 responds immediately, and member 3 does not. */
 class MachineReportsTest {
     private static final long INDEX = 7;
     private static final MachineReport STALLED =

@@ -47,7 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** This peer has a real store and journal. The test reports for two other members. */
+/** This peer has a real store and journal. The test supplies the reports of two other members. */
 @Tag("thorough")
 class MachineSupervisorTest {
     private static final long INDEX = 3;
@@ -177,7 +177,7 @@ class MachineSupervisorTest {
         assertSkipped(Await.result(submitInBackground()), "StackOverflowError");
     }
 
-    /** The call would end on this learner, which would then have data that the voters never get. */
+    /** The call would complete on this learner, which would then have data that the voters never get. */
     @Test
     void shouldNotRunAnEntryOnALearnerThatTheVotersLaterSkip() throws Exception {
         voters = Set.of(2L, 3L);
@@ -263,7 +263,7 @@ class MachineSupervisorTest {
         assertEquals(1, calls.get());
     }
 
-    /** Another member may have skipped the entry on the strength of this peer's report. */
+    /** Another member may have skipped the entry because of this peer's report. */
     @Test
     void shouldNotRunAnEntryAfterARestartOnceItHasReportedAStall() throws Exception {
         code = MachineSupervisorTest::recurse;

@@ -16,7 +16,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
-/** A real store whose Raft log is the test. */
+/** A real store, with the test acting as its Raft log. */
 final class OneMember implements Proposals, AutoCloseable {
     static final long ID = 1;
 

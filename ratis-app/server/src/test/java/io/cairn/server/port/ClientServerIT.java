@@ -130,7 +130,7 @@ class ClientServerIT {
         stopping.get(60, TimeUnit.SECONDS);
     }
 
-    /** Clients would keep them open forever, and would treat a cancellation as final. */
+    /** Clients would keep these calls open forever, and would not retry after a cancellation. */
     @Test
     void shouldEndStreamsAndWaitingCallsOnShutdown() throws Exception {
         server.peer.respondWith(new Outcome.Put(3, null));

@@ -152,7 +152,7 @@ class ClientTlsIT {
         put(server.channel, "k");
     }
 
-    /** That would bypass TLS and client certificates. */
+    /** An API on the plaintext port would bypass TLS and client certificates. */
     @Test
     void shouldServeNoApiOnThePlainPort() throws Exception {
         TestServer server = serve(certificates.withoutClientCertificates());
@@ -231,7 +231,7 @@ class ClientTlsIT {
                         .setPassword("root")
                         .build())
                 .getToken();
-        // Over JSON a certificate identifies no user, and one with a name is a mistake that must be reported.
+        // The JSON API does not authenticate by certificate, so it must reject a certificate with a common name.
         HttpResponse<String> named = put(http(certificates.client("root")), address(server), "Authorization", token);
         assertEquals(400, named.statusCode());
         assertTrue(named.body().startsWith("CommonName of client"), named.body());
@@ -329,7 +329,7 @@ class ClientTlsIT {
         LiveCredentials.forClients(files).close();
     }
 
-    /** Opens a watch over gRPC and one over HTTP. The futures complete when they end. */
+    /** Opens one watch over gRPC and one over HTTP. Each future completes when its watch is closed. */
     private List<CompletableFuture<?>> watch(TestServer server, Issued client) throws Exception {
         BlockingClientCall<WatchRequest, WatchResponse> call =
                 WatchGrpc.newBlockingV2Stub(server.channel(grpc(client))).watch();

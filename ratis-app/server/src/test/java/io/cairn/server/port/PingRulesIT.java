@@ -35,7 +35,7 @@ class PingRulesIT {
 
     /**
      * Under gRPC's default of five minutes between pings, the third ping would close the first connection. The second
-     * connection has no call and is closed for the same number of pings. Both run at once because the test mostly
+     * connection has no call and is closed for the same number of pings. Both run concurrently because the test mostly
      * waits.
      */
     @Test

@@ -62,7 +62,10 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What callers without a login, and one user, can take of a client port with a small budget. Eve may use the prefix "e". */
+/**
+ * Tests how much of a client port's small budget anonymous callers or a single user can consume. Eve may use the prefix
+ * "e".
+ */
 class SharedPortIT {
     private static final LogSelector LOG = LogSelector.log("e");
 

@@ -139,7 +139,7 @@ class WriteStreamIT {
     void shouldRespondBeforeTheTransportRejectsTheNextRequest() throws Exception {
         var stream = open("a", "x".repeat(5 << 20));
         CompletableFuture<Outcome> running = proposed();
-        // This call follows the beginning of the large request on their connection.
+        // This call shares the connection, so it arrives after the beginning of the large request.
         TestServer.error(() -> server.logs().append(AppendRequest.getDefaultInstance()));
 
         running.complete(new Outcome.MachineResult(1, Bytes.utf8("1")));

@@ -22,7 +22,7 @@ import java.util.concurrent.Future;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What the client port tells the proposer about the caller of a write. The scripted peer never responds. */
+/** Tests what the client port passes to the proposer about the caller of a write. The scripted peer never responds. */
 class CancelledWritesIT {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");
 

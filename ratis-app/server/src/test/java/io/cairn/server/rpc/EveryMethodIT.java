@@ -95,7 +95,7 @@ class EveryMethodIT {
     void shouldRejectCallsThatRequireALeaderWhenThereIsNone(MethodDescriptor<?, ?> method) {
         server.peer.leader = 0;
         Metadata headers = header("hasleader", "true");
-        // Each request of a stream of writes is a call of its own.
+        // Each request on a write stream is handled as a separate call.
         boolean writes = Set.of("AppendStream", "SubmitStream").contains(method.getBareMethodName());
         boolean waits = method.getType() == MethodType.BIDI_STREAMING && !writes;
         assertEquals(waits ? "OK" : wire(EtcdError.NO_LEADER), end(method, headers, RawCalls.EMPTY));
@@ -104,7 +104,7 @@ class EveryMethodIT {
     @ParameterizedTest
     @MethodSource("methods")
     void shouldRejectAClientVersionThatIsNotUtf8(MethodDescriptor<?, ?> method) {
-        // The socket's client drops such a header before it is sent; clients of other languages do not.
+        // Call in-process, because Java's network client drops such a header. Clients in other languages send it.
         Metadata headers = version(new byte[] {'3', (byte) 0xff});
         assertEquals(
                 "INVALID_ARGUMENT etcdserver: invalid client api version",

@@ -194,7 +194,7 @@ public final class FakePeer
         return views.get();
     }
 
-    /** With the members and the versions of a view. */
+    /** Builds the cluster state from the members and versions of the current view. */
     public ClusterState cluster() {
         try (View view = view()) {
             ClusterMetadata none = ClusterMetadata.NONE;

@@ -51,7 +51,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Responses that are several times the memory that the port has for all of them, over a real store. */
+/** Tests responses that are several times larger than the port's total response budget, over a real store. */
 @Tag("slow")
 class LargeResponsesIT {
     private static final int RESPONSE_BYTES = 2 << 20;
@@ -75,7 +75,7 @@ class LargeResponsesIT {
         start(TestBudgets.of(4 << 20, 8 << 20, RESPONSE_BYTES));
     }
 
-    /** Writes the keys in another order than their own, with few distinct values so that sorts have ties. */
+    /** Writes the keys out of key order, with few distinct values so that sorts have ties. */
     private void start(PortBudgets with) throws IOException {
         budgets = with;
         run = new StoreServer(directory, new TestServer(budgets, Integer.MAX_VALUE));

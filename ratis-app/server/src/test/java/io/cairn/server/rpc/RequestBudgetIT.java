@@ -130,7 +130,7 @@ class RequestBudgetIT {
         assertResponded(flood);
     }
 
-    /** Cutting the windows must not stop the streams that are open already. */
+    /** Shrinking the flow-control windows must not block streams that are already open. */
     @Test
     void shouldReadAWatchsRequestsWhileWritesOfItsConnectionWait() throws Exception {
         start();
@@ -174,7 +174,7 @@ class RequestBudgetIT {
         Await.until("one is gone", () -> stalled.stream().anyMatch(connection -> connection.goAway.isDone()));
     }
 
-    /** As during an election: the writes are whole, and it is the peer that makes no progress. */
+    /** As during an election, the requests have fully arrived, so the peer is stalled and the clients are not. */
     @Test
     @Tag("slow")
     void shouldNotDisconnectClientsWhoseWritesWaitForTheLog() throws Exception {

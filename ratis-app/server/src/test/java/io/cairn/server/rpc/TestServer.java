@@ -106,7 +106,7 @@ public final class TestServer implements AutoCloseable {
         this(progressEvery, electionTimeout, null, null, TestBudgets.ample(), Integer.MAX_VALUE);
     }
 
-    /** @param streams maximum calls at once on one connection */
+    /** @param streams the maximum number of concurrent calls on one connection */
     public TestServer(PortBudgets budgets, int streams) {
         this(Duration.ofMinutes(10), Duration.ofSeconds(1), null, null, budgets, streams);
     }

@@ -57,7 +57,7 @@ class AutoCompactorTest {
                 : CompletableFuture.completedFuture(outcome);
     }
 
-    /** Lets checks pass; the store advances ten revisions before each. */
+    /** Runs the given number of checks. The store advances by ten revisions before each. */
     private void polls(int count) {
         for (int i = 0; i < count; i++) {
 

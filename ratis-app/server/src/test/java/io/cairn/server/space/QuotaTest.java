@@ -167,7 +167,7 @@ class QuotaTest {
     void shouldHaveNoAlarmOnALearner() throws InterruptedException {
         voter = false;
         used = QUOTA;
-        // Version 1.0.0 raised it.
+        // Simulate an alarm that version 1.0.0 raised.
         alarms.add(new Alarm(ME, Alarm.Type.NOSPACE, true));
 
         run(Duration.ofSeconds(5));
@@ -269,7 +269,7 @@ class QuotaTest {
         assertTrue(takes(PUT));
     }
 
-    /** Trimming a log frees space at once, whereas rewriting a large store takes minutes. */
+    /** Trimming a log frees space immediately, whereas rewriting a large store takes minutes. */
     @Test
     @Timeout(60)
     void shouldClearTheAlarmDuringADefragmentation() throws Exception {
@@ -357,7 +357,7 @@ class QuotaTest {
         assertFalse(alarms.isEmpty());
     }
 
-    /** The peer's disk was full and it never came back; the others can write without it. */
+    /** The peer's disk was full and the peer never restarted. The others can write without it. */
     @Test
     void shouldClearTheAutomaticAlarmOfADownPeer() throws Exception {
         Alarm manual = new Alarm(56, Alarm.Type.NOSPACE, false);
@@ -368,7 +368,10 @@ class QuotaTest {
         assertSoon(() -> alarms.equals(List.of(manual)));
     }
 
-    /** The peer was needed for a moment, while another was slow. It never applies its own alarm, so it cannot clear it. */
+    /**
+     * The quorum briefly needed this peer while another was slow. The peer never applies its own alarm, so it cannot
+     * clear it.
+     */
     @Test
     void shouldClearTheAlarmOfAPeerThatAcceptsNoEntries() throws Exception {
         alarms.add(new Alarm(55, Alarm.Type.NOSPACE, true));

@@ -111,7 +111,7 @@ class PeerCertificateCheckTest {
         assertLoaded(issue(GOOD));
     }
 
-    /** The CAs of the client port are those of its clients, who may trust others. */
+    /** The client port's CAs verify client certificates. Clients may trust other CAs for the server's certificate. */
     @Test
     void shouldNotCheckAClientPortWithACertificateOfItsOwn(@TempDir Path other) throws IOException {
         certificates = new TestCertificates(other);

@@ -55,7 +55,7 @@ public final class TestCertificates {
         return renew(VALID);
     }
 
-    /** The same with another validity, which counts from now. */
+    /** Renews the port's certificate with the given validity, counted from now. */
     public Issued renew(Duration validity) throws IOException {
         Issued port = authority.issue(Profile.ofPeer("port", List.of("127.0.0.1", "localhost"), validity));
         install(port);
@@ -104,7 +104,7 @@ public final class TestCertificates {
                 false);
     }
 
-    /** The same with an empty list of revoked certificates; see {@link #revoke}. */
+    /** Returns TLS files that include an empty revocation list. See {@link #revoke}. */
     public TlsFiles withRevocations() throws IOException {
         revoke();
         TlsFiles files = withClientCertificates(false);

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** In simulated time, with two peers. */
+/** Tests the archiver against two peers in simulated time. */
 class ArchiverTest implements Clock {
     private static final int PAGE_ENTRIES = 100;
 
@@ -55,7 +55,7 @@ class ArchiverTest implements Clock {
     private boolean down;
     private long source;
 
-    /** From this index on, the peers have other entries than before. */
+    /** The index from which the peers return different entries than before. */
     private long rewrittenFrom = Long.MAX_VALUE;
 
     private Optional<Duration> age = Optional.empty();

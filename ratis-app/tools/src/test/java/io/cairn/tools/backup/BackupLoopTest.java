@@ -82,7 +82,7 @@ class BackupLoopTest {
         /** The next calls fail with these. */
         private final Deque<Kind> errors = new ArrayDeque<>();
 
-        /** When it is replaced by a restored cluster with a lower revision. */
+        /** The time at which a restored cluster with a lower revision replaces this cluster. */
         private Instant restored = Instant.MAX;
 
         @Override

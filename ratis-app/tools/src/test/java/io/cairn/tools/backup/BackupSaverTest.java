@@ -27,7 +27,7 @@ class BackupSaverTest {
         assertThat(corrupt).doesNotExist();
     }
 
-    /** A schedule retries after an IOException, but most unchecked exceptions would end it. */
+    /** A schedule retries after an IOException, but most unchecked exceptions would terminate it. */
     @Test
     void shouldReportAnUncheckedFailureOfTheVerificationAsAnIOException() {
         assertThatIOException()

@@ -20,7 +20,7 @@ class BackupSchedulerIT {
     @TempDir
     Path directory;
 
-    /** Runs a schedule for a cluster that does not exist, which is retried for ever. */
+    /** Runs a schedule for a cluster that does not exist. The schedule retries forever. */
     static final class Schedule {
         private Schedule() {}
 

@@ -77,7 +77,7 @@ class RetentionRuleTest {
         assertEquals(Set.of(old, recent), kept(new RetentionRule(2, 0, 0), old, recent));
     }
 
-    /** Those made after the clock was set back are the newest, although they look like the oldest. */
+    /** Backups taken after the clock was set back are the newest, although their timestamps are the oldest. */
     @Test
     void shouldGoByTheOrderOfRevisionsWhenTheClockWasSetBack() {
         BackupName before = BackupNames.of(1, "2026-05-05T01:00:00Z");

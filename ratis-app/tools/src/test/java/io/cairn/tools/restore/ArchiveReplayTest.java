@@ -49,10 +49,10 @@ class ArchiveReplayTest {
     private final List<CommittedEntries> files = new ArrayList<>();
     private Store store;
 
-    /** Applies the entries as they are made, for the checksums that it archives with them. */
+    /** Applies each entry when it is created, to compute the checksums that are archived with the entries. */
     private Store peer;
 
-    /** Batches count only once a configuration has their origin. */
+    /** Begins with a configuration, because a batch is applied only if its origin is a member. */
     @BeforeEach
     void begin(@TempDir Path other) throws IOException {
         store = Store.open(directory, StoreOptions.DEFAULTS);
@@ -137,7 +137,7 @@ class ArchiveReplayTest {
         assertRefused(ToolException.class, 1999, "specify an earlier one");
     }
 
-    /** Members that stopped at different entries would not found a cluster. */
+    /** Members that stopped at different entries could not bootstrap a cluster. */
     @Test
     void shouldStopAtTheEntryOfTheRevisionWhateverFollows() throws Exception {
         entry(1000, PUT, PUT, PUT);
@@ -220,7 +220,7 @@ class ArchiveReplayTest {
         assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "after entry 2, the replay differs");
     }
 
-    /** What a state machine writes makes no revision. */
+    /** A state machine's writes create no revision, so only the checksum reveals the difference. */
     @Test
     void shouldNoticeAnotherChecksum() throws IOException {
         entry(1000, new Command.Tick());

@@ -178,7 +178,7 @@ class RecoveryTest {
             try {
                 Files.createDirectory(database.resolve(String.format("%06d.sst", number)));
             } catch (FileAlreadyExistsException table) {
-                // A background compaction may create one at any moment.
+                // A background compaction may create a table with this name at any time.
             }
         }
     }

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Unless a test says otherwise, entry N makes revision N in second N. */
+/** By default, entry N creates revision N at second N. */
 class RestorePlannerTest {
     private static final long CLUSTER = 0xa;
     private static final long COPY = 0xb;

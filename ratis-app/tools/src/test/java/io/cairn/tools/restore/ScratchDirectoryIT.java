@@ -16,7 +16,7 @@ class ScratchDirectoryIT {
     @TempDir
     Path directory;
 
-    /** A process that is told to exit during verification; a signal has the same effect. */
+    /** A process that exits during verification. A signal has the same effect. */
     static final class Interrupted {
         private Interrupted() {}
 

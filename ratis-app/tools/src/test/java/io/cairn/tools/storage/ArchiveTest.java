@@ -36,7 +36,7 @@ class ArchiveTest {
         folder = directory.resolve("log/00000000000000ab");
     }
 
-    /** @param indexes the first and the last of each file */
+    /** @param indexes the first and the last index of each file */
     private void archive(long... indexes) throws IOException {
         for (int i = 0; i < indexes.length; i += 2) {
             archive.add(SampleArchive.entries(indexes[i], indexes[i + 1]));

@@ -30,7 +30,7 @@ class BackupChoiceTest {
         return "restore %016x 5 1000 %d".formatted(from, millis);
     }
 
-    /** Returns the backups that the refusal offers instead. */
+    /** Returns the alternative backups that the error message suggests. */
     private List<Path> refusal(String reason) {
         String message = String.valueOf(assertThrows(IOException.class, () -> RestoreSource.local(directory))
                 .getMessage());

@@ -22,16 +22,16 @@ public class MemoryBucket implements Bucket {
         void before(String verb, String key) throws IOException;
     }
 
-    /** Each is a verb and a key. */
+    /** The requests received, each as a verb and a key. */
     final List<String> requests = new ArrayList<>();
 
-    /** The keys that scans have passed on. */
+    /** The number of keys that scans have returned. */
     int scanned;
 
     Instant now = Instant.parse("2030-01-01T00:00:00Z");
     public Hook hook = (verb, key) -> {};
 
-    /** Says of each upload whether it arrives damaged. */
+    /** Selects, by key, the uploads that are corrupted in transit. */
     Predicate<String> damages = key -> false;
 
     private final Map<String, Content> objects = new TreeMap<>();

@@ -23,11 +23,11 @@ import software.amazon.awssdk.regions.Region;
 import software.amazon.awssdk.retries.api.BackoffStrategy;
 import software.amazon.awssdk.services.s3.S3Client;
 
-/** How the answers of a store are understood. */
+/** Tests how the responses of an object store are interpreted. */
 class S3BucketIT {
     private record Answer(int status, String body, int announcedLength) {}
 
-    /** The last one repeats. */
+    /** The responses to return, in order. The last one is repeated. */
     private final Deque<Answer> responses = new ConcurrentLinkedDeque<>();
 
     private final HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);

@@ -6,7 +6,7 @@ import io.cairn.api.admin.CommittedEntry;
 import java.io.IOException;
 import java.util.List;
 
-/** A log in which each entry holds its own index, and makes that the revision, at that many seconds after 1970. */
+/** A sample archive in which entry N contains the number N and creates revision N at N seconds after the epoch. */
 public final class SampleArchive {
     private SampleArchive() {}
 

@@ -23,7 +23,7 @@ public final class SampleBackups {
         return make(root, name, clusterId, 0, files, state);
     }
 
-    /** Of {@link #CLUSTER}, with one revision for each entry. */
+    /** Creates a backup of {@link #CLUSTER} whose revision equals its index. */
     public static Path at(Path root, long index, Instant time) throws IOException {
         return make(root, BackupNames.of(index, time), CLUSTER, index, List.of("a.sst"));
     }

@@ -34,7 +34,9 @@ class ScrubTest {
         return "files/" + SampleBackups.file(file).key();
     }
 
-    /** A round of a new process that may begin one backup. Returns the names of the files that it read. */
+    /**
+     * Runs one scrub round as a new process would, with a budget for one backup. Returns the names of the files read.
+     */
     private List<String> round() throws IOException {
         now = now.plusSeconds(1);
         List<StoredBackup> all = store.list();

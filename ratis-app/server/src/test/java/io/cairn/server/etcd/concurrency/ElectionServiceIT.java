@@ -35,7 +35,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real port over a real store. */
+/** Tests elections through a real client port and a real store. */
 class ElectionServiceIT {
     private static final long SOON_SECONDS = 60;
     private static final Duration QUIET = Duration.ofMillis(150);
@@ -216,7 +216,7 @@ class ElectionServiceIT {
         assertEquals("e/3 = three at " + run.revision(), next(seen));
     }
 
-    /** The server ends the call, so it is never cancelled. */
+    /** The server closes the call, so it is never cancelled. */
     @Test
     void shouldReleaseAnObserverEndedByLeaderLoss() throws Exception {
         Metadata headers = new Metadata();

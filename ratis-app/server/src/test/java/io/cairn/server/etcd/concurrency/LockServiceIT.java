@@ -26,7 +26,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The real port over a real store. */
+/** Tests locks through a real client port and a real store. */
 class LockServiceIT {
     private static final long SOON_SECONDS = 60;
     private static final Duration QUIET = Duration.ofMillis(150);

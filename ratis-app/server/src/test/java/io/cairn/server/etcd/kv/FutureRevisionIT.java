@@ -33,7 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Reads from the local state that name a revision, on a peer that has not applied it. */
+/** Tests local reads at a revision that the peer has not applied yet. */
 class FutureRevisionIT {
     private static final long NEXT = 2;
 

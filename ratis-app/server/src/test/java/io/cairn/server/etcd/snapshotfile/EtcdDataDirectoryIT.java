@@ -60,7 +60,7 @@ class EtcdDataDirectoryIT {
         assertRejected("could lose writes: its write-ahead log has entries", "");
     }
 
-    /** etcd 3.4 does not record these in its database. */
+    /** etcd 3.4 does not record such requests in its database. */
     @ParameterizedTest
     @MethodSource(RELEASES)
     void shouldAcceptAStoppedEtcdWhoseLastRequestsChangedNoKey(Path release) throws IOException {
@@ -77,7 +77,7 @@ class EtcdDataDirectoryIT {
         assertEquals(List.of(), warnings);
     }
 
-    /** Puts an earlier database beside the log, which is what a kill leaves. */
+    /** Combines an older database file with the current WAL, which is the state that a killed etcd leaves. */
     @ParameterizedTest
     @MethodSource(RELEASES)
     void shouldDetectEachKindOfUnsavedChange(Path release) throws IOException {

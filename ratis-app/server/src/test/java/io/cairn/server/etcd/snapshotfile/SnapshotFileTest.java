@@ -265,7 +265,7 @@ class SnapshotFileTest {
         read(file, "other", new Options(false, false)).close();
     }
 
-    /** The second archive is laid out as RKE's. */
+    /** The second zip file has the layout that RKE uses. */
     @Test
     void shouldReadZipAndGzip() throws Exception {
         fill();

@@ -25,7 +25,7 @@ final class RecordingWatchListener implements WatchListener {
 
     boolean stopped;
 
-    /** The most responses that were open at once, and those that are now. */
+    /** The maximum and the current number of concurrently open responses. */
     int openMax;
 
     int open;

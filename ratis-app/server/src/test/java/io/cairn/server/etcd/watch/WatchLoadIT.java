@@ -162,7 +162,7 @@ class WatchLoadIT {
         narrow.shutdownNow();
     }
 
-    /** The watch count once it stops growing; a pause shorter than {@link #QUIET} may be a machine stall. */
+    /** The watch count once it stops growing; a pause shorter than {@link #QUIET} may be a host stall. */
     private int settled() {
         Await.until("a watch is created", () -> server.pump.watches() > 0);
         return (int) Await.stable("no more watches are created", QUIET, server.pump::watches);

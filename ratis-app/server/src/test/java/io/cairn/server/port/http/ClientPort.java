@@ -41,7 +41,7 @@ public final class ClientPort implements AutoCloseable {
                 .channel();
     }
 
-    /** The guard of a peer on loopback that allows these as origins and as hosts. */
+    /** Returns the guard of a loopback peer that allows the given values as both origins and hosts. */
     public static BrowserGuard guard(String... allowed) {
         List<HostPort> local = List.of(new HostPort("127.0.0.1", 2379));
         return new BrowserGuard(
