@@ -46,8 +46,8 @@ section() {
   printf '\n==== %s ====\n' "$name"
 }
 
-# start_beside COMMAND...: runs it in the background, and keeps its output for later.
-start_beside() {
+# start_in_background COMMAND...: runs it in the background, and keeps its output for later.
+start_in_background() {
   output=$(mktemp)
   "$@" >"$output" 2>&1 </dev/null &
   beside=$!
@@ -55,7 +55,7 @@ start_beside() {
   trap 'wait "$beside" || true; cat "$output"; rm -f "$output"' EXIT
 }
 
-await_beside() {
+await_background() {
   wait "$beside"
   trap - EXIT
   cat "$output"
@@ -63,7 +63,7 @@ await_beside() {
 }
 
 # script_tests NAME...: runs these scripts of dev/test in turn, in a network of their own.
-script_tests() { timeout --foreground --verbose --kill-after=1m "${HANG_MINUTES}m" "$DEV/test/beside.sh" "$@"; }
+script_tests() { timeout --foreground --verbose --kill-after=1m "${HANG_MINUTES}m" "$DEV/test/in-namespace.sh" "$@"; }
 
 # Fresh seeds each time. However slow the machine is, every response must be correct.
 chaos() { "$DEV/chaos.sh" --rate 30 "$@"; }
@@ -86,13 +86,13 @@ lint() { nice -n 19 "$DEV/lint.sh"; }
 
 push() {
   section "unit and integration tests"
-  start_beside lint
+  start_in_background lint
   # Only the goals that test: another build would replace the archive that the tour unpacks.
   maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
     --projects '!ratis-app/testing/conformance'
   slowest_classes
   section "the static checks, which ran beside the tests"
-  await_beside
+  await_background
   # By itself, since members refuse a change while one of them is slow to respond.
   section "the README's tour, the files of all releases, and the programs of the long tier"
   script_tests readme formats programs
@@ -108,34 +108,34 @@ part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conf
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
 
 part_scripts() {
-  start_beside script_tests secure to-tls disk host-names logs start-flags
+  start_in_background script_tests secure to-tls disk host-names logs start-flags
   # Not in a network of its own: Maven may have to download what the projects need.
   "$DEV/test/embedded.sh" --installed
   "$DEV/test/languages.sh"
   script_tests cluster page tutorial
-  await_beside
+  await_background
   slow_tests ratis-app/testing/system guides
 }
 
 part_recovery() {
-  start_beside script_tests slow-link memory orders
+  start_in_background script_tests slow-link memory orders
   slow_tests ratis-app/testing/system recovery
-  await_beside
+  await_background
 }
 
 part_migration() {
   # The last release is not built in a network of its own: Maven may have to download what it needs.
   "$DEV/test/last-release.sh" >/dev/null
-  start_beside script_tests upgrade
+  start_in_background script_tests upgrade
   slow_tests ratis-app/testing/system migration
-  await_beside
+  await_background
 }
 
 part_packages() {
-  start_beside script_tests debian image
+  start_in_background script_tests debian image
   "$DEV/test/class-paths.sh" --installed
   "$DEV/test/release.sh"
-  await_beside
+  await_background
 }
 
 part_kubernetes() { "$DEV/test/kubernetes.sh"; }

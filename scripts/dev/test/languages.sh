@@ -15,7 +15,7 @@ if [[ -z ${LANGUAGES_WORK:-} ]]; then
   export LANGUAGES_WORK
   trap 'rm -rf "$LANGUAGES_WORK"' EXIT
   (cd "$LANGUAGES_WORK" && CAIRN=$CAIRN_DIST bash -euc "$(awk '/^```/ { block = $0 == "```sh"; next } block' "$GUIDE")")
-  "$CAIRN_HOME/scripts/dev/test/beside.sh" languages
+  "$CAIRN_HOME/scripts/dev/test/in-namespace.sh" languages
   exit 0
 fi
 

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # A peer joins over a link of 700 kbit/s, on which its snapshot takes much longer than the timeout of one request.
-# Needs root and a network of its own: run it with beside.sh.
+# Needs root and a network of its own: run it with in-namespace.sh.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

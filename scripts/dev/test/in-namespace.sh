@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs script tests in sequence: beside.sh NAME..., for example: beside.sh secure disk
+# Runs script tests in sequence: in-namespace.sh NAME..., for example: in-namespace.sh secure disk
 # Needs root for a private network namespace, which lets it run alongside other local clusters on the same ports.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
