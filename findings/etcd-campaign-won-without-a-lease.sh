@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# etcd 3.7.4: Campaign returns without an error, as if won, to a candidate whose lease ended while it waited.
+# etcd 3.7.4: Campaign reports success to a candidate whose lease expired while it was waiting.
 #
-# A candidate is a key with a lease. Campaign puts it and then waits until all older candidates are gone; it does not look whether its
-# own key is still there. If the lease ends meanwhile (a long pause, a partition), the key goes, Campaign keeps waiting, and when the
-# leader resigns it says "you lead", while the election has no leader and anybody else can win it at once: two leaders.
+# A candidate is a key with a lease. Campaign puts the key and waits until all older candidates are deleted, but does
+# not check that its own key still exists. If the lease expires meanwhile, for example during a partition, the key is
+# deleted and Campaign keeps waiting. When the leader resigns, Campaign returns success although the election has no
+# leader. Another candidate can then win immediately, which results in two leaders.
 #
-# The program below runs an etcd in its own process, with one candidate that leads and one whose lease of 2 s nobody renews:
+# The program below runs an embedded etcd with a leader and a second candidate whose 2 s lease is never renewed:
 #   campaign of the candidate without a lease: won
 #   leader of the election: none
 #   campaign of a third candidate: won
-# What helps: after Campaign, read the own key, in the transaction that needs the leadership, and end Campaign when Session.Done() closes.
+# Workaround: check the candidate's key in every transaction that requires leadership, and cancel Campaign when
+# Session.Done() closes.
 #
-# Needs Go 1.26 or newer and a minute or two. Exits 0 while etcd behaves like this.
+# Needs Go 1.26 or newer and a minute or two. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

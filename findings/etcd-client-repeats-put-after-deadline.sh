@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# etcd's Go client 3.7.4: a Put that the server answers with DEADLINE_EXCEEDED is sent again; one answered with UNAVAILABLE is not.
+# etcd's Go client 3.7.4: a Put is retried if the server returns DEADLINE_EXCEEDED, but not if it returns UNAVAILABLE.
 #
-# gRPC's convention is the reverse: UNAVAILABLE may be retried, and after DEADLINE_EXCEEDED a write may well have been applied. The client
-# means to send writes at most once, but takes this code for the end of one attempt, and goes on while the caller's context lives.
-# A server or proxy that speaks etcd's API and reports a timeout of its own this way can have one Put applied twice.
+# gRPC's convention is the reverse: UNAVAILABLE may be retried, and after DEADLINE_EXCEEDED a write may have been
+# applied. The client is meant to send writes at most once. However, it treats DEADLINE_EXCEEDED as the timeout of a
+# single attempt, and retries while the caller's context is active. If an etcd-compatible server or proxy reports its
+# own timeouts with this code, a Put can be applied twice.
 #
 # The program below serves Put, fails the first request with a code, and counts the requests of one call:
 #   Unavailable: sent 1 time(s), the caller sees an error: true
 #   DeadlineExceeded: sent 2 time(s), the caller sees an error: false
-# What helps: answer DEADLINE_EXCEEDED only for writes that certainly did nothing.
+# Workaround: return DEADLINE_EXCEEDED only for writes that definitely had no effect.
 #
-# Needs Go 1.26 or newer and a minute. Exits 0 while the client behaves like this.
+# Needs Go 1.26 or newer and a minute. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,19 +1,20 @@
 #!/usr/bin/env bash
-# etcd 3.7.4: HashKV at the revision of a compaction gives another answer after a restart, although the data is the same.
+# etcd 3.7.4: HashKV at a compaction revision returns a different result after a restart, although the data is the same.
 #
-# While it compacts, etcd hashes the history that it is about to delete, and keeps the last ten such hashes in memory. HashKV looks there
-# first, before it checks whether the revision still exists. So of two healthy members, one of which was restarted, one may report another
-# hash than the other, or refuse a revision that the other hashes.
+# During a compaction, etcd hashes the history that it is about to delete, and caches the last ten such hashes in
+# memory. HashKV consults this cache before it checks whether the revision still exists. A restarted member may
+# therefore report a different hash than another healthy member, or reject a revision that the other member accepts.
 #
-# The program below runs an etcd in its own process, writes one key six times, and compacts at revisions 3 and 5:
+# The program below runs an embedded etcd, writes one key six times, and compacts at revisions 3 and 5:
 #   before the restart, revision 3: hashed, compact revision -1
 #   before the restart, revision 5: hashed, compact revision 3
 #   after the restart, revision 3: etcdserver: mvcc: required revision has been compacted
 #   after the restart, revision 5: hashed, compact revision 5
 #   same hash at revision 5: false
-# What helps: compare hashes only if the compact revisions in the answers are equal, or ask for a revision above the last compaction.
+# Workaround: compare hashes only if the responses have the same compact revision, or request a revision after the last
+# compaction.
 #
-# Needs Go 1.26 or newer and a minute or two. Exits 0 while etcd behaves like this.
+# Needs Go 1.26 or newer and a minute or two. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

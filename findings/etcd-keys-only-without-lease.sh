@@ -1,17 +1,17 @@
 #!/usr/bin/env bash
-# etcd 3.7.4: Get with WithKeysOnly says that no key has a lease, unless the answer is sorted by value.
+# etcd 3.7.4: Get with WithKeysOnly reports that no key has a lease, unless the response is sorted by value.
 #
-# Up to 3.6 only the values were left out of such an answer. 3.7 makes it from the index in memory, which does not know leases; to sort by
-# value it has to read the keys as before. Whoever looks for keys without a lease, to delete or to warn, now finds all of them, without an
-# error (known upstream: https://github.com/etcd-io/etcd/issues/22209).
+# Up to 3.6, such a response omitted only the values. 3.7 builds it from the in-memory index, which has no lease IDs,
+# and reads the stored keys only to sort by value. An application that searches for keys without a lease, for example to
+# delete them, now silently matches every key (known upstream: https://github.com/etcd-io/etcd/issues/22209).
 #
-# The program below runs an etcd in its own process and puts one key with a lease:
+# The program below runs an embedded etcd and puts one key with a lease:
 #   whole key: has a lease
 #   key only: has no lease
 #   key only, sorted by value: has a lease
-# What helps: read keys whole where the lease matters, or ask for the keys of the lease: TimeToLive with WithAttachedKeys.
+# Workaround: omit WithKeysOnly where the lease matters, or list the lease's keys with TimeToLive and WithAttachedKeys.
 #
-# Needs Go 1.26 or newer and a minute or two. Exits 0 while etcd behaves like this.
+# Needs Go 1.26 or newer and a minute or two. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Netty 4.2.17: the first buffer of a process starts the JDK's Flight Recorder, although nobody records anything.
+# Netty 4.2.17: the first buffer allocation initializes the JDK's Flight Recorder (JFR), even if no recording is active.
 #
-# Netty's allocators have events for JFR, and events that are not recorded are known to cost nothing. But their classes are registered
-# with the recorder when the first chunk of memory is allocated, and that loads and runs most of it: in a server that is just starting, some
-# 45 ms of CPU (Java 25, a virtual machine with two cores), on the thread that reads the first request.
+# Netty's allocators define JFR events, which are expected to cost nothing unless they are recorded. However, the first
+# allocation registers the event classes, which loads and runs most of JFR. During server startup, this takes about
+# 45 ms of CPU time on the thread that reads the first request (Java 25, a virtual machine with two cores).
 #
 # The program below allocates one buffer and counts the classes of the package jdk.jfr that the JVM has loaded by then:
 #   98 with Java 17 and 114 with Java 25
 #   16 and 6 with -Dio.netty.jfr.enabled=false
-# What helps: that flag, where short starts matter.
+# Workaround: set that flag if startup time matters.
 #
-# Needs Java 17 or newer with the module jdk.jfr, Maven and some seconds. Exits 0 while Netty behaves like this.
+# Needs Java 17 or newer with the module jdk.jfr, Maven and a few seconds. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

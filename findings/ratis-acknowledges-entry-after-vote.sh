@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower can vote for a candidate that lacks an entry, and afterwards acknowledge that entry to the old leader.
-# Of three voters, the old leader then has a majority for the entry, and the candidate a majority without it.
+# Apache Ratis 3.3.0: a follower can vote for a candidate that lacks an entry, and then acknowledge that entry to the
+# old leader. With three voters, the old leader can commit the entry while the candidate is elected without it.
 #
-# In Raft, a follower checks the term and appends in one step. Ratis checks the term under the lock under which it also votes, but adds
-# the entries to its log after releasing that lock. The default of raft.server.log.append-entries.compose.enabled does not prevent this.
+# In Raft, a follower checks the term and appends atomically. Ratis checks the term under the lock that also guards
+# voting, but appends the entries after releasing that lock. The default of
+# raft.server.log.append-entries.compose.enabled does not prevent this.
 #
-# The program below holds the log's write lock, to stand in for a thread that is descheduled between the two steps. It sends entry 0 in term 1,
-# and meanwhile requests a vote in term 2 with an empty log:
+# The program below holds the log's write lock, to simulate a thread that is descheduled between the two steps. It sends
+# entry 0 in term 1, and meanwhile requests a vote in term 2 with an empty log:
 #   vote in term 2 for an empty log: granted
 #   reply to the leader of term 1: SUCCESS, match index 0
-# What helps: one lock around requestVote and appendEntriesAsync, with that setting false so that the entries are added within the call.
+# Workaround: guard requestVote and appendEntriesAsync with one lock, and disable that setting so that the entries are
+# appended within the call.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,16 +1,16 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: with raft.server.log.append-entries.compose.enabled=false, a follower acknowledges an entry that it has not
-# fsynced, if the leader sends it twice. A leader does so after a broken connection.
+# Apache Ratis 3.3.0: with raft.server.log.append-entries.compose.enabled=false, a follower acknowledges an entry that
+# it has not fsynced, if the leader sends it twice. A leader does so after a broken connection.
 #
-# The second copy matches the log in memory, so there is nothing to write and the reply is immediate. The setting looks like a choice of
-# threads, but also affects durability.
+# The second copy matches the log in memory, so there is nothing to write and the reply is immediate. The setting
+# appears to control only threading, but it also affects durability.
 #
-# The program below holds up the follower's flush, sends entry 0 twice, and prints the second reply:
+# The program below blocks the follower's flush, sends entry 0 twice, and prints the second reply:
 #   compose true: SUCCESS, match index 0, flushed up to 0
 #   compose false: SUCCESS, match index 0, flushed up to -1
-# What helps: refuse entries while an earlier request is unanswered.
+# Workaround: reject entries while an earlier request is still pending.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

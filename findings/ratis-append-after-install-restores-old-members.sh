@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: after a follower has installed a snapshot, the next append can bring back the members that it knew before the snapshot.
-# Until the leader's newest configuration entry arrives, it counts majorities among them. All requests arrive once and in order.
+# Apache Ratis 3.3.0: after a follower has installed a snapshot, the next append can revert it to the membership that it
+# had before the snapshot. It computes majorities from that membership until the leader's newest configuration entry
+# arrives. This happens even if all requests arrive once and in order.
 #
-# In Raft, a snapshot carries the configuration as of its last entry. Ratis' install request carries the leader's newest one, which often lies
-# after the snapshot, since each new leader writes one. An append removes all configurations from its first index on, and so that one too.
+# In Raft, a snapshot carries the configuration as of its last entry. Ratis' install request carries the leader's newest
+# configuration instead. Its index is often after the snapshot, because each new leader writes a configuration entry. An
+# append removes all configurations at or after its first index, including the installed one.
 #
-# The program below lets a follower of three voters miss their growth to five. It installs a snapshot that ends with entry 5, from a leader
-# whose newest configuration is entry 20, and then gets entries 6 to 10:
+# In the program below, a follower misses a change from three voters to five. It installs a snapshot that ends at entry
+# 5 from a leader whose newest configuration is entry 20, and then receives entries 6 to 10:
 #   after the install: SNAPSHOT_INSTALLED, 5 voters
 #   after entries 6 to 10: SUCCESS, 3 voters
-# What helps: give the follower the snapshot's own configuration, at an index within the snapshot.
+# Workaround: give the follower the snapshot's own configuration, at an index within the snapshot.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

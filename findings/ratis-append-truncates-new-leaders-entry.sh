@@ -1,18 +1,22 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower accepts startLeaderElection while an append is pending. It can be elected without that append's entry and commit
-# its own at the same index. The append then replaces the committed entry, and is acknowledged to the old leader. No vote request meets the append.
+# Apache Ratis 3.3.0: a follower accepts startLeaderElection while an append is pending. It can be elected without the
+# pending entry, and commit its own entry at the same index. The append then replaces the committed entry, and is
+# acknowledged to the old leader. The race does not involve an incoming vote request.
 #
-# An append that ends a candidacy waits for the election's thread, after its check of the term and before it touches the log. That thread
-# in turn waits for a vote. So late messages suffice: the program below takes no lock and holds up no thread.
+# An append that makes a candidate step down waits for the election thread, after it checks the term and before it
+# changes the log. That thread in turn waits for a vote. Delayed messages are therefore enough to cause the race, and
+# the program below takes no lock and blocks no thread.
 #
-# The follower begins a pre-vote. The old leader's port accepts connections and is silent, and the second voter refuses. Entry 1 of term 1
-# arrives, and then the late request of a transfer that the old leader has given up. The second voter, a real server, elects the follower:
+# The follower begins a pre-vote. The old leader accepts connections but does not respond, and the second voter rejects
+# the pre-vote. Entry 1 of term 1 arrives, followed by the delayed request of an abandoned leadership transfer. The
+# second voter, which is a real server, elects the follower:
 #   LEADER of term 2, committed (t:2, i:1)
 #   reply to the leader of term 1: SUCCESS, match index 1
 #   the log now has (t:1, i:1)
-# What helps: one lock around appendEntriesAsync and startLeaderElection, with raft.server.log.append-entries.compose.enabled false.
+# Workaround: guard appendEntriesAsync and startLeaderElection with one lock, and set
+# raft.server.log.append-entries.compose.enabled to false.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

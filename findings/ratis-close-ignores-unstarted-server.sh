@@ -1,13 +1,14 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: RaftServer.close() releases nothing if start() was never called, although build() has already started threads.
-# They are not daemons. So try-with-resources around build() does not clean up if other code throws before start().
+# Apache Ratis 3.3.0: RaftServer.close() releases nothing if start() was never called, although build() has already
+# started threads. They are not daemons. So try-with-resources around build() does not clean up if other code throws
+# before start().
 #
 # The program below builds a server of one group, closes it, and looks for its group management thread for five seconds:
 #   started and closed: CLOSED, the thread has ended
 #   only closed: CLOSED, the thread is alive and no daemon
-# What helps: call build() only right before start().
+# Workaround: call build() only right before start().
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

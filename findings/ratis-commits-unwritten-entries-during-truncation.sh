@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: while a follower replaces entries of its log, it counts the new ones as flushed because the old ones were.
-# A heartbeat then makes it commit and apply entries that are in none of its files.
+# Apache Ratis 3.3.0: while a follower replaces entries of its log, it counts the new ones as flushed because the old
+# ones were. A heartbeat then makes it commit and apply entries that are in none of its files.
 #
-# A follower commits no further than its flush index, so a state machine may take what it applies for durable on this server.
-# But a truncation lowers that index only when the log's thread has finished it, and the new entries are in memory before that.
+# A follower commits no further than its flush index, so a state machine may assume that applied entries are durable on
+# this server. However, the flush index is lowered only after the log's thread has finished the truncation, and the new
+# entries are in memory before that.
 #
-# The program below gives a follower the entries 0 to 2 of term 1. A new leader appends entries of term 2, and sends a heartbeat that commits them.
-# The state machine delays its truncate() and its flush(), in place of a slow disk. In the second run, the new entries replace 1 and 2:
+# The program below sends a follower entries 0 to 2 of term 1. A new leader appends entries of term 2, and sends a
+# heartbeat that commits them. The state machine delays truncate() and flush() to simulate a slow disk. In the second
+# run, the new entries replace entries 1 and 2:
 #   appended: the append is not done, flush index 2, applied (t:1, i:2)
 #   replaced: the append is not done, flush index 2, applied (t:2, i:2)
-# What helps: pass no commit index to the follower while an append that overlaps its log is in progress.
+# Workaround: pass no commit index to the follower while an append that overlaps its log is in progress.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,18 +1,18 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower that installs a snapshot keeps entries that the snapshot contradicts, if its log file ends after the snapshot.
-# They were never committed, but are then below the follower's commit index.
+# Apache Ratis 3.3.0: a follower that installs a snapshot keeps entries that the snapshot contradicts, if its log file
+# ends after the snapshot. They were never committed, but are then below the follower's commit index.
 #
-# In Raft, a follower discards its whole log unless it has the snapshot's last entry, with the same term. Ratis only purges the files that end
-# within the snapshot, and the next append truncates only what follows the snapshot.
+# In Raft, a follower discards its whole log unless it has the snapshot's last entry, with the same term. Ratis only
+# purges the files that end within the snapshot, and the next append truncates only what follows the snapshot.
 #
-# The program below sends entries 0 to 8 in term 1, of which only 0 is committed. The leader of term 2 then has the follower install a snapshot
-# that ends with entry 5 of term 2, and sends entry 6:
+# The program below sends entries 0 to 8 in term 1, of which only 0 is committed. The leader of term 2 then has the
+# follower install a snapshot that ends with entry 5 of term 2, and sends entry 6:
 #   install of (t:2, i:5): SNAPSHOT_INSTALLED
 #   append of entry 6: SUCCESS, commit index 5
 #   the log has (t:1, i:5) and (t:2, i:6)
-# What helps: discard the log at an install, unless it has the snapshot's last entry.
+# Workaround: discard the log when installing a snapshot, unless the log contains the snapshot's last entry.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

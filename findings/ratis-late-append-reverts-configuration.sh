@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower that receives an earlier AppendEntries request after a later one goes back to the earlier membership,
-# although the later configuration entry stays in its log.
+# Apache Ratis 3.3.0: a follower that receives an earlier AppendEntries request after a later one reverts to the earlier
+# membership, although the later configuration entry stays in its log.
 #
-# In Raft, a request whose entries the follower already has changes nothing. Ratis leaves the log alone too, but first replaces its
-# configurations from the request's first index on with those in the request, unless that index is committed.
+# In Raft, a request changes nothing if the follower already has its entries. Ratis also leaves the log unchanged.
+# However, unless the request's first index is committed, it replaces all configurations at or after that index with
+# those in the request.
 #
-# The program below sends entries 0 (two voters) and 1 (three voters), and then entry 0 again, as a delayed request would:
+# The program below sends entries 0 (two voters) and 1 (three voters), and then entry 0 again, as a delayed request
+# would:
 #   after entries 0 and 1: SUCCESS, last index 1, 3 voters
 #   after entry 0 again: SUCCESS, last index 1, 2 voters
-# What helps: number a leader's requests, and refuse those that a later one has overtaken.
+# Workaround: give a leader's requests sequence numbers, and reject a request that arrives after a later one.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,16 +1,17 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a leader whose followers are all gone still answers reads that it calls linearizable.
+# Apache Ratis 3.3.0: a leader that has lost all its followers still serves supposedly linearizable reads.
 #
-# With raft.server.read.option=LINEARIZABLE the leader asks a majority before it answers (ReadIndex, section 6.4 of the Raft thesis),
-# and leader leases are off by default. It asks only once for each commit index, though: after one read was confirmed, all later reads
-# are answered at once until the next write. A leader that was replaced without knowing it therefore answers from the past.
+# With raft.server.read.option=LINEARIZABLE, the leader confirms its leadership with a majority before it responds
+# (ReadIndex, section 6.4 of the Raft thesis). Leader leases are off by default. However, it confirms only once per
+# commit index, and serves all further reads immediately until the next write. A deposed leader can therefore return
+# stale data.
 #
-# The program below starts three servers in one JVM, writes, reads if told to, stops both followers, and reads again:
+# The program below starts three servers in one JVM, writes, optionally reads, stops both followers, and reads again:
 #   read before: yes, alone: 10 of 10 reads answered
 #   read before: no, alone: 0 of 1 reads answered      <- what one would expect of both
-# What helps: confirm each read yourself, for example by asking a majority for its current term.
+# Workaround: confirm each read outside Ratis, for example by querying a majority for its current term.
 #
-# Needs Java 17 or newer, Maven and some 20 s. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer, Maven and about 20 s. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

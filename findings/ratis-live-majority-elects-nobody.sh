@@ -1,18 +1,21 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a majority of the voters is up and connected, but elects no leader, if one of them missed a change of members.
+# Apache Ratis 3.3.0: a majority of the voters is up and connected, but elects no leader, if one of them missed a
+# membership change.
 #
-# In Raft, a server votes by term and log alone, and only the candidate's configuration says whose vote counts. Ratis refuses a candidate that
-# is no voter in the server's own configuration, and a listener refuses everybody. The server learns of the change only from a leader.
+# In Raft, a server votes based only on term and log, and the candidate's configuration determines whose votes count. In
+# Ratis, a server rejects a candidate that is not a voter in the server's own configuration, and a listener rejects all
+# candidates. The server can learn of the membership change only from a leader.
 #
-# The program below uses real servers and Ratis' client. Either d takes the place of b among a, b and c, or the listener d is promoted beside them.
-# Then all stop, and the voters other than a start again. The election timeout is at most 1 s. In the last two runs, one was down during the change:
+# The program below uses real servers and Ratis' client. The voters are a, b and c. Either d replaces b, or the listener
+# d is promoted to a fourth voter. Then all servers stop, and all voters except a restart. The election timeout is at
+# most 1 s. In the last two runs, one server was down during the change:
 #   c saw that d replaced b; 2 of 3 voters are up: a leader in 15 s
 #   d saw its promotion; 3 of 4 voters are up: a leader in 15 s
 #   c missed that d replaced b; 2 of 3 voters are up: no leader in 15 s
 #   d missed its promotion; 3 of 4 voters are up: no leader in 15 s
-# What helps: answer such vote requests outside Ratis, by term and log.
+# Workaround: handle such vote requests outside Ratis, based only on term and log.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

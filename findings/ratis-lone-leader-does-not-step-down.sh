@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a leader that has lost its followers goes on leading for as long as clients send it writes.
+# Apache Ratis 3.3.0: a leader that has lost its followers does not step down as long as clients send it writes.
 #
-# A leader that hears nothing from a majority for raft.server.rpc.timeout.max steps down, so that clients learn of it. The check runs only
-# when the leader's queue of events stays empty for that time, though, and each write that reaches its log adds an event. No write
-# succeeds meanwhile, and none fails.
+# A leader should step down if no majority responds within raft.server.rpc.timeout.max, so that clients notice the
+# failure. However, the check runs only when the leader's event queue stays empty for that long, and each write to its
+# log adds an event. Meanwhile, writes neither succeed nor fail.
 #
-# The program below starts three servers in one JVM with a timeout of 2 to 3 s, stops both followers and watches the leader for 20 s:
+# The program below starts three servers in one JVM with a timeout of 2 to 3 s, stops both followers and watches the
+# leader for 20 s:
 #   no writes: stepped down
 #   a write every 500 ms: still leads
-# What helps: watch what getRoleInfoProto() says of the followers, and transfer the leadership to nobody when a majority is silent.
+# Workaround: monitor the followers with getRoleInfoProto(). If no majority responds, step down by requesting a
+# leadership transfer without a target.
 #
-# Needs Java 17 or newer, Maven and a minute. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer, Maven and a minute. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

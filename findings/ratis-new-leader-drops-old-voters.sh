@@ -1,19 +1,21 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a leader that is elected during joint consensus drops the old voters at once, and commits without a majority of them.
-# If the change replaces a voter, the old voters can then elect a leader of their own, and commit other entries at the same indices.
+# Apache Ratis 3.3.0: a leader that is elected during joint consensus drops the old voters immediately, and commits
+# without a majority of them. If the change replaces a voter, the old voters can then elect their own leader, and commit
+# different entries at the same indices.
 #
-# In Raft, a leader writes the new configuration only once the joint one is committed, which takes a majority of the old voters too.
-# Ratis begins each term with a configuration entry that has only the new voters, whether or not the joint one is committed.
+# In Raft, a leader writes the new configuration only once the joint one is committed, which takes a majority of the old
+# voters too. Ratis begins each term with a configuration entry that has only the new voters, whether or not the joint
+# one is committed.
 #
-# The program below uses real servers. While b and c are down, the leader a begins to replace c with d. It restarts and wins with the votes
-# of c and d, and c stops again before an entry reaches it. Then a and d stop, and b and c start. A client's writes of x, y and z all succeed.
-# These are the leaders' logs, with the voters of a configuration in braces:
+# The program below uses real servers. While b and c are down, the leader a begins to replace c with d. It restarts and
+# wins with the votes of c and d, and c stops again before an entry reaches it. Then a and d stop, and b and c start. A
+# client's writes of x, y and z all succeed. These are the leaders' logs, with the voters of a configuration in braces:
 #   a in term 1, with [a, d] up: 0={abc} 1={abc+abd}, committed up to 0
 #   a in term 2, with [a, d] up: 0={abc} 1={abc+abd} 2={abd} 3=x, committed up to 3
 #   c in term 3, with [b, c] up: 0={abc} 1={abc} 2=y 3=z, committed up to 3
-# What helps: add or remove only one voter in a change, so that any majorities of the old and the new voters overlap.
+# Workaround: add or remove only one voter in a change, so that any majorities of the old and the new voters overlap.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

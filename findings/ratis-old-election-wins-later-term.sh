@@ -1,18 +1,21 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a server can become the leader of a term in which nobody voted for it, on the votes of an earlier term.
+# Apache Ratis 3.3.0: a server can become the leader of a term in which nobody voted for it, on the votes of an earlier
+# term.
 #
-# An election's thread checks that it has won and that its term is still current, and only then takes the server's monitor to become leader.
-# There it checks only that the server is a candidate. If the server has meanwhile followed another leader and begun a new election, it is one.
+# The election thread checks that it has won and that its term is still current, and only then takes the server's
+# monitor to become leader. Under the monitor, it checks only that the server is a candidate. That check also passes if
+# the server has meanwhile followed another leader and begun a new election.
 #
-# The program below holds that monitor, to stand in for an election thread that is descheduled before it. The server wins term 2 with the vote
-# of a real second server, which is then closed. It follows a leader of term 3, which hands its leadership over. No other server runs in term 4:
+# The program below holds that monitor, to simulate an election thread that is descheduled before taking it. The server
+# wins term 2 with the vote of a real second server, which is then closed. It follows a leader of term 3, which hands
+# its leadership over. No other server runs in term 4:
 #   with a majority: CANDIDATE in term 2
 #   after an append: FOLLOWER in term 3
 #   after the transfer: CANDIDATE in term 4
 #   once the first election goes on: LEADER in term 4
-# What helps: count the votes of each term outside Ratis, and stop a server that leads without a majority of them.
+# Workaround: count the votes of each term outside Ratis, and stop a server that leads without a majority of them.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,15 +1,16 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: RaftServer.getId() returns null in ServerFactory.newRaftServerRpc(server), although the builder was given an id.
+# Apache Ratis 3.3.0: RaftServer.getId() returns null in ServerFactory.newRaftServerRpc(server), although the builder
+# was given an id.
 #
-# The server creates its transport first and sets its id afterwards. A custom transport that reads the id at once gets no error, so state
-# that it files under that id is shared by all servers of the JVM.
+# The server creates its transport before it sets its id. A custom transport that reads the id immediately gets null
+# instead of an error, so any state that it keys by id is shared by all servers in the JVM.
 #
 # The program below builds one server with the id s1 and prints:
 #   in the factory: null
 #   after build(): s1
-# What helps: keep server::getId and call it later, as Ratis' own transports do.
+# Workaround: keep server::getId and call it later, as Ratis' own transports do.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower ignores the configurations in an append that replaces entries of its log, although it stores and acknowledges
-# them. It keeps the earlier members. All requests arrive once and in order, unlike in ratis-late-append-reverts-configuration.sh.
+# Apache Ratis 3.3.0: a follower ignores the configurations in an append that replaces entries of its log, although it
+# stores and acknowledges them. It keeps the earlier members. All requests arrive once and in order, unlike in
+# ratis-late-append-reverts-configuration.sh.
 #
-# In Raft, a server goes by the last configuration in its log. Ratis takes on a request's configurations before it changes the log.
-# When it then truncates the log, it removes all configurations from the conflict on, and so those that it has just taken on.
+# In Raft, a server uses the last configuration in its log. Ratis applies a request's configurations before it changes
+# the log. The truncation then removes all configurations at or after the conflicting index, including the new ones.
 #
-# The program below sends a follower of three voters the entries 1 to 3 of a new leader, which add a fourth. In the second run, the follower
-# has an uncommitted entry 1 from the old leader. The configuration in use is that of getRaftConf(), once the follower has applied entry 3:
+# The program below starts with three voters. A new leader sends a follower entries 1 to 3, which add a fourth voter. In
+# the second run, the follower has an uncommitted entry 1 from the old leader. "In use" is the result of getRaftConf()
+# after the follower has applied entry 3:
 #   without a conflict: SUCCESS, the log's last configuration is entry 3 with 4 voters, in use is entry 3 with 4 voters
 #   with a conflict: SUCCESS, the log's last configuration is entry 3 with 4 voters, in use is entry 0 with 3 voters
-# What helps: after an append that overlaps the log, set the configuration again from the log.
+# Workaround: after an append that overlaps the log, set the configuration again from the log.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,14 +1,14 @@
 #!/usr/bin/env bash
 # Apache Ratis 3.3.0: with raft.server.log.preallocated.size set to 0, every byte of the log is still written twice.
 #
-# The setting is only the least that Ratis fills with zeros. Whenever an entry would pass the end of the file, it first writes as many zeros as the
-# entry has bytes, and then the entry over them. Only a file that is already long enough gets no zeros, and it may consist of a hole.
+# The setting is only a minimum. Whenever an entry would extend the file, Ratis first fills the entry's space with zeros
+# and then overwrites them. It skips the zeros only if the file is already long enough, and a sparse file suffices.
 #
 # The program below writes 64 entries of 64 KiB to a segment, and counts the bytes that it passes to write(2):
 #   preallocated size 0: 2.0 bytes written for each byte
 #   the same, into a file that was extended: 1.0 bytes written for each byte
 #
-# Needs Linux, Java 17 or newer and Maven. Exits 0 while Ratis behaves like this.
+# Needs Linux, Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,17 +1,20 @@
 #!/usr/bin/env bash
-# RocksDB 11.8.1 (rocksdbjni): with atomic flush, a waiting flush, a checkpoint and close can all return while a memtable is unwritten, and report no error.
+# RocksDB 11.8.1 (rocksdbjni): with atomic flush, a waiting flush, a checkpoint and close can all return while a
+# memtable is unwritten, and report no error.
 #
-# It happens when an earlier flush is still running and includes a column family that has not been written to since. DBImpl::AtomicFlushMemTables
-# lists the memtable numbers to wait for in the order of a hash map, and pairs them with the column families in another order, so one family waits
-# for the number of another. Without a write-ahead log, the checkpoint lacks the writes of that memtable, and close loses them.
+# It happens when an earlier flush is still running and includes a column family that has not been written to since.
+# DBImpl::AtomicFlushMemTables lists the memtable numbers to wait for in the order of a hash map, and pairs them with
+# the column families in another order, so one family waits for the number of another. Without a write-ahead log, the
+# checkpoint lacks the writes of that memtable, and close loses them.
 #
-# The program below writes 100 keys to one family and 1 to another, starts a flush that a rate limiter slows down, and writes 50 more to the first:
+# The program below writes 100 keys to one family and 1 to another, starts a flush that a rate limiter slows down, and
+# writes 50 more to the first:
 #   flush: immutable memtables left
 #   checkpoint: 101 of 151 keys
 #   close: 101 of 151 keys
-# What helps: flush again until the property rocksdb.num-immutable-mem-table is 0 in every family.
+# Workaround: flush again until the property rocksdb.num-immutable-mem-table is 0 in every family.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while RocksDB behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

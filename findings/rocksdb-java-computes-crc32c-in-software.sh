@@ -1,14 +1,16 @@
 #!/usr/bin/env bash
-# RocksDB 11.8.1 (rocksdbjni from Maven Central): on x86-64, CRC-32C is computed in software, even if the processor has the instruction for it.
+# RocksDB 11.8.1 (rocksdbjni from Maven Central): on x86-64, CRC-32C is computed in software, even if the processor has
+# the instruction for it.
 #
-# One would expect the library to detect SSE 4.2 at run time, as the JDK does. Tables are not affected, because their default checksum is XXH3, but blob
-# files always use CRC-32C. In a profile of bulk writes to blob files, that checksum took more CPU time than the write system calls.
+# One would expect the library to detect SSE 4.2 at run time, as the JDK does. Tables are not affected, because their
+# default checksum is XXH3, but blob files always use CRC-32C. In a profile of bulk writes to blob files, that checksum
+# took more CPU time than the write system calls.
 #
-# The program below opens a database on a processor that has SSE 4.2, and prints what RocksDB says in its info log:
+# The program below opens a database on a processor that has SSE 4.2, and prints this line from RocksDB's info log:
 #   Fast CRC32 supported: Not supported on x86
-# What helps: keep large values out of blob files, or build the native library for the target processor.
+# Workaround: keep large values out of blob files, or build the native library for the target processor.
 #
-# Needs Linux on x86-64 with SSE 4.2, Java 17 or newer, and Maven. Exits 0 while RocksDB behaves like this.
+# Needs Linux on x86-64 with SSE 4.2, Java 17 or newer, and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

@@ -1,17 +1,20 @@
 #!/usr/bin/env bash
-# RocksDB 11.8.1 (rocksdbjni): listColumnFamilies() declares RocksDBException, but returns an empty list if it cannot read the database.
+# RocksDB 11.8.1 (rocksdbjni): listColumnFamilies() declares RocksDBException, but returns an empty list if it cannot
+# read the database.
 #
-# A caller that passes the list on to open the database then gets an IllegalArgumentException about the default column family,
-# which hides the cause. One that takes an empty list for "no database yet" cannot tell a new directory from a broken one.
+# A caller that opens the database with that list gets an IllegalArgumentException about the default column family,
+# which hides the cause. A caller that interprets an empty list as "no database yet" mistakes a corrupt directory for a
+# new one.
 #
 # The program below lists the families of a database, deletes its MANIFEST, and tries again:
 #   intact: 1
 #   without MANIFEST: 0
 #   open with that list: IllegalArgumentException
 #   open with the default family: RocksDBException
-# What helps: every database has the default family, so treat an empty list as a failure, and open that family to learn the cause.
+# Workaround: every database has the default family, so treat an empty list as a failure, and open that family to learn
+# the cause.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while RocksDB behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

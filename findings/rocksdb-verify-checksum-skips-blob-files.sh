@@ -1,16 +1,18 @@
 #!/usr/bin/env bash
-# RocksDB 11.8.1 (rocksdbjni): verifyChecksum() passes although a value in a blob file is damaged, and getLiveFilesMetaData() does not list that file.
+# RocksDB 11.8.1 (rocksdbjni): verifyChecksum() passes although a value in a blob file is corrupt, and
+# getLiveFilesMetaData() does not list that file.
 #
-# Both cover the tables only. With blob files enabled, nearly all bytes of a database may be outside them, so a scrub that is built on
-# either call checks almost nothing. Reading the value does verify it.
+# Both cover the tables only. With blob files enabled, nearly all bytes of a database may be outside them, so a scrub
+# that is built on either call checks almost nothing. Reading the value does verify it.
 #
-# The program below stores one value of 4 KiB in a blob file, flips one of its bits on the disk, and opens the database again:
+# The program below stores one value of 4 KiB in a blob file, flips one of its bits on the disk, and opens the database
+# again:
 #   live files with metadata: [sst]
 #   verifyChecksum: passes
 #   iterator: Corruption
-# What helps: iterate over the column family, and check the iterator's status.
+# Workaround: iterate over the column family, and check the iterator's status.
 #
-# Needs Java 17 or newer and Maven. Exits 0 while RocksDB behaves like this.
+# Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)

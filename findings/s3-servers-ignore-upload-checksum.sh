@@ -1,17 +1,19 @@
 #!/usr/bin/env bash
-# SeaweedFS 4.18 and rclone 1.73.3: PutObject stores a body that does not match its x-amz-checksum-crc32c, and answers 200.
+# SeaweedFS 4.18 and rclone 1.73.3: PutObject stores a body that does not match its x-amz-checksum-crc32c, and returns
+# status 200.
 #
-# Amazon S3 documents that it refuses such an upload with BadDigest, and today's AWS SDKs send a header of this kind in place of the older
-# Content-MD5. Whoever takes a successful upload as proof that the store has the right bytes is wrong on these servers, and is not told.
+# Amazon S3 documents that it rejects such an upload with BadDigest, and current AWS SDKs send this kind of header
+# instead of the older Content-MD5. On these two servers, a successful upload therefore does not prove that the stored
+# bytes are correct.
 #
 # The script uploads "hello" to each server, first with the CRC32C and then with the MD5 of other content:
 #   SeaweedFS, wrong CRC32C: 200, stored: hello
 #   SeaweedFS, wrong MD5: 400
 #   rclone, wrong CRC32C: 200, stored: hello
 #   rclone, wrong MD5: 400
-# What helps: send Content-MD5 as well, or read the object back and compare it yourself.
+# Workaround: send Content-MD5 as well, or read the object back and compare it yourself.
 #
-# Needs micromamba, curl, and the ports named below. Exits 0 while the servers behave like this.
+# Needs micromamba, curl, and the ports named below. Exits with 0 if the behavior is reproduced.
 set -euo pipefail
 
 folder=$(mktemp -d)
