@@ -67,7 +67,7 @@
 
   <build>
     <plugins>
-      <!-- After a change of versions, the jars of the last build would stay on the class path. -->
+      <!-- Delete the previous build's jars, which would otherwise stay on the class path after a version change. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>
@@ -84,7 +84,8 @@
               </target>
             </configuration>
           </execution>
-          <!-- A JVM cannot archive the classes of a signed jar, and verifies its signature at every start, which takes a fifth of that start. -->
+          <!-- The JVM cannot archive the classes of a signed jar, and verifying the signature takes a fifth of the
+               startup time. -->
           <execution>
             <id>remove-signatures</id>
             <phase>prepare-package</phase>
@@ -167,12 +168,12 @@
               <skip>${skipPackages}</skip>
               <deb>${project.build.directory}/cairn_${project.version}_all.deb</deb>
               <controlDir>${project.basedir}/src/debian/control</controlDir>
-              <!-- Nearly all of it is jars. -->
+              <!-- The package consists mostly of jars, which are already compressed. -->
               <compression>none</compression>
               <skipPOMs>false</skipPOMs>
               <attach>false</attach>
               <dataSet>
-                <!-- Without what peers that ran from this directory left there. -->
+                <!-- Omits any files that peers created while running from this directory. -->
                 <data>
                   <type>directory</type>
                   <src>${project.build.directory}/cairn</src>

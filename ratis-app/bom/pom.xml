@@ -1,5 +1,5 @@
 <?xml version="1.0" encoding="UTF-8"?>
-<!-- Without a parent: whoever imports this gets the versions of Cairn, and of nothing else. -->
+<!-- This POM has no parent, so that importing it manages only the versions of Cairn's own artifacts. -->
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
          xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
@@ -107,7 +107,7 @@
   <build>
     <plugins>
       <plugin>
-        <!-- There is nothing to format, but mvn spotless:apply asks every module. -->
+        <!-- There is nothing to format, but mvn spotless:apply needs the plugin in every module. -->
         <groupId>com.diffplug.spotless</groupId>
         <artifactId>spotless-maven-plugin</artifactId>
         <version>3.11.0</version>

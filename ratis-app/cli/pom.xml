@@ -17,11 +17,11 @@
 
   <properties>
     <java.module.name>io.cairn.cli</java.module.name>
-    <!-- So that no fork runs alone at the end: MigrateIT takes longest. -->
+    <!-- Start the slowest class, MigrateIT, early, so that it does not run alone at the end. -->
     <failsafe.runOrder>reversealphabetical</failsafe.runOrder>
-    <!-- Whole clusters mostly compute. -->
+    <!-- Use fewer forks, because tests that run whole clusters are mostly CPU-bound. -->
     <test.forks.integration>3</test.forks.integration>
-    <!-- As scripts/cairn runs it. -->
+    <!-- scripts/cairn sets the same flag. -->
     <test.jvm.module>-Dio.netty.transport.noNative=true</test.jvm.module>
   </properties>
 
@@ -30,7 +30,7 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-api</artifactId>
     </dependency>
-    <!-- The distribution has gRPC and Netty anyway. -->
+    <!-- Use the unshaded client, because the distribution already contains gRPC and Netty. -->
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-client</artifactId>
@@ -56,7 +56,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <!-- For backups in S3-compatible stores. The distribution keeps this group away from peers: see contents.xml. -->
+    <!-- Needed for S3 backups. The distribution keeps these jars off the peers' class path (see contents.xml). -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -76,7 +76,7 @@
       <artifactId>url-connection-client</artifactId>
     </dependency>
     <dependency>
-      <!-- Without it, a service account of Kubernetes that stands for a role of AWS would not do as credentials. -->
+      <!-- Needed to authenticate with a Kubernetes service account that is bound to an AWS IAM role. -->
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>sts</artifactId>
       <scope>runtime</scope>
@@ -99,7 +99,7 @@
 
   <profiles>
     <profile>
-      <!-- Without these, the build that scripts/start-cluster.sh runs neither downloads nor builds anything for tests. -->
+      <!-- Test dependencies are in a profile, so that scripts/start-cluster.sh neither downloads nor builds them. -->
       <id>tests</id>
       <activation>
         <property>

@@ -18,7 +18,7 @@
   <properties>
     <java.module.name>io.cairn.client</java.module.name>
     <skipJavadoc>false</skipJavadoc>
-    <!-- So that no fork runs alone at the end: ClientFailoverIT takes longest. -->
+    <!-- Start the slowest class, ClientFailoverIT, early, so that it does not run alone at the end. -->
     <failsafe.runOrder>alphabetical</failsafe.runOrder>
   </properties>
 
@@ -31,7 +31,7 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-common</artifactId>
     </dependency>
-    <!-- A replica's state rejects a command as a state machine does. -->
+    <!-- Client-side replicas use the state machine API to reject commands. -->
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-statemachine</artifactId>
@@ -61,7 +61,7 @@
           <forceCreation>true</forceCreation>
         </configuration>
         <executions>
-          <!-- For the command line. -->
+          <!-- The command line uses the unshaded jar. -->
           <execution>
             <id>unshaded</id>
             <goals>
@@ -77,7 +77,8 @@
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-shade-plugin</artifactId>
         <configuration>
-          <!-- Drops most of Guava. The libraries below stay whole: they load classes by name, and cairn-embedded uses them too. -->
+          <!-- Drops most of Guava. The libraries below are kept complete, because they load classes by name and
+               cairn-embedded also uses them. -->
           <minimizeJar>true</minimizeJar>
           <filters combine.children="append">
             <filter>
@@ -118,7 +119,7 @@
 
   <profiles>
     <profile>
-      <!-- Without these, the build that scripts/start-cluster.sh runs neither downloads nor builds anything for tests. -->
+      <!-- Test dependencies are in a profile, so that scripts/start-cluster.sh neither downloads nor builds them. -->
       <id>tests</id>
       <activation>
         <property>

@@ -17,7 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.consensus</java.module.name>
-    <!-- So that no fork runs alone at the end: the simulation takes longest. -->
+    <!-- Start the simulation, which is the slowest test, early, so that it does not run alone at the end. -->
     <surefire.runOrder>reversealphabetical</surefire.runOrder>
   </properties>
 
@@ -83,7 +83,7 @@
                 <bannedDependencies>
                   <message>The consensus log knows neither gRPC nor etcd's API.</message>
                   <excludes>
-                    <!-- Not in the test scope: the test kit has clients. -->
+                    <!-- The test scope is exempt, because the test kit contains gRPC clients. -->
                     <exclude>io.grpc:*:*:*:compile</exclude>
                     <exclude>io.grpc:*:*:*:runtime</exclude>
                     <exclude>io.cairn:cairn-api:*:*:compile</exclude>
@@ -112,7 +112,7 @@
 
   <profiles>
     <profile>
-      <!-- Without these, the build that scripts/start-cluster.sh runs neither downloads nor builds anything for tests. -->
+      <!-- Test dependencies are in a profile, so that scripts/start-cluster.sh neither downloads nor builds them. -->
       <id>tests</id>
       <activation>
         <property>

@@ -29,7 +29,7 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-server</artifactId>
       <exclusions>
-        <!-- What is done with log lines is up to the program. -->
+        <!-- The application chooses the logging backend. -->
         <exclusion>
           <groupId>ch.qos.logback</groupId>
           <artifactId>logback-classic</artifactId>
@@ -44,7 +44,7 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-statemachine</artifactId>
     </dependency>
-    <!-- Named here, because shading removes cairn-server and what it depends on from the published POM. -->
+    <!-- Declared here because shading removes cairn-server and its dependencies from the published POM. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
@@ -94,11 +94,11 @@
         <configuration>
           <artifactSet>
             <excludes combine.children="append">
-              <!-- They stay dependencies. -->
+              <!-- These remain ordinary dependencies. -->
               <exclude>io.cairn:cairn-client</exclude>
               <exclude>org.apache.ratis</exclude>
               <exclude>org.rocksdb</exclude>
-              <!-- cairn-client carries them. -->
+              <!-- cairn-client already bundles these. -->
               <exclude>io.cairn:cairn-api</exclude>
               <exclude>com.google.code.gson</exclude>
               <exclude>com.google.guava</exclude>

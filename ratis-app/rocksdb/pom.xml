@@ -32,7 +32,7 @@
         <artifactId>maven-antrun-plugin</artifactId>
         <executions>
           <execution>
-            <!-- As with shading, only what is installed or deployed needs it. -->
+            <!-- As with shading, only installed or deployed artifacts need this step. -->
             <phase>verify</phase>
             <goals>
               <goal>run</goal>

@@ -37,7 +37,7 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-codec-http</artifactId>
     </dependency>
-    <!-- BoringSSL, for TLS on the client port. Other systems have the JDK's. -->
+    <!-- BoringSSL provides TLS on the client port. Other platforms use the JDK's implementation. -->
     <dependency>
       <groupId>io.netty</groupId>
       <artifactId>netty-tcnative-boringssl-static</artifactId>
@@ -68,7 +68,8 @@
       <groupId>org.bitbucket.b_c</groupId>
       <artifactId>jose4j</artifactId>
     </dependency>
-    <!-- Traces. The distribution has them; a program that embeds peers may have an OpenTelemetry of its own. -->
+    <!-- Exports traces. The distribution includes it. It is optional because an application that embeds peers may
+         have its own OpenTelemetry version. -->
     <dependency>
       <groupId>io.opentelemetry</groupId>
       <artifactId>opentelemetry-exporter-otlp</artifactId>
@@ -83,7 +84,7 @@
       <groupId>com.google.code.gson</groupId>
       <artifactId>gson</artifactId>
     </dependency>
-    <!-- etcd's configuration file. -->
+    <!-- Parses etcd's configuration file. -->
     <dependency>
       <groupId>org.snakeyaml</groupId>
       <artifactId>snakeyaml-engine</artifactId>
@@ -122,7 +123,7 @@
 
   <profiles>
     <profile>
-      <!-- Without these, the build that scripts/start-cluster.sh runs neither downloads nor builds anything for tests. -->
+      <!-- Test dependencies are in a profile, so that scripts/start-cluster.sh neither downloads nor builds them. -->
       <id>tests</id>
       <activation>
         <property>

@@ -22,7 +22,7 @@
 
   <dependencyManagement>
     <dependencies>
-      <!-- Before those of Spring Boot, so that the tests run with what Cairn is built with. -->
+      <!-- These BOMs precede Spring Boot's, so that the tests use the versions that Cairn is built with. -->
       <dependency>
         <groupId>io.grpc</groupId>
         <artifactId>grpc-bom</artifactId>
@@ -37,7 +37,7 @@
         <type>pom</type>
         <scope>import</scope>
       </dependency>
-      <!-- Only here: it would choose versions for the peer, too. -->
+      <!-- Imported only in this module. In the parent, it would also set the versions of the peer's libraries. -->
       <dependency>
         <groupId>org.springframework.boot</groupId>
         <artifactId>spring-boot-dependencies</artifactId>
@@ -61,7 +61,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- What an application has of these is used. -->
+    <!-- The starter uses these optional libraries if the application has them. -->
     <dependency>
       <groupId>org.springframework.boot</groupId>
       <artifactId>spring-boot-health</artifactId>
@@ -77,7 +77,7 @@
       <artifactId>spring-integration-core</artifactId>
       <optional>true</optional>
     </dependency>
-    <!-- Only the compiler asks for it: classes of spring-boot-health are annotated with it. -->
+    <!-- Only the compiler needs this, because classes of spring-boot-health use its annotations. -->
     <dependency>
       <groupId>com.fasterxml.jackson.core</groupId>
       <artifactId>jackson-annotations</artifactId>
@@ -113,7 +113,7 @@
       <artifactId>japicmp</artifactId>
       <version>${japicmp.version}</version>
       <scope>test</scope>
-      <!-- The comparison needs neither. -->
+      <!-- The API comparison does not need these libraries. -->
       <exclusions>
         <exclusion>
           <groupId>com.google.guava</groupId>

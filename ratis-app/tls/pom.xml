@@ -57,7 +57,7 @@
 
   <profiles>
     <profile>
-      <!-- Without these, the build that scripts/start-cluster.sh runs neither downloads nor builds anything for tests. -->
+      <!-- Test dependencies are in a profile, so that scripts/start-cluster.sh neither downloads nor builds them. -->
       <id>tests</id>
       <activation>
         <property>

@@ -26,7 +26,7 @@
       <artifactId>cairn-server</artifactId>
       <exclusions>
         <exclusion>
-          <!-- The program chooses how it logs. -->
+          <!-- The application chooses the logging backend. -->
           <groupId>ch.qos.logback</groupId>
           <artifactId>*</artifactId>
         </exclusion>
@@ -37,7 +37,7 @@
       <artifactId>cairn-client</artifactId>
       <classifier>unshaded</classifier>
     </dependency>
-    <!-- A program that uses s3:// adds these two. -->
+    <!-- An application that uses s3:// addresses must add these two dependencies. -->
     <dependency>
       <groupId>software.amazon.awssdk</groupId>
       <artifactId>s3</artifactId>
@@ -83,7 +83,7 @@
 
   <profiles>
     <profile>
-      <!-- Without these, the build that scripts/start-cluster.sh runs neither downloads nor builds anything for tests. -->
+      <!-- Test dependencies are in a profile, so that scripts/start-cluster.sh neither downloads nor builds them. -->
       <id>tests</id>
       <activation>
         <property>

@@ -97,7 +97,7 @@
           </archive>
         </configuration>
       </plugin>
-      <!-- After a change of versions, the jars of the last build would stay on the class path. -->
+      <!-- Delete the previous build's jars, which would otherwise stay on the class path after a version change. -->
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-antrun-plugin</artifactId>

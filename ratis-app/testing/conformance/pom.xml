@@ -19,7 +19,7 @@
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Whole clusters mostly compute. -->
+    <!-- Use fewer forks, because tests that run whole clusters are mostly CPU-bound. -->
     <test.forks.integration>3</test.forks.integration>
   </properties>
 

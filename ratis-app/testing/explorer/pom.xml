@@ -18,7 +18,7 @@
   <properties>
     <java.module.name>io.cairn.explorer</java.module.name>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Whole clusters mostly compute. -->
+    <!-- Use fewer forks, because tests that run whole clusters are mostly CPU-bound. -->
     <test.forks.integration>3</test.forks.integration>
   </properties>
 

@@ -19,7 +19,7 @@
     <!-- There is no jar. -->
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <!-- Whole clusters mostly compute. -->
+    <!-- Use fewer forks, because tests that run whole clusters are mostly CPU-bound. -->
     <test.forks.integration>3</test.forks.integration>
   </properties>
 
@@ -40,7 +40,7 @@
       <scope>test</scope>
       <exclusions>
         <exclusion>
-          <!-- Only s3:// needs it, and every peer of a test would have it on its class path. -->
+          <!-- Only s3:// addresses need the AWS SDK. Keep it off the class path of the peers that tests start. -->
           <groupId>software.amazon.awssdk</groupId>
           <artifactId>*</artifactId>
         </exclusion>

@@ -37,7 +37,7 @@
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
     </dependency>
-    <!-- For the extensions; whoever uses them has it. -->
+    <!-- Needed by the JUnit extensions. Modules that use them already depend on JUnit. -->
     <dependency>
       <groupId>org.junit.jupiter</groupId>
       <artifactId>junit-jupiter</artifactId>

@@ -13,7 +13,7 @@
       <artifactId>zookeeper</artifactId>
       <version>3.10.0</version>
     </dependency>
-    <!-- The server needs these two, but leaves them to its distribution. -->
+    <!-- The ZooKeeper server needs these two libraries, but they are not transitive dependencies. -->
     <dependency>
       <groupId>io.dropwizard.metrics</groupId>
       <artifactId>metrics-core</artifactId>
