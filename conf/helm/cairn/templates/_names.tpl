@@ -2,7 +2,7 @@
 {{ .Release.Name | trunc 45 | trimSuffix "-" }}
 {{- end }}
 
-{{- /* The DNS domain of the pods; on its own it resolves to all of them. */ -}}
+{{- /* The DNS domain of the pods. The domain name itself resolves to all pods. */ -}}
 {{- define "cairn.domain" -}}
 {{ include "cairn.name" . }}-peers.{{ .Release.Namespace }}.svc
 {{- end }}
@@ -12,7 +12,7 @@ app.kubernetes.io/name: cairn
 app.kubernetes.io/instance: {{ .Release.Name }}
 {{- end }}
 
-{{- /* Another name, or the services and the disruption budget would take this pod for a peer. */ -}}
+{{- /* The backup pod has a different name, so that the services and the disruption budget do not select it. */ -}}
 {{- define "cairn.backupSelector" -}}
 app.kubernetes.io/name: cairn-backup
 app.kubernetes.io/instance: {{ .Release.Name }}
@@ -29,7 +29,7 @@ helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}
 
-{{- /* Empty without TLS. */ -}}
+{{- /* The name of the TLS Secret, or empty if TLS is disabled. */ -}}
 {{- define "cairn.secret" -}}
 {{ .Values.tls.secret | default (ternary (printf "%s-tls" (include "cairn.name" .)) "" (not (empty .Values.tls.issuer))) }}
 {{- end }}
@@ -55,7 +55,7 @@ readOnlyRootFilesystem: true
 capabilities: {drop: [ALL]}
 {{- end }}
 
-{{- /* What the specs of all pods have in common. */ -}}
+{{- /* The spec fields that all pods share. */ -}}
 {{- define "cairn.pod" -}}
 automountServiceAccountToken: false
 enableServiceLinks: false
@@ -71,7 +71,7 @@ imagePullSecrets: {{- toYaml . | nindent 2 }}
 {{- end }}
 {{- end }}
 
-{{- /* With --reuse-values, values that an older chart did not have are missing. */ -}}
+{{- /* The default is repeated here, because --reuse-values omits values that the older chart did not have. */ -}}
 {{- define "cairn.claimPrefix" -}}
 {{ .Values.storage.claimPrefix | default "data" }}
 {{- end }}

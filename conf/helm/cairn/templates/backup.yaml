@@ -2,7 +2,8 @@
 {{- $name := include "cairn.name" . }}
 {{- $secret := include "cairn.secret" . }}
 {{- $backup := .Values.backup }}
-# A StatefulSet, because two schedules must never write to one target, and its volume is to outlive the release.
+# This is a StatefulSet because two schedules must never write to the same target, and because the volume must outlive
+# the release.
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -11,7 +12,7 @@ metadata:
 spec:
   replicas: 1
   serviceName: {{ $name }}-backup
-  # Otherwise a pod that fails for a wrong value is not replaced when the value is corrected.
+  # With the default policy, a pod that fails because of a wrong value is not replaced when the value is corrected.
   podManagementPolicy: Parallel
   selector:
     matchLabels: {{- include "cairn.backupSelector" . | nindent 6 }}
@@ -38,7 +39,7 @@ spec:
           env:
             - name: CAIRN_ENDPOINTS
               {{- if $backup.continuous }}
-              # Each pod, since a connection through the service would stay with a peer that is cut off.
+              # List every pod, because a connection through the service would stay on a partitioned peer.
               value: {{ range $i := until (int .Values.replicas) }}{{ if $i }},{{ end }}{{ include "cairn.scheme" $ }}://{{ $name }}-{{ $i }}.{{ include "cairn.domain" $ }}:2379{{ end }}
               {{- else }}
               value: {{ include "cairn.endpoint" . }}

@@ -11,7 +11,8 @@
   {{- end }}
 {{- end }}
 
-{{- /* A peer on an older claim would serve the old data beside the new cluster. Without a cluster to query, lookup finds nothing. */}}
+{{- /* Reject existing claims, because a peer on one would serve the old data alongside the new cluster. If Helm is
+       not connected to Kubernetes, lookup returns nothing. */}}
 {{- if .Release.IsInstall }}
   {{- with lookup "v1" "PersistentVolumeClaim" .Release.Namespace "" }}
     {{- $missing := $sourceClaims }}
@@ -26,9 +27,10 @@
     {{- end }}
   {{- end }}
 {{- end }}
-# Fills the claim of the first peer, once: upgrades and rollbacks do not run these hooks. The other peers join it. A job for each would
-# bind all claims to one node, since the jobs run one after the other and may all need the source's volume.
-# An init container would restore again whenever a claim is lost. Writes have only one copy until the second peer has caught up.
+# These hooks load the data into the first peer's claim. They run only on install, not on an upgrade or a rollback. The
+# other peers then join the first, so writes have only one replica until the second peer has caught up.
+# One job per peer would bind all claims to one node, because the jobs run sequentially and may all need the source
+# volume. An init container would repeat the restore whenever a claim is lost.
 apiVersion: v1
 kind: PersistentVolumeClaim
 metadata:
@@ -37,7 +39,7 @@ metadata:
   annotations:
     helm.sh/hook: pre-install
     helm.sh/hook-weight: "-1"
-    # Only if it could not be created. By default Helm deletes whatever has a hook's name.
+    # Delete the claim only if its creation failed. By default, Helm deletes any existing object with a hook's name.
     helm.sh/hook-delete-policy: hook-failed
     # Argo CD would run the hooks at every sync.
     argocd.argoproj.io/hook: Skip
@@ -49,7 +51,7 @@ metadata:
   name: {{ $name }}-bootstrap
   annotations:
     helm.sh/hook: pre-install
-    # As long as its pod exists, the claims cannot be deleted.
+    # Delete the job when it succeeds, because the claims cannot be deleted while its pod exists.
     helm.sh/hook-delete-policy: before-hook-creation,hook-succeeded
     helm.sh/hook-output-log-policy: hook-succeeded,hook-failed
     argocd.argoproj.io/hook: Skip
@@ -112,7 +114,7 @@ spec:
         - {name: s3, secret: {secretName: {{ . | quote }}, defaultMode: 0440}}
         {{- end }}
         {{- range $i, $claim := $sourceClaims }}
-        # Not read-only here, so that fsGroup applies: etcdctl saves a snapshot for its own user alone.
+        # The volume is writable so that fsGroup applies. A snapshot that etcdctl saves is readable only by its owner.
         - {name: from-{{ $i }}, persistentVolumeClaim: {claimName: {{ $claim | quote }}}}
         {{- end }}
 {{- else if (.Values.bootstrap).from }}

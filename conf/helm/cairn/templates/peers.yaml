@@ -37,7 +37,7 @@ spec:
       containers:
         - name: cairn
           image: {{ include "cairn.image" . }}
-          # Three bootstrap the cluster, however many there are later: scaling up does not restart the others.
+          # At most three pods are initial members, so scaling beyond three does not restart the existing pods.
           command: [/usr/bin/cairn-pod, {{ if (.Values.bootstrap).method }}--bootstrapped, {{ end }}{{ min 3 (int .Values.replicas) | quote }}, {{ include "cairn.domain" . }}]
           securityContext: {{- include "cairn.confined" . | nindent 12 }}
           ports:
@@ -54,7 +54,7 @@ spec:
             - {name: CAIRN_PEER_CERT_FILE, value: /tls/tls.crt}
             - {name: CAIRN_PEER_KEY_FILE, value: /tls/tls.key}
             - {name: CAIRN_PEER_TRUSTED_CA_FILE, value: /tls/ca.crt}
-            # Certificates of the same authority that clients have do not open the peer port.
+            # The peer port must reject client certificates that the same CA issued.
             - {name: CAIRN_PEER_CERT_ALLOWED_HOSTNAME, value: {{ include "cairn.domain" . }}}
             {{- include "cairn.client" . | nindent 12 }}
             {{- end }}
@@ -64,7 +64,7 @@ spec:
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}
             {{- end }}
-          # Rebuilding a damaged store can take long, and is not to be interrupted.
+          # Rebuilding a corrupt store can take a long time, and must not be interrupted.
           startupProbe:
             httpGet: {path: /livez, port: http}
             periodSeconds: 2

@@ -1,5 +1,5 @@
 {{- $name := include "cairn.name" . }}
-# For clients: any peer that is ready.
+# The client service, which routes to any ready peer.
 apiVersion: v1
 kind: Service
 metadata:
@@ -10,7 +10,7 @@ spec:
   ports:
     - {name: client, port: 2379, targetPort: client}
 ---
-# For the peers, which must find each other before they are ready.
+# The peer service, through which peers find each other before they are ready.
 apiVersion: v1
 kind: Service
 metadata:

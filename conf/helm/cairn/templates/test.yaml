@@ -1,5 +1,5 @@
 {{- $secret := include "cairn.secret" . }}
-# helm test: whether every member responds to a linearizable read.
+# 'helm test' runs this pod to check that every member responds to a linearizable read.
 apiVersion: v1
 kind: Pod
 metadata:
