@@ -52,15 +52,16 @@ source "$BENCH/drivers.sh"
 # shellcheck source=bench/outages.sh
 source "$BENCH/outages.sh"
 
-# A * marks the rows of etcd's own load generator. The number after `generate` is the least number of requests in a turn.
-# The groups with a single client vary most, and have more rounds.
+# A * marks the rows that use etcd's load generator. The number after `generate` is the minimum number of requests per
+# measurement. Groups with a single client vary the most, so they run more rounds.
 
 group_logs() {
   local rounds=$((2 * rounds - 1))
   each start_log_server
   each append 256 4096 "$warm_seconds"
   each append 256 64 "$warm_seconds"
-  # Code that runs once for each entry of the Raft log hardly warms while entries hold many records. Each follower uses the next server.
+  # Warm up with single records, because large batches rarely run the code that executes once per Raft log entry. Each
+  # subscriber connects to the next server.
   for _ in first second third; do
     each follow $((warm_seconds * 5 / 2))
   done
@@ -86,7 +87,7 @@ group_distance() {
   require_toxiproxy
   delay_peers 50
   each start_cluster
-  # A distance lets fewer entries through, so the code for them warms more slowly.
+  # Network latency lowers the entry rate, so the JIT warm-up takes longer.
   warm_seconds=$((warm_seconds * 2)) warm put --clients=256
   row "put, 64 clients*" rate generate 2000 put --clients=64
   row "put, 16 clients at 50 a second: p50*" p50 generate 150 put --clients=16 --rate=50
@@ -120,7 +121,7 @@ group_million() {
 }
 
 group_age() {
-  # A list takes long.
+  # Measure for longer, because each list is slow.
   local seconds=3
   local fresh="first key of a new prefix*" deleted="first key after 100,000 were deleted*" compacted="the same after a compaction*"
   each start_cluster
@@ -147,7 +148,7 @@ group_small() {
   local rounds=$((2 * rounds - 1)) stm=(stm --clients=32 --keys=1000 --keys-per-txn=2 --isolation=s)
   each start_cluster
   warm put --clients=64
-  # Code that runs once for each log entry hardly warms while entries hold many puts.
+  # Warm up with one client, because large batches rarely run the code that executes once per Raft log entry.
   warm_seconds=$((warm_seconds * 4)) warm put --clients=1 --conns=3
   each control put key "$(printf '%256s' '')"
   each generate_exactly $((200000 / shrink)) range key --clients=64
@@ -175,13 +176,13 @@ group_start() {
   show "$words" rate
   show "$words" p99 "their p99*"
   without etcd
-  # The client's own compilers would otherwise take half of the CPU for minutes.
+  # The client's JIT compilers would otherwise use half of the CPU for minutes.
   driver_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05)
   for system in "${systems[@]}"; do
     start_log_server "$system"
     append "$system" 256 1 "$warm_seconds" >/dev/null
     for ((round = 1; round <= rounds; round++)); do
-      # The client stays, so that only the peers are cold.
+      # The client keeps running, so that only the peers are cold.
       kill_all "$system"
       rm -rf "${DIR:?}/$system"/n[123]
       start_cluster "$system"
@@ -194,7 +195,7 @@ group_start() {
 
 group_steady() {
   local system minutes=5 single="append of 256 B, one at a time" many="put, 64 clients*" round
-  # One system at a time: the compilers of the other would catch up while it is idle.
+  # Run one system at a time. Otherwise the idle system would get extra time for JIT compilation.
   for system in "${systems[@]}"; do
     start_log_server "$system"
     for ((round = 1; round <= minutes; round++)); do
@@ -215,7 +216,7 @@ group_restart() {
   local everyone="all three servers killed, until a write succeeds" one="one follower killed, until it serves a linearizable read"
   local away="the same after $AWAY_SECONDS s away, under $AWAY_PUTS_PER_SECOND puts per second" wiped="one follower wiped, little data"
   local round system
-  # One system at a time: a start competes for the CPU even with idle servers.
+  # Run one system at a time, because even idle servers take CPU time from a server that is starting.
   for system in "${systems[@]}"; do
     start_cluster "$system"
     for ((round = 1; round <= rounds; round++)); do
@@ -235,7 +236,7 @@ group_restart() {
   show "$wiped" ms
 }
 
-# transfers MIB OUTAGE...: each outage is named by an element of the array outages.
+# transfers MIB OUTAGE...: writes MIB of records and measures each OUTAGE, which is a key of the array "outages".
 transfers() {
   local round system name
   export CAIRN_QUOTA_BACKEND_BYTES=32GiB
@@ -303,7 +304,7 @@ group_api() {
   take_turns
 }
 
-# run_group NAME: in a subshell, so that a failure ends only this group.
+# run_group NAME: runs the group in a subshell, so that a failure aborts only this group.
 run_group() (
   set -e
   trap drop_clusters EXIT

@@ -69,7 +69,7 @@ measure() {
   [[ $1 == without ]] || start_schedule
   peers=$(cpu_micros "${pids[@]}") own=$(cpu_micros ${schedule:+"$schedule"})
   rate=$(put "$seconds")
-  # In nanoseconds for each put.
+  # Convert to nanoseconds of CPU time per put.
   peers=$((($(cpu_micros "${pids[@]}") - peers) * 1000 / (rate * seconds)))
   own=$((($(cpu_micros ${schedule:+"$schedule"}) - own) * 1000 / (rate * seconds)))
   stop_schedule

@@ -9,7 +9,7 @@ source "$CAIRN_HOME/scripts/dev/lib/commit.sh"
 readonly BASE_ENDPOINTS=127.0.0.1:27379,127.0.0.1:28379,127.0.0.1:29379
 BASE_HOME=
 
-# require_base COMMIT: sets BASE_HOME to a build of it, with a class archive like the one that this build has.
+# require_base COMMIT: builds the commit and its class archive, and sets BASE_HOME to that build.
 require_base() {
   local commit
   commit=$(git -C "$CAIRN_HOME" rev-parse --verify --quiet --short=8 "$1^{commit}") || die "there is no commit $1" 2

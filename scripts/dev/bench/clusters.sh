@@ -2,7 +2,7 @@
 # Controls a three-server cluster of each system through the same functions. Sourced after common.sh.
 # SYSTEM is cairn, base, etcd, zookeeper, kafka or nats. SERVER is 0, 1 or 2.
 
-# On the disk of the checkout, not in /tmp, which may be memory, where an fsync costs nothing.
+# Use the checkout's disk: /tmp may be in memory, where fsync is free.
 readonly DIR=$CAIRN_HOME/data/bench
 export CAIRN_DATA=$DIR/cairn
 
@@ -26,14 +26,14 @@ source "$CAIRN_HOME/scripts/dev/bench/ensemble.sh"
 declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [base]="$BASE_ENDPOINTS" [etcd]="$ETCD_ENDPOINTS"
   [kafka]="$KAFKA_ENDPOINTS" [nats]="$NATS_ENDPOINTS" [zookeeper]="$ZOOKEEPER_ENDPOINTS")
 readonly LOG_LIBRARIES=$DIR/log-lib
-# Three servers that need less than this share of a core have finished their compactions and compilations.
+# A cluster that uses less than this percentage of a core has finished its compactions and JIT compilation.
 readonly IDLE_PERCENT=20
-# The longest wait for that.
+# The maximum time to wait for a cluster to become idle.
 settle_seconds=5
-# The pids of what start_process has started.
+# The pids of the processes that start_process has started.
 processes=()
 
-# require_clusters: builds what is missing, so that no start has to.
+# require_clusters: builds everything in advance, so that starting a server never triggers a build.
 require_clusters() {
   [[ ! -e $DIR ]] || die "$DIR exists; if an earlier run was killed, stop its servers and delete it"
   require_etcd
@@ -46,17 +46,18 @@ require_clusters() {
 # endpoint SYSTEM SERVER
 endpoint() { cut -d, -f$(($2 + 1)) <<<"${ENDPOINTS[$1]}"; }
 
-# peer_ports SYSTEM: one a line. Each follows the server's client port.
+# peer_ports SYSTEM: prints the peer ports, one per line. Each is the server's client port plus 1.
 peer_ports() { tr , '\n' <<<"${ENDPOINTS[$1]}" | awk -F: '{ print $2 + 1 }'; }
 
-# delay_peers ROUND_TRIP_MS: for the clusters that start from now on. Clients are not delayed.
+# delay_peers ROUND_TRIP_MS: adds latency between the peers of clusters started later. Clients are not delayed.
 delay_peers() {
   local ports
   mapfile -t ports < <(peer_ports cairn && peer_ports base && peer_ports etcd)
   start_delay "$1" "${ports[@]}"
 }
 
-# start_process PATH COMMAND...: keeps its output in PATH.out and its pid in PATH.pid.
+# start_process PATH COMMAND...: runs the command in the background, with its output in PATH.out and its pid in
+# PATH.pid.
 start_process() {
   mkdir -p "${1%/*}"
   "${@:2}" >"$1.out" 2>&1 </dev/null &
@@ -64,7 +65,7 @@ start_process() {
   say "$!" >"$1.pid"
 }
 
-# kill_process PID: one that start_process has started.
+# kill_process PID: kills a process that start_process has started.
 kill_process() {
   local i
   kill -KILL "$1" 2>/dev/null || true
@@ -84,7 +85,7 @@ start_cluster() {
 # home_of cairn|base
 home_of() { if [[ $1 == base ]]; then say "$BASE_HOME"; else say "$CAIRN_HOME"; fi; }
 
-# client_port_of SYSTEM SERVER: its peer port and its metrics port follow.
+# client_port_of SYSTEM SERVER: prints the client port. The next two ports are the peer port and the metrics port.
 client_port_of() {
   local ports
   IFS=, read -r -a ports <<<"${ENDPOINTS[$1]}"
@@ -94,7 +95,7 @@ client_port_of() {
 # initial_cluster cairn|base [ADVERTISED_HOST]
 initial_cluster() { peer_ports "$1" | awk -v host="${2:-127.0.0.1}" '{ printf "%sn%d=http://%s:%d", (NR > 1 ? "," : ""), NR, host, $1 }'; }
 
-# launch_peer cairn|base SERVER [ADVERTISED_HOST]: does not wait for it.
+# launch_peer cairn|base SERVER [ADVERTISED_HOST]: starts the peer without waiting for it to be ready.
 launch_peer() {
   local path=$DIR/$1/n$(($2 + 1)) port own=http://127.0.0.1 host=${3:-127.0.0.1}
   port=$(client_port_of "$1" "$2")
@@ -123,7 +124,7 @@ start_cairn() { start_peers cairn "$@"; }
 
 start_base() { start_peers base "$@"; }
 
-# pids SYSTEM: one a line, in the order of the endpoints.
+# pids SYSTEM: prints the servers' pids, one per line, in the order of the endpoints.
 pids() { cat "$DIR/$1"/*.pid; }
 
 # drop_clusters: kills all servers and the proxy, and deletes the data.
@@ -139,7 +140,7 @@ drop_clusters() {
   rm -rf "${DIR:?}"/{cairn,base,etcd,zookeeper,kafka,nats,SOFAJRaft,Aeron}{,-client}
 }
 
-# process_cpu_ms PID...: their CPU time so far.
+# process_cpu_ms PID...: prints the total CPU time that the processes have used.
 process_cpu_ms() {
   local pid
   for pid; do
@@ -147,13 +148,13 @@ process_cpu_ms() {
   done | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d", ticks * 1000 / hz }'
 }
 
-# cpu_ms SYSTEM: CPU time of its servers so far.
+# cpu_ms SYSTEM: prints the total CPU time that the system's servers have used.
 cpu_ms() {
   # shellcheck disable=SC2046 # one word for each pid
   process_cpu_ms $(pids "$1") || die "a server of $1 has ended; its output: $(tail -n 5 "$DIR/$1"/*.out)"
 }
 
-# memory_mb SYSTEM: of one of its servers, on average; pages that several share count in part.
+# memory_mb SYSTEM: prints the average proportional set size (PSS) of the system's servers.
 memory_mb() {
   local pid
   for pid in $(pids "$1"); do
@@ -161,7 +162,7 @@ memory_mb() {
   done | awk '{ kb += $2 } END { printf "%d", kb / NR / 1024 }'
 }
 
-# settle SYSTEM: waits for the work that a load left behind, so that it does not slow the other system's turn.
+# settle SYSTEM: waits for background work to finish, so that it does not slow the next system's measurement.
 settle() {
   local before now deadline=$((SECONDS + settle_seconds))
   now=$(cpu_ms "$1")

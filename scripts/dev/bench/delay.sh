@@ -6,7 +6,7 @@ readonly TOXIPROXY_VERSION=v2.12.0
 readonly DELAY_HOST=127.0.0.2 TOXIPROXY_PORT=28474
 delay_pid=
 
-# require_toxiproxy: sets TOXIPROXY, if it is not set, to the server's program.
+# require_toxiproxy: sets TOXIPROXY to the path of the server binary, unless it is already set.
 require_toxiproxy() {
   [[ -z ${TOXIPROXY:-} ]] || return 0
   local dir=$CAIRN_HOME/target/toxiproxy-$TOXIPROXY_VERSION
@@ -21,7 +21,7 @@ toxiproxy() { curl --silent --show-error --fail --noproxy '*' --data "$2" "${@:3
 # start_delay ROUND_TRIP_MS PORT...
 start_delay() {
   local port stream
-  # With one thread and rare collections it takes less from the servers.
+  # One thread and infrequent garbage collection leave more CPU time to the servers.
   GOMAXPROCS=1 GOGC=1000 LOG_LEVEL=fatal "$TOXIPROXY" -host 127.0.0.1 -port "$TOXIPROXY_PORT" &
   delay_pid=$!
   toxiproxy reset '' --retry 10 --retry-delay 1 --retry-connrefused --no-show-error
@@ -33,7 +33,7 @@ start_delay() {
   done
 }
 
-# cut_connections PORT: ends them, and drops what is in flight. New ones are accepted.
+# cut_connections PORT: closes the port's connections and drops the data in flight. New connections are accepted.
 cut_connections() { toxiproxy "proxies/$1" '{"enabled": false}' && toxiproxy "proxies/$1" '{"enabled": true}'; }
 
 stop_delay() {

@@ -5,13 +5,13 @@
 # shellcheck disable=SC2154 # seconds and systems are set in turns.sh
 
 readonly LOG_SOURCES=$CAIRN_HOME/scripts/dev/bench/logs EMBEDDED_SOURCES=$CAIRN_HOME/scripts/dev/bench/embedded
-# More flags for the JVM of a load.
+# Additional JVM flags for the load drivers.
 driver_flags=()
 
 # fetch_libraries SOURCES TARGET
 fetch_libraries() { mvn -B -q -f "$1/pom.xml" dependency:copy-dependencies -DoutputDirectory="$2" >&2; }
 
-# start_driver NAME CLASS_PATH LOAD_SOURCE MAIN_SOURCE ARGUMENT...: its files are in $DIR/NAME.
+# start_driver NAME CLASS_PATH LOAD_SOURCE MAIN_SOURCE ARGUMENT...: compiles and starts a load driver in $DIR/NAME.
 start_driver() {
   local dir=$DIR/$1 class=${4##*/}
   mkdir -p "$dir"
@@ -41,7 +41,7 @@ order() {
 
 # ---- Logs ----
 
-# start_log_server SYSTEM: its three servers and its client.
+# start_log_server SYSTEM: starts the system's three servers and its client.
 start_log_server() {
   local class_path="$LOG_LIBRARIES/*" main=$LOG_SOURCES/${1^}Load.java
   [[ $1 == cairn || $1 == base || -d $LOG_LIBRARIES ]] || fetch_libraries "$LOG_SOURCES" "$LOG_LIBRARIES"
@@ -49,7 +49,7 @@ start_log_server() {
   if [[ $1 == cairn || $1 == base ]]; then
     class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=$DIR/$1/CairnLoad.java
     cp "$LOG_SOURCES/CairnLoad.java" "$main"
-    # Before the class Start, a follower began at a plain position.
+    # In builds without the class Start, a subscriber takes a plain position.
     [[ -n $(find "$(home_of "$1")/ratis-app/client" -name Start.java) ]] || sed -i '/import .*\.Start;/d; s/Start\.position//' "$main"
   fi
   start_driver "$1-client" "$class_path" "$LOG_SOURCES/LogLoad.java" "$main" "${ENDPOINTS[$1]}"
@@ -61,7 +61,7 @@ append() { order "$1-client" append "$2" "$3" "${4:-$seconds}"; }
 # follow SYSTEM [SECONDS]
 follow() { order "$1-client" follow "${2:-$seconds}"; }
 
-# spread SYSTEM MIB: appends to 16 logs, and waits for the work that this leaves behind.
+# spread SYSTEM MIB: appends to 16 logs, and waits for the resulting background work.
 spread() {
   local left
   for ((left = $2; left > 0; left -= 512)); do
@@ -71,7 +71,7 @@ spread() {
   settle "$1"
 }
 
-# written_bytes SYSTEM: what each server has passed to write(2) so far, one a line.
+# written_bytes SYSTEM: prints the bytes that each server has passed to write(2), one server per line.
 written_bytes() { pids "$1" | while read -r pid; do sed -n 's/^wchar: //p' "/proc/$pid/io"; done; }
 
 # snapshot_files SYSTEM: the name and size of each file in the first peer's newest snapshot.
@@ -80,7 +80,8 @@ snapshot_files() {
   find "${snapshots[-1]}" -type f -printf '%f %s\n' | sort
 }
 
-# amplification SYSTEM MIB: for each byte appended, what the median peer writes, and what the next backup has to copy.
+# amplification SYSTEM MIB: prints the bytes that the median peer writes and the bytes that the next backup must copy,
+# both per byte appended.
 amplification() {
   local written files
   written=$(written_bytes "$1") files=$(snapshot_files "$1")
@@ -89,7 +90,7 @@ amplification() {
   comm -13 <(say "$files") <(snapshot_files "$1") | awk -v mib="$2" '{ bytes += $2 } END { print "copied", bytes / mib / 2^20 }'
 }
 
-# read_cost SYSTEM RECORDS: of a log with so many.
+# read_cost SYSTEM RECORDS: measures reading a log with that many records.
 read_cost() { order "$1-client" read "$2"; }
 
 # ---- Embedded clusters ----

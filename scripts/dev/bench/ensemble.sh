@@ -5,7 +5,7 @@
 readonly ZOOKEEPER_ENDPOINTS=127.0.0.1:21379,127.0.0.1:23379,127.0.0.1:30379
 readonly ZOOKEEPER_SOURCES=$CAIRN_HOME/scripts/dev/bench/zookeeper ZOOKEEPER_LIBRARIES=$CAIRN_HOME/target/zookeeper
 
-# require_zookeeper: fetches it with Maven, and compiles its load generator.
+# require_zookeeper: fetches ZooKeeper with Maven, and compiles its load generator.
 require_zookeeper() {
   # Without a logging backend, ZooKeeper logs nothing.
   [[ -d $ZOOKEEPER_LIBRARIES ]] || mvn -B -q -f "$ZOOKEEPER_SOURCES/pom.xml" dependency:copy-dependencies -DexcludeGroupIds=ch.qos.logback \
@@ -13,7 +13,7 @@ require_zookeeper() {
   "$JAVA_HOME/bin/javac" -proc:none -cp "$ZOOKEEPER_LIBRARIES/*" -d "$ZOOKEEPER_LIBRARIES" "$ZOOKEEPER_SOURCES/ZooKeeperLoad.java"
 }
 
-# launch_zookeeper 0|1|2: does not wait for it.
+# launch_zookeeper 0|1|2: starts the server without waiting for it to be ready.
 launch_zookeeper() {
   local path=$DIR/zookeeper/z$1
   mkdir -p "$path"

@@ -24,7 +24,7 @@ require_generator() {
     || die "there is no load generator: set GENERATOR to the path of etcd's tools/benchmark, or install Go"
 }
 
-# etcdctl ARGUMENT...: against all members.
+# etcdctl ARGUMENT...: runs etcdctl with the endpoints of all members.
 etcdctl() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$ETCD_ENDPOINTS" "$@"; }
 
 # start_member DIR 4|5|6 new|existing

@@ -8,5 +8,5 @@ median() {
     | awk -v OFMT=%.10g '{ all[NR] = $1 } END { print (all[int((NR + 1) / 2)] + all[int(NR / 2) + 1]) / 2 }'
 }
 
-# field NAME: the whole number under that name in the JSON on standard input, quoted or not.
+# field NAME: prints the first integer field with that name, quoted or not, from the JSON on standard input.
 field() { sed -n "s/.*\"$1\": *\"\{0,1\}\([0-9]*\).*/\1/p" | sed -n 1p; }

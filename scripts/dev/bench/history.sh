@@ -11,7 +11,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 source "$CAIRN_HOME/scripts/dev/bench/restarts.sh"
 
 readonly KEYS=10000 VALUE_BYTES=4000
-# The history after the first step, in writes of all keys.
+# The number of times that the first step writes every key.
 readonly FIRST_PASSES=5
 
 steps=4
@@ -63,7 +63,7 @@ export CAIRN_ENDPOINTS=$PEERS
 say "| | history, MB | ready after SIGKILL, s | back with an empty disk, s | data directory, MB |"
 say "|---|--:|--:|--:|--:|"
 measure "with snapshots"
-# Snapshots cannot be turned off, but they can be made to wait for more than is ever written here.
+# Snapshots cannot be disabled, so set thresholds that this run never reaches.
 CAIRN_RAFT_LOG_MAX_BYTES=1TiB CAIRN_SNAPSHOT_RAFT_LOG_BYTES=256GiB CAIRN_SNAPSHOT_ENTRIES=1000000 CAIRN_SNAPSHOT_AGE=24h \
   measure "without"
 awk -v unit="history, MB" -f "$CAIRN_HOME/scripts/dev/bench/lines.awk" "$DIR/points" >"$CAIRN_HOME/data/history.svg"

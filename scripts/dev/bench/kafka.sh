@@ -8,7 +8,7 @@ readonly KAFKA_CLUSTER_ID=Y2Fpcm4tYmVuY2htYXJrcw
 # The flags of Kafka's own start script.
 readonly KAFKA_JVM=(-Xms1g -Xmx1g -XX:+UseG1GC -XX:MaxGCPauseMillis=20 -XX:InitiatingHeapOccupancyPercent=35 -XX:+ExplicitGCInvokesConcurrent)
 
-# start_kafka DIR: its jars are in $LOG_LIBRARIES. The client waits until the servers are ready.
+# start_kafka DIR: starts the servers from the jars in $LOG_LIBRARIES. The client waits until they are ready.
 start_kafka() {
   local i
   mkdir -p "$1"

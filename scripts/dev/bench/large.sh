@@ -68,14 +68,14 @@ fill() {
   head -c $((COUNT * VALUE_BYTES * 3 / 4)) /dev/urandom | base64 --wrap="$VALUE_BYTES" | cairn log append records
 }
 
-# load ENDPOINTS: until the file loading is removed.
+# load ENDPOINTS: sends puts until the file $DIR/loading is removed.
 load() {
   while [[ -e $DIR/loading ]]; do
     cairn --endpoints="$1" bench put --clients="$CLIENTS" --rate="$PUTS_PER_SECOND" --key-prefix=load/ --duration=20s -w json
   done >"$DIR/load.json"
 }
 
-# worst FIELD: of the load's reports.
+# worst FIELD: prints the highest value of the field in the load's reports.
 worst() { grep -oE "\"$1\": *[0-9]+" "$DIR/load.json" | grep -oE '[0-9]+$' | sort -n | tail -n 1; }
 
 return_under_load() {
@@ -98,7 +98,7 @@ has_all_data() {
   (($(cairn log info records -w json | field next) == COUNT + 1)) || die "$1 lacks records"
 }
 
-# A peer that its cgroup had killed would have been started again by its supervisor.
+# Check the cgroups' counters, because a restart could hide an out-of-memory kill.
 none_was_killed() { ! grep -qs '^oom_kill [1-9]' "$CGROUPS"-*/memory.{oom_control,events} || die "a peer exceeded $LIMIT_MIB MiB"; }
 
 restore() {

@@ -3,24 +3,25 @@
 # During a measurement, set -e is off, so a load must return its failure explicitly.
 # shellcheck disable=SC2154 # seconds, warm_seconds and shrink are set in turns.sh
 
-# Ends a turn that hangs. The longest, a million keys, takes less than a minute.
+# The timeout of one measurement. The longest, which writes a million keys, takes less than a minute.
 readonly TURN_SECONDS_MAX=180
-# For the JVM of a Java client, which is new in each turn.
+# A Java client starts a new JVM for each measurement, so it needs its own warm-up.
 readonly CLIENT_WARMUP_SECONDS=2
-# What drain leaves.
+# The number of keys that drain does not delete.
 readonly LIVE_KEYS=10
 
 now_ms() { say $((${EPOCHREALTIME/./} / 1000)); }
 
-# control SYSTEM ARGUMENT...: etcdctl.
+# control SYSTEM ARGUMENT...: runs etcdctl against the system.
 control() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="${ENDPOINTS[$1]}" --command-timeout="${TURN_SECONDS_MAX}s" "${@:2}"; }
 
-# call ENDPOINT PATH JSON: the JSON API, which is cheap enough to poll.
+# call ENDPOINT PATH JSON: calls the JSON API, which is cheap enough to poll.
 call() { curl --silent --fail --noproxy '*' --max-time 10 --data "$3" "http://$1/v3/$2"; }
 
 # ---- etcd's load generator ----
 
-# generate SYSTEM LEAST ARGUMENT...: it takes a number of requests, not a time, so the system's last rate in this row sets the number.
+# generate SYSTEM LEAST ARGUMENT...: runs the generator with at least LEAST requests. The generator takes a request
+# count instead of a duration, so the count is derived from the system's last rate in this row.
 generate() {
   local total
   total=$(numbers "$words" "$1" rate 0 \
@@ -28,7 +29,8 @@ generate() {
   generate_exactly "$1" "$total" "${@:3}"
 }
 
-# generate_exactly SYSTEM TOTAL WORKLOAD ARGUMENT...: every connection takes turns among the three servers.
+# generate_exactly SYSTEM TOTAL WORKLOAD ARGUMENT...: sends TOTAL requests. Every connection uses the three servers
+# round-robin.
 generate_exactly() {
   local defaults=(--conns=8)
   [[ $3 != put ]] || defaults+=(--key-space-size=10000 --val-size=256)
@@ -65,21 +67,21 @@ cairn_bench() {
   cairn --endpoints="${ENDPOINTS[$1]}" bench "${@:2}" --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${seconds}s" -w json | from_json
 }
 
-# warm ARGUMENT...: all systems for the same time, with `cairn bench`.
+# warm ARGUMENT...: warms up each system for the same duration with `cairn bench`.
 warm() { each warm_one "$@"; }
 
 warm_one() { cairn --endpoints="${ENDPOINTS[$1]}" bench "${@:2}" --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${warm_seconds}s"; }
 
 # ---- Keys ----
 
-# fill SYSTEM PREFIX KEYS: with values of 256 random bytes.
+# fill SYSTEM PREFIX KEYS: writes that many keys, with values of 256 random bytes.
 fill() {
   local report
   report=$(cairn --endpoints="${ENDPOINTS[$1]}" --command-timeout=60s bench fill --clients=24 --key-prefix="$2" --key-space="$3" -w json) || return
   printf '%s\n' "ms $(field took_ms <<<"$report")" "requests $3" "errors $(field failed_tries <<<"$report")"
 }
 
-# drain SYSTEM PREFIX KEYS: like a queue that so many jobs have passed through.
+# drain SYSTEM PREFIX KEYS: writes and deletes that many keys, like a queue whose jobs have been processed.
 drain() {
   local deleted
   fill "$1" "$2" $(($3 + LIVE_KEYS))
@@ -87,22 +89,23 @@ drain() {
   ((deleted == $3)) || die "$1 deleted $deleted keys, not $3"
 }
 
-# revision ENDPOINT: what that server has applied.
+# revision ENDPOINT: prints the revision that the server has applied.
 revision() { call "$1" kv/range '{"key": "AA==", "serializable": true}' | field revision; }
 
-# compact SYSTEM: all history.
+# compact SYSTEM: compacts the entire history.
 compact() { control "$1" compact --physical "$(control "$1" get none -w json | field revision)"; }
 
 # ---- Servers ----
 
-# follower SYSTEM: prints a SERVER.
+# follower SYSTEM: prints the SERVER index of a follower.
 follower() {
   local status
   status=$(call "$(endpoint "$1" 0)" maintenance/status '{}') || return
   if [[ $(field leader <<<"$status") == "$(field member_id <<<"$status")" ]]; then say 1; else say 0; fi
 }
 
-# catch_up SYSTEM BYTES: stops a follower, writes through the others, and times it from when it continues until it has applied all.
+# catch_up SYSTEM BYTES: suspends a follower, writes through the other servers, and resumes it. Measures the time until
+# it has applied all writes.
 catch_up() {
   local behind pid wanted since deadline=$((SECONDS + TURN_SECONDS_MAX))
   behind=$(follower "$1") || return
@@ -124,7 +127,7 @@ catch_up() {
 write_without() {
   local others port server value_bytes=65536
   others=$(tr , '\n' <<<"${ENDPOINTS[$1]}" | grep -vxF "$2" | paste -sd ,)
-  # Otherwise the writes would wait for the stopped server in the proxy, already across the distance.
+  # Otherwise the proxy would buffer the writes for the suspended server, which would receive them without latency.
   for port in $(peer_ports "$1"); do
     cut_connections "$port" || return
   done
@@ -137,7 +140,8 @@ write_without() {
   "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$others" get none -w json | field revision
 }
 
-# await_write ENDPOINT: etcd loses a write that it forwards on a connection that was just cut.
+# await_write ENDPOINT: retries a put until it succeeds. etcd drops a write that it forwards on a connection that was
+# just closed.
 await_write() {
   local deadline=$((SECONDS + TURN_SECONDS_MAX))
   until "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$1" --command-timeout=500ms put probe '' >/dev/null 2>&1; do
@@ -147,26 +151,27 @@ await_write() {
 
 megabytes() { du -sb "$1" | awk '{ print "mb", $1 / 1e6 }'; }
 
-# store_size SYSTEM: of the keys and their history, without the log.
+# store_size SYSTEM: prints the size of the keys and their history, excluding the Raft log.
 store_size() {
   if [[ $1 == etcd ]]; then
     megabytes "$DIR/etcd/e4/member/snap/db"
   else
     cairn --endpoints="$(endpoint "$1" 0)" snapshot create --timeout="${TURN_SECONDS_MAX}s" >/dev/null || return
-    # Older builds, which --with can add, have the other name.
+    # Older builds, which --with can add, call the directory "checkpoints".
     megabytes "$(find "$DIR/$1"/n1/{checkpoints,snapshots} -mindepth 1 -maxdepth 1 -type d 2>/dev/null | sort | tail -n 1)"
   fi
 }
 
-# directory_size SYSTEM: hard links count once.
+# directory_size SYSTEM: prints the size of one server's data directory. Hard links count once.
 directory_size() { if [[ $1 == etcd ]]; then megabytes "$DIR/etcd/e4"; else megabytes "$DIR/$1/n1"; fi; }
 
 memory() { say "mb $(memory_mb "$1")"; }
 
-# threads SYSTEM: of the server that has the most.
+# threads SYSTEM: prints the highest thread count among the servers.
 threads() { pids "$1" | while read -r pid; do sed -n 's/^Threads:\s*/threads /p' "/proc/$pid/status"; done | sort -k 2 -n | tail -n 1; }
 
-# archive_cli cairn|base: version 1.0.0 creates the class archive of its command line in start-cluster.sh, which the benchmark does not run.
+# archive_cli cairn|base: creates the CLI's class archive for the base build. Version 1.0.0 creates it in
+# start-cluster.sh, which the benchmark does not run.
 archive_cli() {
   [[ $1 == base ]] || return 0
   compgen -G "$BASE_HOME/ratis-app/target/cairn/cairn-cli-$JAVA_MAJOR.*" || CAIRN_SAVE_CLASSES=yes own_cli base status -w table

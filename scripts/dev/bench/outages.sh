@@ -4,14 +4,15 @@
 # Each outage is called as OUTAGE SYSTEM and prints figures, like a load. Sourced after drivers.sh.
 # shellcheck disable=SC2154 # shrink is set in turns.sh
 
-# What each system has to recover.
+# The writes that each system has to recover.
 readonly PUTS_BEFORE_KILL=8000
 readonly AWAY_SECONDS=15 AWAY_PUTS_PER_SECOND=500
 # etcd drops a request that arrives before it has a leader, so the next attempt must follow soon.
 readonly ATTEMPT_TIMEOUT=500ms
 readonly RECOVERY_SECONDS_MAX=600
 
-# outage WORDS SYSTEM ROUND OUTAGE: like turn, but in this shell, which then owns the restarted servers.
+# outage WORDS SYSTEM ROUND OUTAGE: measures an outage. Unlike the function turn, it uses no subshell, so that this
+# shell owns the restarted servers.
 outage() {
   "$4" "$2" >"$DIR/report"
   record "$1" "$2" "$3" "$(<"$DIR/report")"
@@ -33,7 +34,7 @@ launch_server() {
   esac
 }
 
-# responds SYSTEM PORT put|get: a get is linearizable.
+# responds SYSTEM PORT put|get: succeeds if the server completes a put or a linearizable get.
 responds() {
   local request=(put probe '')
   { : <>"/dev/tcp/127.0.0.1/$2"; } 2>/dev/null || return 1
@@ -73,7 +74,8 @@ await_all() {
   done
 }
 
-# restart SYSTEM put|get SERVER...: also prints the CPU time that the first server has used by then.
+# restart SYSTEM put|get SERVER...: starts the servers, and prints the time until one responds and the CPU time that the
+# first server has used by then.
 restart() {
   local server since
   since=$(now_ms)
@@ -85,7 +87,8 @@ restart() {
   say "cpu $(process_cpu_ms "$(server_pid "$1" "$3")")"
 }
 
-# write_before_kill SYSTEM: a snapshot comes first, so that the puts of earlier outages are not replayed too.
+# write_before_kill SYSTEM: writes the puts to recover. Cairn takes a snapshot first, so that it does not also replay
+# the puts of earlier outages.
 write_before_kill() {
   await_all "$1"
   if [[ $1 == zookeeper ]]; then
@@ -109,7 +112,7 @@ any_follower() {
 
 kill_all() {
   local server
-  # Otherwise the survivors would elect a new leader meanwhile.
+  # Suspend all servers first, so that the survivors cannot elect a new leader between the kills.
   pids "$1" | xargs kill -STOP
   for server in 0 1 2; do
     kill_server "$1" "$server"
@@ -143,7 +146,8 @@ follower_away() {
   kill_process "$(<"$DIR/$1-client/load.pid")"
 }
 
-# follower_wiped cairn|base: etcd would need an operator to remove the member and add it again.
+# follower_wiped cairn|base: measures the recovery of a wiped follower. etcd is not measured, because an operator would
+# have to remove the member and add it again.
 follower_wiped() {
   local victim
   victim=$(follower "$1")
@@ -157,9 +161,9 @@ follower_wiped_after_puts() {
   follower_wiped "$1"
 }
 
-# ---- With much data ----
+# ---- Large data sets ----
 
-# quiesce SYSTEM: lets the disk finish what came before.
+# quiesce SYSTEM: waits for background work and pending disk writes to finish.
 quiesce() {
   await_all "$1"
   settle "$1"
@@ -181,7 +185,7 @@ timed() {
 
 copy_and_sync() { cp -r "$1" "$2" && find "$2" -type f -exec sync {} +; }
 
-# plain_copy cairn|base: of the files that a wiped peer receives.
+# plain_copy cairn|base: measures a plain copy of the files that a wiped peer receives.
 plain_copy() {
   local snapshots=("$DIR/$1"/n1/snapshots/*/files)
   quiesce "$1"
@@ -189,7 +193,7 @@ plain_copy() {
   rm -rf "$DIR/copy"
 }
 
-# own_cli cairn|base ARGUMENT...: with the command line of that build.
+# own_cli cairn|base ARGUMENT...: runs that build's own CLI.
 own_cli() { "$(home_of "$1")/scripts/cairn" --endpoints="${ENDPOINTS[$1]}" "${@:2}"; }
 
 backup_saved() {

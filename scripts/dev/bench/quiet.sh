@@ -28,10 +28,10 @@ declare -Ar FLOODS=(
   [logins]="login --clients=200 --user=flooder:secret"
   [writes]="put --clients=2000 --val-size=65536 --key-prefix=flood/"
 )
-# One connection. With so many "clients", a request leaves when it is due even if those before it take 10 s.
+# The quiet client has one connection. Its 1,000 workers send each request on schedule even if responses take 10 s.
 readonly QUIET=(mixed --rate=100 --clients=1000 --conns=1 --key-space=100 --key-prefix=quiet/)
 readonly QUIET_LOGINS=(login --rate=1 --clients=30 --conns=1 --user=root:secret)
-# The quiet client starts first. Its warm-up lasts until the flood is in full swing, and the flood ends after it.
+# The quiet client starts first, and warms up until the flood reaches its full rate. The flood stops last.
 readonly HEAD_START_SECONDS=2 RAMP_SECONDS=5 TAIL_SECONDS=2
 
 floods=(none ranges logins writes) systems=(cairn etcd) seconds=20 warm_seconds=12
@@ -53,7 +53,7 @@ for system in "${systems[@]}"; do
 done
 [[ ! -e $CAIRN_DATA ]] || die "there is a cluster in $CAIRN_DATA; an earlier run was killed? scripts/stop-cluster.sh --purge with CAIRN_DATA=$CAIRN_DATA"
 
-# By "flood/system/client": its report, in JSON.
+# The JSON reports, keyed by "flood/system/client".
 declare -A reports=()
 
 stop() {
@@ -79,7 +79,8 @@ leader_of() {
 
 at_leader() { "$CAIRN_ETCD_BIN/etcdctl" --endpoints="$leader" --command-timeout=30s "$@" >/dev/null; }
 
-# bench ARGUMENT...: a slow response is a figure, not an error. If nothing succeeds, the report says so.
+# bench ARGUMENT...: runs `cairn bench` with a long timeout, so that slow responses count as latency instead of errors.
+# Failures appear in the report.
 bench() { "$CAIRN_HOME/scripts/cairn" --endpoints="$leader" --command-timeout=30s bench "$@" -w json || true; }
 
 enable_users() {
@@ -124,7 +125,7 @@ measure() {
   [[ $flood != logins ]] || disable_users
 }
 
-# both FLOOD CLIENT FIELD DIVISOR: "Cairn's : etcd's", with a dash for what was not measured.
+# both FLOOD CLIENT FIELD DIVISOR: prints the field as "CAIRN : ETCD", with a dash for a value that was not measured.
 both() {
   local system
   for system in cairn etcd; do

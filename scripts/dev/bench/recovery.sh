@@ -119,7 +119,8 @@ snapshots_under_load() {
   row+=" $(in_seconds "$(($(median "${took[@]}" | sed 's/\..*//') / 1000))") $(median "${held[@]}") $(highest "${held[@]}")"
 }
 
-# gaps true|false: the leader's histogram since startup, including the initial fill.
+# gaps true|false: prints the leader's histogram of apply gaps during (true) or outside (false) snapshots. It covers the
+# time since startup, including the initial fill.
 gaps() {
   page "$(http_port "$leader")" /metrics | awk -v want="cairn_apply_gap_seconds_bucket{snapshot=\"$1\",le=\"" '
     index($1, want) == 1 {
@@ -192,7 +193,7 @@ measure_etcd() {
   start_etcd "$dir"
   fill "$ETCD_ENDPOINTS"
   row="$word etcd - - -"
-  # A follower, as with Cairn.
+  # Choose a follower, as for Cairn.
   if "$CAIRN_ETCD_BIN/etcdctl" --endpoints=127.0.0.1:26379 endpoint status | grep -q ', true,'; then
     member=5
   fi

@@ -65,7 +65,7 @@ require_no_peers() {
   mkdir -p "$DIR"
 }
 
-# start_peers FLAG...: those of three that are not running.
+# start_peers FLAG...: starts any of the three peers that are not running.
 # shellcheck disable=SC2120 # the flags are optional
 start_peers() { "$CAIRN_HOME/scripts/start-cluster.sh" "$@" 3 >"$DIR/start.out" 2>&1 || die "no cluster: $(cat "$DIR/start.out")"; }
 

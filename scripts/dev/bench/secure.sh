@@ -44,7 +44,7 @@ bench() {
     | field requests_per_second
 }
 
-# With the flags and the user of start-cluster.sh --secure.
+# Starts etcd with the same TLS flags and user as start-cluster.sh --secure.
 start_secure_etcd() {
   mkdir -p "$CAIRN_DATA"
   make_certificates

@@ -17,11 +17,13 @@ readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/soak POINTS=$DIR/points
 readonly FAULTS=(kill_leader pause_peer wipe_follower take_snapshots restart_follower kill_schedule kill_two)
 # Every curve has this many points.
 readonly SAMPLES=120
-# By how much a figure of the last quarter may exceed that of the second. Latency follows the machine's other load.
+# The maximum ratio of a figure in the last quarter of the run to the same figure in the second quarter. The limit for
+# latency is higher, because latency depends on other load on the machine.
 readonly GROWTH_MAX=1.15 LATENCY_GROWTH_MAX=1.5 LATENCY="p99 of writes, ms"
 # With the default of an hour, the history of the keys would grow for half of the run.
 export CAIRN_AUTO_COMPACTION_RETENTION=5m
-# A leak within the heap does not show in the memory of the process. Forcing a collection would change the other curves.
+# Read heap usage from the GC log, because a heap leak does not show in the process's memory usage. Forcing a collection
+# would distort the other curves.
 export CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-} -Xlog:gc:file=$DIR/gc-%p.log:none:filecount=0"
 readonly HEAP="heap after a collection, MB"
 
@@ -105,14 +107,14 @@ inject_faults() {
   done
 }
 
-# recoveries MINUTE: how long the peers of the last start took to catch up.
+# recoveries MINUTE: prints the recovery time of each peer that was just restarted.
 recoveries() {
   awk -v minute="$1" '$2 == "recovered" { printf "recovery, s\t%s\t%d\t%.1f\n", $1, minute, $(NF - 1) / 1000 }' "$DIR/start.out"
 }
 
 # ---- Figures ----
 
-# lowest_heap PID: what the most thorough collection since the last call left, in MB. Nothing if there was none.
+# lowest_heap PID: prints the lowest post-GC heap usage since the last call, in MB, or nothing if no GC has run.
 lowest_heap() {
   local log=$DIR/gc-$1.log seen=$DIR/gc-$1.seen from=0 to
   [[ ! -e $seen ]] || from=$(<"$seen")
@@ -120,7 +122,7 @@ lowest_heap() {
   awk -F'->' -v from="$from" -v to="$to" 'NR > from && NR <= to && NF == 2 { printf "%d\n", $2 * 2^20 / 1e6 }' "$log" | sort -g | sed -n 1p
 }
 
-# sample NAME MINUTE: nothing for a peer that is down.
+# sample NAME MINUTE: prints the peer's resource usage, or nothing if the peer is down.
 sample() {
   local pid files threads heap
   pid=$(peer_pid "$1") || return 0
@@ -140,7 +142,8 @@ keep_sampling() {
   done >"$POINTS"
 }
 
-# quarter PANEL NUMBER: the median of n1's curve. The heap also holds garbage that waits for a marking cycle, so its lowest point counts.
+# quarter PANEL NUMBER: prints the median of n1's curve in that quarter of the run. For the heap it prints the minimum,
+# because the heap also holds garbage that only a marking cycle frees.
 quarter() {
   local values
   values=$(awk -F'\t' -v panel="$1" -v from="$(($2 - 1))" -v minutes="$minutes" \

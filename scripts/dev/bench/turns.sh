@@ -11,34 +11,34 @@
 #   switches, mb, threads
 # WORDS is the label of a table row. A load may read the variables "words" and "round" of its turn.
 
-# Lines of words, system, round, figure and number, separated by tabs. Each group begins a new file.
+# Each line holds the row label, system, round, figure and value, separated by tabs. Each group starts a new file.
 readonly FIGURES=$DIR/figures
 readonly FAILURES=$DIR/failures PLOTTED=$DIR/plotted
 
 # Cairn comes first.
 systems=()
 rounds=3
-# The length of a turn and of a warm-up, and what divides the numbers of keys and requests.
+# The duration of a measurement, the duration of a warm-up, and a divisor for the key and request counts.
 # shellcheck disable=SC2034 # for the loads
 seconds=2 warm_seconds=8 shrink=1
 rows=()
 
-# fail WHAT: the run goes on, but ends with an error.
+# fail WHAT: records a failure. The run continues, but exits with an error.
 fail() {
   warn "FAILED: $1"
   say "$group: $1" >>"$FAILURES"
 }
 
-# in_order ROUND: the systems; each round begins with the next one.
+# in_order ROUND: prints the systems, rotated so that each round begins with the next system.
 in_order() {
   local first=$((($1 + ${#systems[@]} - 1) % ${#systems[@]}))
   say "${systems[*]:first} ${systems[*]:0:first}"
 }
 
-# without SYSTEM...: leaves them out for the rest of the group.
+# without SYSTEM...: excludes these systems from the rest of the group.
 without() { mapfile -t systems < <(printf '%s\n' "${systems[@]}" | grep -vxFf <(printf '%s\n' "$@")); }
 
-# each LOAD ARGUMENT...: prepares the systems alike, and keeps no figure.
+# each LOAD ARGUMENT...: runs the load on every system as preparation, and discards the results.
 each() {
   local system
   for system in "${systems[@]}"; do
@@ -47,12 +47,13 @@ each() {
   done
 }
 
-# thread_switches SYSTEM: how often the threads that its servers have now were given a core.
+# thread_switches SYSTEM: prints how many times the servers' live threads have been scheduled.
 thread_switches() {
   pids "$1" | while read -r pid; do cat "/proc/$pid"/task/*/schedstat 2>/dev/null || true; done | awk '{ sum += $3 } END { print sum + 0 }'
 }
 
-# turn WORDS SYSTEM ROUND LOAD ARGUMENT...: adds the servers' CPU time for each request, including the work that they put off.
+# turn WORDS SYSTEM ROUND LOAD ARGUMENT...: runs and records one measurement. It also records the servers' CPU time and
+# context switches per request, including deferred background work.
 turn() {
   local words=$1 system=$2 round=$3 report before switches
   before=$(cpu_ms "$system") switches=$(thread_switches "$system")
@@ -72,10 +73,11 @@ record() {
   warn "$1: $2, round $3: $(xargs <<<"$4")"
 }
 
-# row WORDS FIGURE LOAD ARGUMENT...: for the next take_turns. The row's ratio is that of FIGURE. Arguments have no spaces.
+# row WORDS FIGURE LOAD ARGUMENT...: queues a table row that compares FIGURE, for the next call of take_turns. Arguments
+# must not contain spaces.
 row() { rows+=("$1|$2|${*:3}"); }
 
-# take_turns: measures and shows the rows. Round 0 is a warm-up, of which only the errors count.
+# take_turns: measures and prints the queued rows. Round 0 is a warm-up, and only its errors are reported.
 take_turns() {
   local round entry words figure load system
   for ((round = 0; round <= rounds; round++)); do
@@ -94,7 +96,7 @@ take_turns() {
   rows=()
 }
 
-# once WORDS FIGURE LOAD ARGUMENT...: a row of a single turn.
+# once WORDS FIGURE LOAD ARGUMENT...: measures each system only once, and prints the row.
 once() {
   local system
   for system in "${systems[@]}"; do
@@ -103,13 +105,13 @@ once() {
   show "$1" "$2"
 }
 
-# numbers WORDS SYSTEM FIGURE [FIRST_ROUND]: one a line.
+# numbers WORDS SYSTEM FIGURE [FIRST_ROUND]: prints the recorded values, one per line.
 numbers() {
   awk -F'\t' -v words="$1" -v name="$2" -v figure="$3" -v first="${4:-1}" \
     '$1 == words && $2 == name && $3 >= first && $4 == figure { print $5 }' "$FIGURES"
 }
 
-# medians WORDS FIGURE: Cairn's and those of the system in the variable other; nothing unless both have the figure.
+# medians WORDS FIGURE: prints the medians of Cairn and of the system $other, or nothing if either is missing.
 medians() {
   local ours theirs
   ours=$(numbers "$1" cairn "$2") theirs=$(numbers "$1" "$other" "$2")
@@ -122,14 +124,14 @@ pair() {
     { print short($1) " : " short($2) }'
 }
 
-# ratio WORDS FIGURE: of the medians, and the lowest and highest of the rounds.
+# ratio WORDS FIGURE: prints the ratio of the medians, and the lowest and highest ratio of any round.
 ratio() {
   medians "$1" "$2" | awk '{ printf "**%.2f**", $1 / $2 }'
   paste <(numbers "$1" cairn "$2") <(numbers "$1" "$other" "$2") | awk 'NF == 2 { print $1 / $2 }' | sort -g \
     | awk 'NR == 1 { low = $1 } END { if (NR > 1) printf " (%.2f to %.2f)", low, $1 }'
 }
 
-# errors WORDS SYSTEM: of all rounds.
+# errors WORDS SYSTEM: prints the total number of errors in all rounds.
 errors() {
   paste <(numbers "$1" "$2" errors 0) <(numbers "$1" "$2" timeouts 0) \
     | awk -F'\t' '{ errors += $1; timeouts += $2 } END { printf "%d", errors; if (errors > 0 && $2 != "") printf " (%d)", timeouts }'
@@ -150,7 +152,7 @@ name_of() {
   say "${names[$1]:-$1}"
 }
 
-# show WORDS FIGURE [LABEL]: a line for each other system, or Cairn's figure alone.
+# show WORDS FIGURE [LABEL]: prints a table row for each other system, or only Cairn's figure if there is none.
 show() {
   local other
   ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf ($1 < 100 ? "%.3g" : "%.0f"), $1 }') | | | | | | |"
@@ -176,7 +178,7 @@ show_beside() {
   [[ $2 != rate ]] || printf '%s\t%s\t%s\n' "$group: ${label/ |/,}" "${both% *}" "${both#* }" >>"$PLOTTED"
 }
 
-# show_growth LABEL WORDS BASE_WORDS: each system's p50 to its own in another row.
+# show_growth LABEL WORDS BASE_WORDS: prints each system's p50 in row WORDS divided by its p50 in row BASE_WORDS.
 show_growth() {
   local other
   for other in "${systems[@]:1}"; do

@@ -23,14 +23,14 @@ source "$CAIRN_HOME/scripts/dev/bench/clusters.sh"
 readonly ROUNDS=3 ROUND_SECONDS=4
 # On two cores, the JVMs of three peers optimize their code for more than a minute.
 readonly WARM_SECONDS=90
-# Words for the table, the workload and the number of clients.
+# Each element has the form LABEL:WORKLOAD:CLIENTS.
 readonly WORKLOADS=("put, 1 client:put:1" "put, 64 clients:put:64" "linearizable get (sync and get), 64 clients:get:64" "local get, 64 clients:local:64")
 declare -A figures=()
 
 # zookeeper WORKLOAD CLIENTS SECONDS: prints requests per second.
 zookeeper() { zookeeper_load "$@"; }
 
-# cairn WORKLOAD CLIENTS SECONDS: the same.
+# cairn WORKLOAD CLIENTS SECONDS: prints requests per second.
 cairn() {
   local workload=("$1") report
   [[ $1 != local ]] || workload=(get --consistency=s)

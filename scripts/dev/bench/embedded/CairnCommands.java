@@ -14,7 +14,7 @@ final class CairnCommands {
         CairnCluster cluster = CairnCluster.builder()
                 .peers(3)
                 .dataDirectory(directory)
-                // The default of a peer, and of SOFAJRaft. That of a CairnCluster is for tests.
+                // This is the default of a standalone peer and of SOFAJRaft. CairnCluster's default is tuned for tests.
                 .setting("election-timeout", "1s")
                 .stateMachine((command, keys) -> done)
                 .start();

@@ -16,8 +16,9 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The load of "bench.sh embedded", which is the same for all libraries: threads submit commands to the leader of three
- * peers in this JVM, and each waits for its result. Reads "CALLERS SECONDS" for each turn, and prints a line of figures.
+ * The load of "bench.sh embedded", which is the same for all libraries. Threads submit commands to the leader of three
+ * peers in this JVM, and each waits for its result. For each measurement, it reads "CALLERS SECONDS" from standard
+ * input and prints a line of results.
  */
 final class CommandLoad {
     private static final int COMMAND_BYTES = 256;
@@ -41,7 +42,7 @@ final class CommandLoad {
 
     static void serve(Callable<Cluster> start) throws Exception {
         PrintStream reports = System.out;
-        // The libraries log there.
+        // The libraries log to standard output, which is reserved for the reports.
         System.setOut(System.err);
         Cluster cluster = start.call();
         cluster.leader();

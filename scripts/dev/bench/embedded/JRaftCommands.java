@@ -42,7 +42,7 @@ final class JRaftCommands {
         options.setInitialConf(JRaftUtils.getConfiguration(PEERS));
         options.setLogUri(directory.resolve("log").toString());
         options.setRaftMetaUri(directory.resolve("meta").toString());
-        // The default, but the comparison depends on it.
+        // This is the default. It is set explicitly because the comparison depends on it.
         options.getRaftOptions().setSync(true);
         options.setFsm(new StateMachineAdapter() {
             @Override
@@ -57,7 +57,7 @@ final class JRaftCommands {
         return new RaftGroupService("bench", peer, options).start();
     }
 
-    /** The script that waits for the report has the deadline. */
+    /** Waits without a deadline, because the calling script enforces one. */
     private static Node awaitLeader(List<Node> nodes) throws InterruptedException {
         while (true) {
             for (Node node : nodes) {

@@ -31,7 +31,7 @@ final class CairnLoad implements LogLoad.Client {
         return log(log).async().append(Bytes.unsafeWrap(record));
     }
 
-    /** Each follower uses the next peer. */
+    /** Connects subscribers to the peers round-robin. */
     @Override
     public LogLoad.Follower follow() {
         CairnClient reader = CairnClient.connect(endpoints[followers++ % endpoints.length]);

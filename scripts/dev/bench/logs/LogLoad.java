@@ -11,25 +11,26 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
 /**
- * The load of "bench.sh logs", which is the same for every system. Reads an order for each turn, and prints a line of
- * figures. The orders are "append BYTES IN_FLIGHT SECONDS", "follow SECONDS", "spread MIB" and "read RECORDS".
+ * The load of "bench.sh logs", which is the same for every system. For each measurement, it reads a command and prints
+ * a line of results. The commands are "append BYTES IN_FLIGHT SECONDS", "follow SECONDS", "spread MIB" and "read
+ * RECORDS".
  */
 final class LogLoad {
     private static final int FOLLOWED_BYTES = 256;
 
-    /** What "spread" appends: to this many logs, in records of this size, with this many in flight. */
+    /** The parameters of "spread": the number of logs, the record size, and the number of appends in flight. */
     private static final int SPREAD_LOGS = 16;
 
     private static final int SPREAD_BYTES = 1024;
     private static final int SPREAD_IN_FLIGHT = 4096;
 
-    /** What "read" reads in all, so that a short log takes as long as a long one, and the size of its records. */
+    /** The total record count and the record size of "read". The total is the same for short and long logs. */
     private static final long READ_RECORDS = 10_000_000;
 
     private static final int READ_BYTES = 64;
     private static final int TIMEOUT_SECONDS = 60;
 
-    /** Far more than a block of any store, so that compression gains nothing. */
+    /** Random data that is much larger than any store's block size, so that compression gains nothing. */
     private static final byte[] NOISE = new byte[8 << 20];
 
     static {
@@ -41,7 +42,7 @@ final class LogLoad {
         /** The result is complete once the record is synced and acknowledged. */
         CompletableFuture<?> append(int log, byte[] record);
 
-        /** Follows log 0 from its end, on a connection of its own. */
+        /** Subscribes to log 0 from its end, on a separate connection. */
         Follower follow() throws Exception;
 
         /** Reads a log from its start, and returns the number of records. */
@@ -68,7 +69,7 @@ final class LogLoad {
 
     static void serve(Callable<Client> connect) throws Exception {
         PrintStream reports = System.out;
-        // The libraries log there.
+        // The libraries log to standard output, which is reserved for the reports.
         System.setOut(System.err);
         Client client = connect.call();
         reports.println("ready");
@@ -146,7 +147,7 @@ final class LogLoad {
         return report;
     }
 
-    /** Fills a log at the first order with this number of records. */
+    /** Measures reading a log with this many records. The first call for each size fills the log. */
     private String read(int records) throws Exception {
         int log = SPREAD_LOGS + records;
         if (client.read(log) == 0) {

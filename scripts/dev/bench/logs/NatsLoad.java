@@ -42,7 +42,7 @@ final class NatsLoad implements LogLoad.Client {
         return stream.publishAsync(STREAM, record);
     }
 
-    /** An ordered consumer, which like a follower of a log acknowledges nothing and stores no position. */
+    /** Creates an ordered consumer. Like a Cairn subscriber, it acknowledges nothing and stores no position. */
     @Override
     public LogLoad.Follower follow() throws Exception {
         PushSubscribeOptions options = PushSubscribeOptions.builder()

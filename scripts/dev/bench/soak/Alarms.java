@@ -4,7 +4,7 @@ import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 
-/** Sets a timer for each command, and counts both. A query names a counter: "set" or "fired". */
+/** Sets a timer for each command, and counts the timers set and fired. A query names a counter: "set" or "fired". */
 public final class Alarms implements StateMachine {
     private static final int DELAY_SECONDS = 5;
 

@@ -33,17 +33,17 @@ final class SoakLoad {
     private static final int KEYS = 10_000;
     private static final int VALUE_BYTES = 1024;
 
-    /** Full after five minutes, which is far longer than the consumer lags in any fault. */
+    /** The retention limit. It holds five minutes of records, far more than the consumer lags during any fault. */
     private static final long LOG_BYTES = 2 << 20;
 
-    /** Outlasts every fault. */
+    /** Longer than any injected fault. */
     private static final Duration TIMEOUT = Duration.ofSeconds(90);
 
     private static final int LEASE_SECONDS = 120;
     private static final int RECORDS_PER_COMMIT = 20;
 
     private interface Step {
-        /** @param number from 0 */
+        /** @param number the iteration, starting at 0 */
         void run(long number) throws Exception;
     }
 
@@ -121,7 +121,7 @@ final class SoakLoad {
         }
     }
 
-    /** A client that comes and goes with a follower and a watch, so that anything that a connection leaves behind adds up. */
+    /** Opens and closes a client with a subscriber and a watch, so that per-connection leaks accumulate. */
     private void visit(long number) throws InterruptedException {
         try (CairnClient visitor = connect();
                 Follower follower = visitor.logs("events/").follow(Start.last(1));
@@ -165,7 +165,7 @@ final class SoakLoad {
         };
     }
 
-    /** Does not make up for the time that a fault took. */
+    /** Runs the step at the given rate on a new thread. It does not catch up on steps missed during a fault. */
     private void write(int perSecond, Step step) {
         writers.add(thread(() -> {
             for (long number = 0; !stopping; number++) {
