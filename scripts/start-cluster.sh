@@ -93,7 +93,7 @@ choose_machine() {
   machine=$(realpath --no-symlinks -- "$1")
 }
 
-# Sets machine_flags, from the arguments or else from the last start that succeeded with a state machine.
+# Sets machine_flags from the arguments, or else from the last successful run that had a state machine.
 select_machine() {
   local name
   if [[ -z $machine ]]; then
@@ -161,7 +161,7 @@ scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --secure" 2
   if [[ -n $snapshot ]]; then
     restore_snapshot || {
       local code=$?
-      # Otherwise the next start would create a TLS cluster even without --secure.
+      # Otherwise the next run would create a TLS cluster even without --secure.
       [[ -z $made ]] || rm -rf "$TLS"
       exit "$code"
     }

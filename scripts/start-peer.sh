@@ -88,7 +88,7 @@ wait_for_child() {
   done
 }
 
-# Removes the pid file, unless another start has already written its own pid there.
+# Removes the pid file, unless another run of this script has already overwritten it.
 remove_pid_file() {
   local file=${CAIRN_PID_FILE:-}
   if [[ -n $file && -r $file && $(<"$file") == "$last_child" ]]; then

@@ -140,7 +140,7 @@ if [[ -n $purge ]]; then
       say "$name purged"
     fi
   done
-  # If no peer is left, the next start creates a new cluster.
+  # If no peer is left, the next run of start-cluster.sh creates a new cluster.
   [[ -n $(local_peers) ]] || purge_cluster
 fi
 ((${#stopping[@]} == 0)) && [[ -z $kept ]]

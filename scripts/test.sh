@@ -1,29 +1,32 @@
 #!/usr/bin/env bash
 # Runs the tests: test.sh [--quick | --all | PART...]
-# Without an argument, what CI runs for each push: static checks, build, unit and integration tests, and the README's tour.
-# Needs root.
-#   --quick   the unit tests and one cluster of three peers: needs only a JDK and Maven, and runs beside a local cluster
-#   --all     the tests for a push, then each part of the long tier
+# Without arguments, it runs what CI runs for each push: the static checks, the build, the unit and integration tests,
+# and the README's tour. This needs root.
+#   --quick   run the unit tests and one three-peer cluster test. This needs only a JDK and Maven, and can run
+#             alongside a local cluster.
+#   --all     run the default tests, and then every part of the long tier
 # The parts of the long tier, which need root:
 #   peers         the slow tests with peer processes: partitions, membership, clocks, leases, TLS
-#   storage       those of them that are tagged storage: crashes, full and damaged disks, snapshots, restores
-#   simulation    100,000 seeds of the simulation, and each of its guards removed
+#   storage       the slow storage tests with peer processes: crashes, full disks, corruption, snapshots, restores
+#   simulation    the simulation with 100,000 seeds, and with each safety check disabled in turn
 #   libraries     the slow tests of the other modules
-#   conformance   the comparisons with etcd, and its clients against both
-#   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the docs' sessions and examples, the page in Chromium
-#   recovery      the advice for outages, backups in S3, continuous backups, undo, a slow link, peers with 256 MiB
-#   migration     from etcd 3.4 to 3.7 and back, and a rolling upgrade from the last release
-#   packages      the Debian package, the image, other programs' class paths, the release artifacts
-#   kubernetes    the Helm chart on a real Kubernetes
-#   races         races inside one peer, under Fray
+#   conformance   comparisons with etcd, and etcd's clients against both systems
+#   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the examples in the docs, and the
+#                 status page in Chromium
+#   recovery      outage procedures, backups in S3, continuous backups, undo, a slow link, peers with 256 MiB
+#   migration     migration from and back to etcd (versions 3.4 to 3.7), and a rolling upgrade from the last release
+#   packages      the Debian package, the image, the class paths of real applications, the release artifacts
+#   kubernetes    the Helm chart on a real Kubernetes cluster
+#   races         race conditions inside one peer, with the Fray concurrency tester
 #   scenarios     the scenario explorer
 #   chaos         random faults
 #   disasters     the loss of all peers
 #   coverage      the unit and integration tests again, with a coverage report
 # Except with --quick, Cairn's artifacts are installed in the local Maven repository.
-# CAIRN_ETCD_BIN, a directory with etcd and etcdctl, adds the tests that compare with etcd.
-# OLDER_ETCD, the directory that dev/test/older-etcd.sh prints, repeats those of migration with etcd 3.4 to 3.6.
-# WEED_BIN, a directory with weed and rclone, adds the tests of backups in S3.
+# Environment variables that enable more tests:
+#   CAIRN_ETCD_BIN  a directory with etcd and etcdctl, for the comparisons with etcd
+#   OLDER_ETCD      the directory that dev/test/older-etcd.sh prints, for the migration tests with etcd 3.4 to 3.6
+#   WEED_BIN        a directory with weed and rclone, for the S3 backup tests
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -33,10 +36,10 @@ source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 readonly USAGE="usage: test.sh [--quick | --all | PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
 readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
-# A part must end within 25 minutes, and the last scenario or run of chaos begins before these have passed.
+# No new scenario or chaos run starts after this many minutes, so that each part completes within 25 minutes.
 readonly CAMPAIGN_MINUTES=20
 
-# section NAME: ends the previous section, and records its duration in times.
+# section NAME: starts a new section, and records the duration of the previous one in the array "times".
 times=()
 name=
 section() {
@@ -46,7 +49,7 @@ section() {
   printf '\n==== %s ====\n' "$name"
 }
 
-# start_in_background COMMAND...: runs it in the background, and keeps its output for later.
+# start_in_background COMMAND...: starts the command, and saves its output for await_background to print.
 start_in_background() {
   output=$(mktemp)
   "$@" >"$output" 2>&1 </dev/null &
@@ -62,10 +65,10 @@ await_background() {
   rm -f "$output"
 }
 
-# script_tests NAME...: runs these scripts of dev/test in turn, in a network of their own.
+# script_tests NAME...: runs these scripts from dev/test sequentially, in a private network namespace.
 script_tests() { timeout --foreground --verbose --kill-after=1m "${HANG_MINUTES}m" "$DEV/test/in-namespace.sh" "$@"; }
 
-# Fresh seeds each time. However slow the machine is, every response must be correct.
+# Each run uses new seeds. The minimum rate is low, so that a slow machine can still check every response.
 chaos() { "$DEV/chaos.sh" --rate 30 "$@"; }
 
 quick() {
@@ -87,18 +90,19 @@ lint() { nice -n 19 "$DEV/lint.sh"; }
 push() {
   section "unit and integration tests"
   start_in_background lint
-  # Only the goals that test: another build would replace the archive that the tour unpacks.
+  # Run only the test goals, because another build would replace the archive that the tour unpacks.
   maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
     --projects '!ratis-app/testing/conformance'
   slowest_classes
   section "the static checks, which ran beside the tests"
   await_background
-  # By itself, since members refuse a change while one of them is slow to respond.
+  # Run the tour with no other load, because the cluster rejects a membership change while a member responds slowly.
   section "the README's tour, the files of all releases, and the programs of the long tier"
   script_tests readme formats programs
 }
 
-# slow_tests MODULES [TAGS]: in the syntax of mvn --projects, and of JUnit's tag expressions.
+# slow_tests MODULES [TAGS]: runs the slow tests. MODULES is passed to mvn --projects, and TAGS is a JUnit tag
+# expression.
 slow_tests() { maven_tests verify -Dgroups="slow${2:+ & $2}" -DskipPackages --projects "$1"; }
 
 part_peers() { slow_tests ratis-app/testing/system '!storage & !guides & !recovery & !migration'; }
@@ -109,7 +113,7 @@ part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/test
 
 part_scripts() {
   start_in_background script_tests secure to-tls disk host-names logs start-flags
-  # Not in a network of its own: Maven may have to download what the projects need.
+  # These run outside a network namespace, because they may have to download dependencies.
   "$DEV/test/embedded.sh" --installed
   "$DEV/test/languages.sh"
   script_tests cluster page tutorial
@@ -124,7 +128,7 @@ part_recovery() {
 }
 
 part_migration() {
-  # The last release is not built in a network of its own: Maven may have to download what it needs.
+  # Build the last release outside the network namespace, because Maven may have to download dependencies.
   "$DEV/test/last-release.sh" >/dev/null
   start_in_background script_tests upgrade
   slow_tests ratis-app/testing/system migration
@@ -142,7 +146,7 @@ part_kubernetes() { "$DEV/test/kubernetes.sh"; }
 part_races() { "$DEV/test/races.sh"; }
 part_scenarios() { "$DEV/explore.sh" --minutes "$CAMPAIGN_MINUTES"; }
 part_chaos() { chaos --minutes "$CAMPAIGN_MINUTES"; }
-# Disasters have many variants, and random faults draw only a few.
+# Disasters have many variants, and the chaos part covers only a few of them.
 part_disasters() { chaos --faults disaster --minutes "$CAMPAIGN_MINUTES"; }
 
 part_coverage() {

@@ -36,8 +36,8 @@ build_module_if_needed ratis-app/testing/chaos
 find_java java
 quiet_jvm_flags
 class_archives
-# Every run starts at least three peers. Mutants run without the class archive: the JVM cannot use it with the agent.
-# Another build brings its own.
+# Create the class archive, because every run starts at least three peers. Mutants do not need it, because the JVM
+# cannot use it with the agent. A CHAOS_BUILD has its own archive.
 [[ " $* " == *" --mutant "* || -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
 
 # Removes what a killed harness leaves behind: peers, network namespaces (named after its pid), and disks.
@@ -59,7 +59,7 @@ clean_up() {
     done
 }
 
-# The only variable of ours that a run's processes inherit.
+# This is the only one of Cairn's environment variables that the processes of a run inherit.
 export CONTROL_BIN=${CAIRN_ETCD_BIN:-/usr/bin}
 if [[ " $* " =~ " --system etcd "|" --restarts " && ! -x $CONTROL_BIN/etcd ]]; then
   die "no etcd in $CONTROL_BIN: set CAIRN_ETCD_BIN to the directory that has it"

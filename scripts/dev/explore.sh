@@ -25,7 +25,8 @@ build_if_needed
 build_module_if_needed ratis-app/testing/explorer
 find_java java
 peer_jvm_flags
-# Peers live for seconds, so the optimizing compiler would cost more than it saves. Each start takes a direct buffer of 12 MiB.
+# Peers run for only seconds, so the optimizing compiler would cost more than it saves. Each peer allocates a 12 MiB
+# direct buffer at startup.
 exec "$JAVA_HOME/bin/java" -Xmx2g -XX:MaxDirectMemorySize=2g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC \
   "$NO_LEAK_DETECTION" "${PEER_FLAGS[@]}" -Djava.library.path="$CAIRN_DIST/lib/native" \
   -cp "$TESTING/explorer/target/classes:$TESTING/testkit/target/classes:$CAIRN_DIST/lib/*" \

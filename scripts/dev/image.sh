@@ -49,7 +49,7 @@ add_packages() {
 
 add_java() {
   "$JAVA_HOME/bin/jlink" --add-modules "$MODULES" --no-header-files --no-man-pages --output "$root/usr/lib/java"
-  # Before Java 25, the image has only this archive, of the JDK's own classes.
+  # Before Java 25, the image has a class archive only for the JDK's own classes.
   ((JAVA_MAJOR >= 25)) || "$root/usr/lib/java/bin/java" -Xshare:dump -Xlog:disable
 }
 
@@ -136,14 +136,14 @@ make_root
 add_packages
 add_java
 add_cairn
-# The class archive records the jars' timestamps, and layers store only whole seconds. No jar from elsewhere has this
-# timestamp, which is how cairn-peer notices one.
+# Give all files the same whole-second timestamp. The class archive records the jars' timestamps, and layers store only
+# whole seconds. cairn-peer also uses the timestamp to detect a replaced jar.
 time=$(date +%s)
 find "$root" -exec touch --no-dereference --date="@$time" {} +
 if [[ -n $quick ]]; then
   GZIP_LEVEL=1
 elif ((JAVA_MAJOR >= 25)); then
-  # Java 17 would reject the archive at every start, because the jars are no longer where they were when it was made.
+  # Java 17 would reject the archive at startup, because the jars have different paths inside the container.
   "$CAIRN_HOME/scripts/prepare.sh" --image "$root"
 fi
 pack

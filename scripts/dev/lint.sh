@@ -23,8 +23,8 @@ if command -v shellcheck >/dev/null; then
   shellcheck -x -P SCRIPTDIR "${scripts[@]}"
 fi
 
-# A build beside this one may download the same files. Without resuming, each download has its own temporary file.
-# Not -q, which would hide the warnings that fail the build.
+# A concurrent build may download the same files. Disabling resumption gives each download its own temporary file.
+# Do not use -q, which would hide the warnings that fail the build.
 MAVEN_OPTS="${MAVEN_OPTS:-} -Dorg.slf4j.simpleLogger.defaultLogLevel=warn" \
   mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint compile spotless:check
 say "passed: the static checks"

@@ -119,8 +119,8 @@ peer_jvm() {
     "${more[@]}")
 }
 
-# encrypts_bulk_data ARGUMENT...: whether a command may encrypt or hash much data. The optimizing compiler makes that three times as fast,
-# but adds a third to the CPU time of a command that sends one request.
+# encrypts_bulk_data ARGUMENT...: succeeds if the command may encrypt or hash a lot of data. The optimizing compiler
+# makes that three times as fast, but adds a third to the CPU time of a command that sends one request.
 encrypts_bulk_data() {
   local words=" $* " bulk=' (migrate|revert|undo|diff|watch|commands|requests|read|keys|--prefix|--from-key) '
   [[ ! $words =~ \ (backup|import)\ |s3:// ]] || return 0

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
-# Serializes starts and stops in a data directory: concurrent ones would treat each other's pids as stale. Sourced after
-# common.sh.
+# Serializes start-cluster.sh and stop-cluster.sh in a data directory, because concurrent runs would treat each other's
+# pids as stale. Sourced after common.sh.
 
 # start-cluster.sh holds the lock while it builds Cairn and its class archives, which can take minutes the first time.
 readonly LOCK_SECONDS=600

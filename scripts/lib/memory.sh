@@ -46,7 +46,7 @@ cgroup_memory() {
         *,memory,*) file=$root/sys/fs/cgroup/memory$path/memory.limit_in_bytes ;;
         *) break ;;
       esac
-      # No limit is "max" in version 2, and a number of 19 digits in version 1.
+      # An unlimited cgroup reports "max" in version 2, and a 19-digit number in version 1.
       if [[ -r $file ]] && read -r bytes <"$file" && [[ $bytes =~ ^[0-9]{1,18}$ ]] && ((bytes <= ${CGROUP_BYTES:-bytes})); then
         CGROUP_BYTES=$bytes
       fi

@@ -40,7 +40,7 @@ await_process() {
   done
 }
 
-# Reports a failed start with the peer's last output.
+# Reports a startup failure with the peer's last output.
 fail_start() {
   warn "$1 did not start; its last output ($CAIRN_DATA/$1.out, $CAIRN_DATA/$1.log):"
   tail -n 5 "$CAIRN_DATA/$1.out" "$CAIRN_DATA/$1.log" 2>/dev/null | sed 's/^/  /' >&2 || true

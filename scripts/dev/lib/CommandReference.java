@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 
-/** Prints what each command of "cairn" prints for --help. One JVM does it all, since there are over a hundred. */
+/** Prints the help of every "cairn" command. It uses a single JVM, because there are over a hundred commands. */
 final class CommandReference {
     public static void main(String[] args) throws ReflectiveOperationException {
         Method run = Cairn.class.getDeclaredMethod("run", Console.class, String[].class);

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Memory cgroups of version 1 or 2, for which a script needs root. Sourced after common.sh.
+# Limits the memory of processes with cgroup v1 or v2. Needs root. Sourced after common.sh.
 
 if [[ -d /sys/fs/cgroup/memory ]]; then
   CGROUPS=/sys/fs/cgroup/memory$(sed -n 's/^[0-9]*:memory://p' /proc/self/cgroup)/cairn-test-$$ CGROUP_LIMIT=memory.limit_in_bytes

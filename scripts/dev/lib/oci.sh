@@ -1,11 +1,11 @@
 # shellcheck shell=bash
-# Writes an OCI image layout, the format of every registry and container engine, without any of them. Sourced.
-# https://github.com/opencontainers/image-spec: blobs are named by their SHA-256, and a descriptor names a blob with its type and size.
+# Writes an OCI image layout (https://github.com/opencontainers/image-spec) without a container engine. Source this
+# file. Blobs are named by their SHA-256, and a descriptor holds a blob's digest, type and size.
 
 readonly OCI=application/vnd.oci.image
 GZIP_LEVEL=6
 
-# oci_blob DIR FILE TYPE: moves the file to its place, and prints its descriptor.
+# oci_blob DIR FILE TYPE: moves the file into the blob directory, and prints its descriptor.
 oci_blob() {
   local digest size
   digest=$(sha256sum <"$2")

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Sourced after common.sh.
 
-# bank_jar FILE: builds the example as docs/guides/deploy-machine.md says, readable by every user.
+# bank_jar FILE: builds the example as described in docs/guides/deploy-machine.md. The jar is readable by every user.
 bank_jar() (
   find_java javac
   classes=$(mktemp -d)

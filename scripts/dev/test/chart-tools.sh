@@ -6,7 +6,7 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
 readonly HELM=4.2.0
-# Its version is that of Kubernetes.
+# The package version matches the Kubernetes version.
 readonly VALIDATE=kubernetes-validate==1.37.0
 # These modules contain the custom resource definitions.
 readonly MODULES=(github.com/cert-manager/cert-manager@v1.21.3 github.com/prometheus-operator/prometheus-operator@v0.95.2)

@@ -22,7 +22,7 @@ check() {
   helm template shop "$CHART" --namespace=store "${@/#/--set=}" | PYTHONPATH=$tools/python python3 "$CAIRN_HOME/scripts/dev/test/image/schemas.py" "$tools/modules" "$kind"
 }
 
-# notes VALUE...: prints what an installation would.
+# notes VALUE...: prints the notes that 'helm install' would show.
 notes() { helm install shop "$CHART" --dry-run=client "${@/#/--set=}" | sed -n '/^NOTES:/,$p'; }
 
 step "the chart is well-formed, and what it renders is valid"

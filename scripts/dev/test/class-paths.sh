@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Runs cairn-client and cairn-embedded on the class paths of real programs: class-paths.sh [--installed] [PROGRAM...]
-# Maven resolves each class path. Prints the table of docs/reference/class-paths.md, and checks the sizes. Installs Cairn's artifacts
-# first, unless given --installed.
+# Tests Cairn on the class paths of real applications: class-paths.sh [--installed] [PROGRAM...]
+# Maven resolves each class path with cairn-client and with cairn-embedded. Prints the table of
+# docs/reference/class-paths.md, and checks the jar sizes. Installs Cairn's artifacts first, unless given --installed.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -17,14 +17,15 @@ VERSION=$(sed -n 's|^  <version>\(.*\)</version>|\1|p' "$CAIRN_HOME/pom.xml")
 
 programs=()
 declare -A titles hosts libraries
-# program NAME TITLE HOST DEPENDENCY...: HOST is the class in class-paths/ that uses the program's own libraries. A dependency
-# is GROUP:ARTIFACT[:VERSION], or a BOM with "bom:" before it. They come before Cairn in the POM, so their versions win.
+# program NAME TITLE HOST DEPENDENCY...: defines an application. HOST is the class in class-paths/ that uses the
+# application's own libraries. A dependency is GROUP:ARTIFACT[:VERSION], with the prefix "bom:" for a BOM. The
+# dependencies precede Cairn in the POM, so their versions take precedence.
 program() {
   programs+=("$1")
   titles[$1]=$2 hosts[$1]=$3 libraries[$1]=${*:4}
 }
 
-# The peers of all programs use one data directory in turn, so those whose RocksDB reads only table format 5 come first.
+# All applications reuse one data directory, so those whose RocksDB reads only table format 5 must run first.
 program kafka-3 'Kafka Streams 3.9 (RocksDB 7.9)' Kafka org.apache.kafka:kafka-streams{,-test-utils}:3.9.2
 program spark 'Spark 3.5 (Guava 14, RocksDB 8.3)' Spark org.apache.spark:spark-core_2.13:3.5.10
 program plain 'no other library' Plain
@@ -67,7 +68,7 @@ module() {
   pom "$1-$2" "<dependencyManagement><dependencies>$managed</dependencies></dependencyManagement><dependencies>$listed</dependencies>"
 }
 
-# Leaves each class path in $work/MODULE/path, with one run of Maven.
+# Resolves all class paths in one Maven run, and writes each to $work/MODULE/path.
 resolve() {
   local name modules='<module>../one-platform</module>'
   pom one-platform "$(sed -n '/^<dependencies>/,/^<\/dependencies>/p' "$CAIRN_HOME/docs/reference/class-paths.md")"
@@ -86,7 +87,8 @@ compile() {
     -sourcepath "$SOURCES" "$SOURCES"/{ClientProbe,EmbeddedProbe,JoinProbe,"$2"}.java >"$work/javac.log" 2>&1 || die "$1: $(<"$work/javac.log")"
 }
 
-# run MODULE CLASS ARGUMENT...: with the classes compiled for the same program's embedded module. seconds=0 lifts the time limit.
+# run MODULE CLASS ARGUMENT...: runs a class on the module's class path. The class was compiled in the same
+# application's embedded module. Set seconds=0 to disable the timeout.
 run() {
   timeout "${seconds:-$PROBE_SECONDS}" "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -Xmx1g -Djava.io.tmpdir="$work" "${PEER_FLAGS[@]}" \
     -cp "$work/${1/%-client/-embedded}/classes:$(<"$work/$1/path")" "${@:2}"
@@ -102,10 +104,10 @@ verdict() {
   fi
 }
 
-# fingerprint [FILTER...]: as for find.
+# fingerprint [FILTER...]: prints the checksums of the data files. FILTER is passed to find.
 fingerprint() { (cd "$work/data" && find . -type f "$@" -exec sha256sum {} + | sort); }
 
-# refusal MODULE PATTERN [FILTER...]: the peer does not start, says why, and changes no file.
+# refusal MODULE PATTERN [FILTER...]: checks that the peer fails to start, reports the reason, and changes no file.
 refusal() {
   local before
   before=$(fingerprint "${@:3}")
@@ -129,7 +131,7 @@ check_jars() {
     ! "$JAVA_HOME/bin/jar" --list --file "$jar" | grep -E '\.class$|^META-INF/services/.' | grep -vE '^io/cairn/|^META-INF/services/(io\.cairn|org\.apache\.ratis)\.' \
       || die "$jar has these under their own names; add a relocation to pom.xml"
   done
-  # Shading drops what seems unused, and cairn-client does not know what cairn-embedded uses.
+  # Shading drops the classes that cairn-client does not use, but cairn-embedded may need them.
   "$JAVA_HOME/bin/jdeps" --multi-release 17 --missing-deps -cp "$(<"$work/one-platform/path")" "${jars[@]}" >"$work/missing"
   # The libraries' references to their own optional parts do not count.
   ! awk '$3 ~ /^io\.cairn\./ && $3 !~ /annotations/ && ($1 !~ /^io\.cairn\.shaded\./ || $3 ~ /\.com\.google\.common\./)' "$work/missing" | grep . \
@@ -185,7 +187,7 @@ find "$CAIRN_HOME/statemachine/store/src/main/java" -name '*.java' -exec \
   "$JAVA_HOME/bin/javac" -proc:none -nowarn -d "$work/store" -cp "$(<"$work/kafka-3-embedded/path")" {} +
 
 step "an old RocksDB refuses the tables of a newer one"
-# The identity file counts the starts.
+# Ignore the identity file, because every startup increments a counter in it.
 refusal kafka-3-embedded 'has table format 6, but with RocksDB 7.9.* run this peer with RocksDB [0-9.]+$' ! -name identity
 
 step "snapshots of Cairn's own RocksDB reach peers with 8.6 or newer, and stop older ones"

@@ -32,7 +32,7 @@ cairn() { "$SCRIPTS/cairn" "$@"; }
 
 endpoint() { say "127.0.0.1:$(client_port "$1")"; }
 
-# cairn hash fails unless every member answered and all are equal.
+# cairn hash fails unless every member responds and all hashes are equal.
 hashes_equal() {
   local table
   table=$(cairn hash -w table) && (($(grep -cE '\bn[123]\b' <<<"$table") == 3))

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Completely fills a supervised peer's disk, including the reserve, then frees it: the peer exits, waits for space and
-# recovers unaided. Then Ctrl-C stops it. Needs root, to mount a small disk, and ports 24379 to 24381.
+# Completely fills a supervised peer's disk, including the reserve, and then frees it. The peer must exit, wait for
+# space and recover automatically. Ctrl-C must then stop it. Needs ports 24379 to 24381, and root to mount a small disk.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -12,7 +12,7 @@ readonly TIMEOUT_SECONDS=180
 # Free space low enough for writes to be rejected, but enough for a snapshot.
 readonly ALMOST=$((24 << 20))
 readonly HTTP_HOST=127.0.0.1 HTTP_PORT=24381
-# Deleting a nonexistent key of this size consumes only log space.
+# Deleting a nonexistent key of this size consumes space only in the Raft log.
 readonly LARGE_KEY_BYTES=1000000
 readonly DELETES_MAX=200
 
@@ -66,7 +66,7 @@ fill() {
   ((free <= $1)) || head -c "$((free - $1))" /dev/zero 2>/dev/null >>"$disk/full" || true
 }
 
-# One request that leaves only a log entry behind.
+# Sends a request that grows the Raft log but not the store.
 large_delete() (
   exec 3<>"/dev/tcp/${ENDPOINT/://}"
   body="{\"key\":\"$(head -c "$LARGE_KEY_BYTES" /dev/zero | base64 -w 0)\"}"

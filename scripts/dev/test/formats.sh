@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Starts the data directory and restores the backup of each release in formats/: formats.sh [--save]
-# --save first adds those of this build, which is done once for each release. Needs the ports of n1.
+# Checks that this build can read the files of each release in formats/: formats.sh [--save]
+# It starts a peer on each data directory, and restores each backup. With --save, it first adds this build's files,
+# which is done once per release. Needs the ports of n1.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -40,7 +41,7 @@ crash() {
   pid=
 }
 
-# In a snapshot and in the backup. The long record is in a blob file.
+# Writes the data that the snapshot and the backup contain. The long record is stored in a blob file.
 write_first_part() {
   cairn put color red
   cairn put leased yes --lease="$(cairn lease grant 2000000000 | cut -d' ' -f2)"
@@ -59,7 +60,7 @@ write_first_part() {
   cairn auth enable
 }
 
-# Only in the Raft log and in the archive.
+# Writes the data that only the Raft log and its archive contain.
 write_second_part() {
   cairn put color blue
   cairn log append orders last
@@ -91,7 +92,7 @@ save() {
   wait "$schedule" || true
   schedule=
   crash
-  # RocksDB's own log has the paths of this machine.
+  # Exclude RocksDB's info log, which contains local paths.
   tar --create --gzip --exclude=LOG --owner=0 --group=0 --numeric-owner --file="$RELEASES/$version.tar.gz" data backups bulk
 }
 

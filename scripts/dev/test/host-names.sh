@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A cluster with TLS whose host names have underscores, as in Docker Swarm and Compose. Java's URI and TLS classes and gRPC's
-# resolver all refuse such names. Needs the ports of n1.
+# Tests a TLS cluster whose host names contain underscores, as in Docker Swarm and Compose. Java's URI and TLS classes
+# and gRPC's resolver all reject such names. Needs the ports of n1.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
-# Builds the container image, or takes the one it is given, and runs it without a container engine as Docker and the Helm chart do:
-# image.sh [FILE]. Then checks the chart. Needs root, for namespaces, but no ports of this machine.
+# Tests the container image and the Helm chart: image.sh [FILE]
+# Builds the image unless FILE is given, and runs it as Docker and the chart would, but without a container engine.
+# Needs root to create namespaces, and uses no host ports.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -23,7 +24,7 @@ if [[ ${1:-} != --inside ]]; then
   image=${1:-$work/image.tar}
   [[ -n ${1:-} ]] || "$CAIRN_HOME/scripts/dev/image.sh" --quick "$image"
   wait "$chart"
-  # All containers, mounts and networks end with this process.
+  # All containers, mounts and networks are removed when this process exits.
   unshare --net --mount --pid --fork --kill-child --mount-proc "$SELF" --inside "$work" "$image"
   exit 0
 fi
@@ -49,7 +50,8 @@ network() {
   ip -netns "$1" link set lo up
 }
 
-# contain NAME VARIABLE... -- COMMAND...: runs a container in the background; pid has its first process.
+# contain NAME VARIABLE... -- COMMAND...: runs a container in the background, and records its first process in
+# pid[NAME].
 contain() {
   local name=$1 volume=$work/volumes/$1
   shift
@@ -78,7 +80,8 @@ inside() {
   env -i "${variables[@]}" nsenter --target "${pid[$name]}" --mount --uts --net --pid --root --wd --setuid "${user%:*}" --setgid "${user#*:}" "$@"
 }
 
-# cairn_in NAME ARGUMENT...: on a busy machine, a cold CLI can exceed the default timeouts.
+# cairn_in NAME ARGUMENT...: runs the CLI in the container with longer timeouts, because it starts slowly on a busy
+# machine.
 cairn_in() { inside "$1" cairn --dial-timeout=30s --command-timeout=30s "${@:2}"; }
 
 # stop NAME: expects a clean stop within the Kubernetes grace period.
@@ -137,7 +140,7 @@ done
 step "its entry point runs one peer, which reports its health and stops cleanly"
 network single 9
 variables=("${run[@]:0:${#run[@]}-2}")
-# Make a mismatched class archive fail the start instead of merely slowing it down.
+# Make a mismatched class archive fail startup instead of merely slowing it down.
 [[ ! -e $root/usr/share/cairn/peer.archive ]] || run=("CAIRN_JAVA_OPTS=-XX:+IgnoreUnrecognizedVMOptions -XX:AOTMode=on" "${run[@]}")
 mkdir "$root/machine"
 bank_jar "$root/machine/machine.jar"

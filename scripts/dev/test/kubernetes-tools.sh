@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Fetches what a Kubernetes node is made of, and an etcd and an S3 server for its test. Installs nothing.
+# Fetches the components of a Kubernetes node, and an etcd and an S3 server for the Kubernetes test. Installs nothing.
 # Prints their directory. On failure it warns and prints nothing, and the test is skipped.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh

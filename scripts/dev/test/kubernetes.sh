@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
-# Runs the Helm chart on a real Kubernetes of one node, while clients write: kubernetes.sh [--image=FILE] [SCENARIO...]
-#   SCENARIO  one of those in kubernetes/scenarios.sh; by default all. Or shell, which only starts the node and gives you kubectl and helm.
-#   --image   made by scripts/dev/image.sh; by default it is made now
-# Needs root and cgroup v1, but no ports of this machine, and changes none of its settings.
+# Tests the Helm chart on a single-node Kubernetes cluster under write load: kubernetes.sh [--image=FILE] [SCENARIO...]
+#   SCENARIO  a scenario from kubernetes/scenarios.sh (default: all). The name "shell" only starts the node and opens
+#             a shell with kubectl and helm.
+#   --image   an image that scripts/dev/image.sh has built (default: build a new one)
+# Needs root and cgroup v1. It uses no host ports and changes no host settings.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

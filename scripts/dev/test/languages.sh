@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs docs/guides/go-and-python.md: languages.sh
-# Needs Go, Python and their package registries. The cluster and the programs run in a network of their own.
+# Runs the examples in docs/guides/go-and-python.md: languages.sh
+# Needs Go, Python and their package registries. The cluster and the examples run in a private network namespace.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

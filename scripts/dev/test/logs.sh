@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs the shell sessions of the guide and the reference of logs against a cluster, and compares their output. Needs the ports of n1 to n3.
+# Runs the shell sessions from the logs guide and the logs reference against a cluster, and checks their output. Needs
+# the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

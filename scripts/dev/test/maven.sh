@@ -3,16 +3,16 @@
 
 readonly MAVEN_LOG=$CAIRN_HOME/target/maven.log
 readonly SLOWEST_CLASSES=15
-# After these minutes one test is taken to hang. JUnit then prints the threads' stacks and interrupts it.
+# The timeout of one test. When it expires, JUnit prints a thread dump and interrupts the test.
 readonly TEST_MINUTES=12
-# After these minutes a JVM of tests or a group of scripts is taken to hang, and is killed.
+# The timeout after which a test JVM or a group of script tests is killed.
 readonly HANG_MINUTES=30
 # Enough for the compiler's errors, or the failed tests of a module.
 readonly ERROR_LINES=60
-# Enough for the ends of the logs of three peers.
+# Enough for the last log lines of three peers.
 readonly OUTPUT_LINES=200
 
-# maven ARGUMENT...: formatting is left to lint.sh.
+# maven ARGUMENT...: runs Maven without the formatting check, which lint.sh performs.
 maven() { (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.skip "$@"); }
 
 # install_cairn: builds without tests, installs the artifacts in the local repository, and marks the build as current.
@@ -42,7 +42,7 @@ maven_tests() {
   count_tests $((SECONDS - began))
 }
 
-# Prints the end of what each failed class printed, and then Maven's errors.
+# Prints the last output of each failed test class, and then Maven's errors.
 report_failure() {
   local class
   while read -r class; do
@@ -59,14 +59,14 @@ count_tests() {
     END { printf "%d tests passed and %d were skipped, in %d s\n", run - skipped, skipped, seconds; exit run == skipped }' "$MAVEN_LOG"
 }
 
-# Where to look first when the tests take too long.
+# Prints the slowest test classes. Start with these when the tests take too long.
 slowest_classes() {
   say "the slowest classes:"
   sed -nE 's/.* Time elapsed: ([0-9.,]+) s.* -- in (.*)/\1 \2/p' "$MAVEN_LOG" | tr -d , | sort -rn \
     | awk -v most="$SLOWEST_CLASSES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
 }
 
-# Counts the tests of all modules, but only in their own JVMs: peers that run as processes are not measured.
+# Prints each module's line coverage from the tests of all modules. Peers in separate processes are not measured.
 coverage_report() {
   maven -q -Pcoverage -pl '!ratis-app/bom' jacoco:report
   find "$CAIRN_HOME" -path '*/target/site/jacoco/jacoco.csv' | sort | while read -r report; do

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Runs three peers, each in a cgroup of 256 MiB and with no memory setting, through small and large writes, snapshots and a catch-up.
+# Tests small and large writes, snapshots and a catch-up on three peers. Each peer runs in a 256 MiB cgroup, without an
+# explicit memory setting.
 # Needs root, the memory controller of cgroup version 1 or 2, and the ports of n1 to n3.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -10,7 +11,7 @@ source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 source "$CAIRN_HOME/scripts/dev/lib/cgroup.sh"
 
 readonly NAMES=(n1 n2 n3) LIMIT_MIB=256 LOAD_SECONDS=${LOAD_SECONDS:-15}
-# The slowest catch-up that was measured, beside five busy loops on two cores, took 192 s.
+# The slowest measured catch-up took 192 s, while competing with five busy loops on two cores.
 readonly CATCH_UP_SECONDS=300
 unset CAIRN_ENDPOINTS CAIRN_MEMORY_LIMIT
 
@@ -33,7 +34,7 @@ clean_up() {
 }
 trap clean_up EXIT
 
-# peer NAME MIB: becomes that peer, in a cgroup of its own.
+# peer NAME MIB: replaces this shell with the peer, in its own cgroup.
 peer() {
   local url=http://127.0.0.1 name cluster=()
   for name in "${NAMES[@]}"; do
@@ -62,12 +63,12 @@ ready() {
   "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port "$1")" get key >/dev/null 2>>"$directory/cairn.log"
 }
 
-# Files come and go while du counts them, so its errors are ignored.
+# Ignore errors from du, because the peer deletes files while du runs.
 size_mib() { du -sm "$directory/$1" 2>/dev/null | cut -f1 || true; }
 
 ready_or_larger() { ready "$1" || (($(size_mib "$1") > $2)); }
 
-# The loads write as much as the machine allows, so a stall has a shorter deadline than the whole catch-up.
+# The amount of data depends on the machine's speed, so the overall deadline is long. A shorter one detects a stall.
 await_catch_up() {
   local deadline=$((SECONDS + CATCH_UP_SECONDS))
   until ready "$1"; do

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# Checks the alert rules and the dashboard: monitoring.sh PORT, the HTTP port of a peer that runs with TLS, and so has all metrics.
+# Checks the alert rules and the dashboard: monitoring.sh PORT
+# PORT is the HTTP port of a peer. The peer must use TLS, so that it exports all metrics.
 # Needs 'promtool' in PATH or in the directory PROMETHEUS_BIN.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -17,7 +18,7 @@ scrape() {
   timeout "$SCRAPE_SECONDS" cat <&7
 }
 
-# The queries of the dashboard as rules, which promtool can check.
+# Converts the dashboard's queries to recording rules, which promtool can check.
 panels_as_rules() {
   python3 - "$DASHBOARD" <<'PYTHON'
 import json, sys

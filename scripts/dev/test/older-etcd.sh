@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Gets the older releases of etcd that Cairn imports from, and prints the directory that has 3.4/etcd, 3.5/etcd and 3.6/etcd.
-# On failure it warns and prints nothing, and only the release of etcd.sh is tried.
+# On failure it warns and prints nothing, and the tests use only the release that etcd.sh builds.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

@@ -5,7 +5,7 @@ set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
-# No bundled browsers: it drives the installed one.
+# This package bundles no browsers. It drives the installed Chromium.
 readonly PACKAGE=playwright-core@1.66.1
 
 readonly dir=$CAIRN_HOME/target/$PACKAGE

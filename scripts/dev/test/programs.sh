@@ -1,6 +1,7 @@
 #!/usr/bin/env bash
 # Compiles the Java programs of scripts/dev that use Cairn's API: programs.sh
-# Maven does not know them, and only the long tier and the benchmarks run them, so a change of the API would break them unnoticed.
+# Maven does not build them, and only the long tier and the benchmarks run them. Without this check, an API change could
+# break them unnoticed.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"

@@ -1,8 +1,9 @@
 #!/usr/bin/env bash
 # Races requests and timeouts inside one peer, and checks Raft's rules: races.sh [COUNT [FIRST_SEED]]
-# Fray schedules the threads of the real log. Race.java, among the tests of ratis-app/consensus, draws each race from a seed.
-# The default is 1000 races from a fresh seed. A seed repeats the steps but not the exact schedule, so a failure prints
-# what the peer sent and where its threads were stalled. Needs JDK 25 on x86-64, and Maven.
+# Fray controls the thread scheduling of the real Raft implementation. Race.java, in the tests of ratis-app/consensus,
+# generates each race from a seed. The default is 1000 races from a new seed. A seed reproduces the steps but not the
+# exact schedule, so a failure prints what the peer sent and where its threads were stalled.
+# Needs JDK 25 on x86-64, and Maven.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -12,7 +13,7 @@ readonly SOURCES=$CAIRN_HOME/scripts/dev/test/races
 readonly FRAY=$CAIRN_HOME/target/fray
 # Fray's Maven plugin links all of the JDK's jmods, which some JDKs lack. These modules can be linked from the JDK itself.
 readonly MODULES=java.base,java.logging,java.xml,java.management,java.instrument,java.naming,java.rmi,java.sql,jdk.unsupported,jdk.management
-# No race closes its server, so a JVM would run out of file descriptors and direct memory in the end.
+# Races do not close their servers, so a single JVM would eventually run out of file descriptors and direct memory.
 readonly RACES_PER_JVM=250
 # A race takes less than a second.
 readonly SECONDS_PER_JVM=1200
@@ -32,7 +33,7 @@ find_jdk() {
   die "Fray needs JDK $FRAY_JDK; install it in /usr/lib/jvm, or set JAVA_HOME"
 }
 
-# Downloads Fray, and links a JDK whose locks and threads report to it.
+# Downloads Fray, and links a JDK with instrumented locks and threads.
 prepare_fray() {
   local plugin
   rm -rf "$FRAY"

@@ -13,7 +13,7 @@ archives=("$CAIRN_HOME"/ratis-app/target/cairn-*.tar.gz)
 [[ -e ${archives[0]} ]] || die "no distribution to try; build it: mvn -q -DskipTests package"
 dir=$(mktemp -d)
 unset CAIRN_DATA CAIRN_ENDPOINTS
-# The least that a peer accepts.
+# This is the lowest memory limit that a peer accepts.
 export CAIRN_MEMORY_LIMIT=256MiB
 
 clean_up() {

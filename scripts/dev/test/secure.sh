@@ -94,7 +94,7 @@ eventually tops /load/
 kill "$load"
 load=
 
-# The metrics of cursors exist only with a cursor.
+# Create a cursor, so that the peer exports the cursor metrics.
 cairn log cursor reset events billing --from=0
 eventually bash -c "curl -s 127.0.0.1:$(http_port n1)/metrics | grep -q '^cairn_cursor_lag_records'"
 "$SCRIPTS/dev/test/monitoring.sh" "$(http_port n1)"

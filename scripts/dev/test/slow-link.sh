@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# A peer joins over a link of 700 kbit/s, on which its snapshot takes much longer than the timeout of one request.
-# Needs root and a network of its own: run it with in-namespace.sh.
+# Tests that a peer can join over a 700 kbit/s link, where the snapshot transfer takes much longer than the request
+# timeout. Needs root and a private network namespace, so run it with in-namespace.sh.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
 readonly RATE=700kbit NEAR=10.72.0.1 FAR=10.72.0.2
-# The snapshot has about 2 MB, which takes 25 s.
+# The snapshot is about 2 MB, and takes 25 s to transfer.
 readonly VALUES=20 VALUE_BYTES=100000
 readonly JOIN_SECONDS=240
 export CAIRN_ENDPOINTS=$NEAR:2379

@@ -19,7 +19,7 @@ matches() {
   [[ $(masked <<<"$2")$'\n' == ${pattern//...$'\n'/*} ]]
 }
 
-# run_command COMMAND EXPECTED: it must fail if, and only if, the page shows an error.
+# run_command COMMAND EXPECTED: runs the command, which must fail if and only if the page shows an error.
 run_command() {
   local actual failed='' shows_error=''
   say "\$ $1"
@@ -32,7 +32,7 @@ run_command() {
   fi
 }
 
-# run_transcript PAGE: in the current directory.
+# run_transcript PAGE: runs the page's commands in the current directory.
 run_transcript() {
   local line command='' expected='' differences=0 lines
   mapfile -t lines < <(console_blocks "$1")

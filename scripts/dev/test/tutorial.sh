@@ -1,3 +1,3 @@
 #!/usr/bin/env bash
-# Follows the tutorial, as readme.sh does the README's tour.
+# Runs the tutorial's commands with readme.sh, and checks their output.
 exec "$(dirname "${BASH_SOURCE[0]}")/readme.sh" docs/tutorial.md

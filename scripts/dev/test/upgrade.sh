@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Rolls a cluster from the last release to this build, with each of them leading the other. Then rolls it back and forwards
-# again, and finalizes. A client writes all the time. Follows docs/guides/upgrade.md.
-# Needs the ports 2379 to 2381 on loopback addresses, a built checkout, and what last-release.sh needs.
+# Tests a rolling upgrade from the last release to this build, as described in docs/guides/upgrade.md. Each version
+# leads the mixed cluster at some point. The test then rolls back, upgrades again and finalizes, all under write load.
+# Needs ports 2379 to 2381 on loopback addresses, a built checkout, and the prerequisites of last-release.sh.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -47,7 +47,7 @@ start() {
   pid[$2]=$!
 }
 
-# serving NAME...: waits for the line in their logs that says so, or for the one in sign.
+# serving NAME...: waits until each peer logs that it serves clients, or logs the text in $sign if that is set.
 serving() {
   local name deadline=$((SECONDS + START_SECONDS)) sign=${sign:-serves clients on}
   for name in "$@"; do
@@ -59,7 +59,7 @@ serving() {
   done
 }
 
-# found BUILD: a cluster in root.
+# found BUILD: bootstraps a three-peer cluster in $root.
 found() {
   local name
   for name in n1 n2 n3; do start "$1" $name; done
@@ -75,7 +75,7 @@ stop() {
   done 2>/dev/null
 }
 
-# restart BUILD NAME...: one at a time.
+# restart BUILD NAME...: restarts the peers with that build, one at a time.
 restart() {
   local name
   for name in "${@:2}"; do
@@ -96,13 +96,13 @@ leads() {
   expect "the leader" "^$1 .* leader " cairn status
 }
 
-# True once no log begins with the first entry.
+# Takes snapshots, and succeeds if every peer has purged the start of its Raft log.
 are_purged() {
   cairn snapshot create >/dev/null
   [[ $(cairn status -w json | grep -oE '"raft_log_start_index":([2-9]|[0-9]{2,})' | wc -l) == 3 ]]
 }
 
-# replace BUILD: n1 loses its disk, and gets a snapshot from the other two.
+# replace BUILD: wipes n1 and restarts it with that build, so that it needs a snapshot from another peer.
 replace() {
   eventually are_purged
   stop n1
@@ -112,7 +112,7 @@ replace() {
   grep -q 'installed the snapshot' n1.log || die "n1 needed no snapshot"
 }
 
-# refused NAME PATTERN: the release does not run on that data directory, and says why.
+# refused NAME PATTERN: checks that the last release rejects the peer's data directory, and logs the reason.
 refused() {
   start release "$1"
   eventually has_ended "$1"

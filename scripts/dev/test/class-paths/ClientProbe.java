@@ -6,7 +6,7 @@ import io.cairn.client.concurrency.HeldLock;
 import io.cairn.client.concurrency.Locks;
 import java.util.UUID;
 
-/** Uses the client before and after the program's own libraries: ClientProbe HOST ENDPOINT */
+/** Uses the client before and after the application's own libraries: ClientProbe HOST ENDPOINT */
 final class ClientProbe {
     public static void main(String[] args) {
         Host.exitAfter(() -> {

@@ -15,7 +15,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Runs peers beside the program's own libraries, and uses each library that peers need: EmbeddedProbe HOST DATA */
+/** Runs peers alongside the application's libraries, and uses each library that peers need: EmbeddedProbe HOST DATA */
 final class EmbeddedProbe {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
@@ -30,13 +30,13 @@ final class EmbeddedProbe {
                 ClientProbe.useMachine(cluster.client());
             }
             logInOverTls();
-            // Without their native libraries, peers would only be slower.
+            // Check explicitly, because peers would fall back to slower code without their native libraries.
             Epoll.ensureAvailability();
             OpenSsl.ensureAvailability();
         });
     }
 
-    /** Reads and rewrites the files that the last program left, as it would a snapshot of a peer in that program. */
+    /** Reads and rewrites the previous application's data files, as if they were a snapshot from one of its peers. */
     private static void continueWith(Path data) throws Exception {
         Path runs = data.resolveSibling("runs");
         String before = Files.exists(runs) ? Files.readString(runs) : "";

@@ -1,6 +1,6 @@
 import java.util.Objects;
 
-/** A program's use of its own libraries, which Cairn must not break. */
+/** An application's use of its own libraries, which Cairn must not break. */
 interface Host {
     /** @param endpoint the endpoint of a running peer */
     void run(String endpoint) throws Exception;
@@ -19,7 +19,7 @@ interface Host {
         void run() throws Exception;
     }
 
-    /** Ends the JVM either way, since some libraries leave threads behind. */
+    /** Runs the probe and always exits the JVM, because some libraries leave threads running. */
     static void exitAfter(Probe probe) {
         try {
             probe.run();

@@ -9,7 +9,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** Joins {@link Server} as a learner, which takes a snapshot from it: JoinProbe ENDPOINT */
+/** Joins {@link Server} as a learner, and receives a snapshot from it: JoinProbe ENDPOINT */
 final class JoinProbe {
     private static final int REMOVALS_MAX = 20;
 

@@ -3,11 +3,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Runs a peer, writes its endpoint to one file, and ends when another exists: Server ENDPOINT_FILE STOP_FILE */
+/** Runs a peer, writes its endpoint to one file, and exits when another exists: Server ENDPOINT_FILE STOP_FILE */
 final class Server {
     public static void main(String[] args) throws Exception {
         try (CairnCluster cluster = CairnCluster.builder().stateMachine(new Register()).start()) {
-            // Enough to purge the start of the log, so that a peer that joins needs a snapshot.
+            // Write enough to purge the start of the Raft log, so that a joining peer needs a snapshot.
             for (int i = 0; i < 40; i++) {
                 cluster.client().kv().put("large/" + i, "x".repeat(1 << 20));
             }

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# The inner half of a container: contain.sh NAME ROOT VOLUME CERTIFICATES NAME=VALUE... -- COMMAND...
+# Sets up a container from inside its namespaces: contain.sh NAME ROOT VOLUME CERTIFICATES NAME=VALUE... -- COMMAND...
 # Runs in its own mount, PID, UTS and network namespaces. As in the chart's pods, the command runs unprivileged on a
 # read-only root file system, and only the volume is writable.
 set -euo pipefail

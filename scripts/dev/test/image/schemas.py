@@ -1,6 +1,7 @@
-"""Compares objects of Kubernetes on standard input with their schemas, unknown fields included: schemas.py MODULES KIND
+"""Validates the Kubernetes objects on standard input against their schemas: schemas.py MODULES KIND
 
-MODULES has the sources of those who define kinds of their own. An object of KIND must be there.
+Unknown fields are errors. MODULES is the directory of the Go modules that define custom resources. The input must
+contain an object of KIND.
 """
 
 import pathlib
@@ -11,7 +12,7 @@ import jsonschema
 import kubernetes_validate
 import yaml
 
-# Where each module defines a kind.
+# The module and file that define each custom resource.
 DEFINITIONS = {
     "Certificate": ("cert-manager", "/deploy/crds/cert-manager.io_certificates.yaml"),
     "ServiceMonitor": ("prometheus-operator", "/prometheus-operator-crd/monitoring.coreos.com_servicemonitors.yaml"),
@@ -28,7 +29,7 @@ def definition(kind, version):
 
 
 def strict(schema):
-    """The same, but for fields that it does not know: Kubernetes drops them without a word."""
+    """Returns a copy of the schema that rejects unknown fields, which Kubernetes would silently drop."""
     if isinstance(schema, list):
         return [strict(part) for part in schema]
     if not isinstance(schema, dict):

@@ -1,7 +1,7 @@
-"""Unpacks a container image as an engine does, and checks it on the way: unpack.py FILE.tar DIR
+"""Unpacks and verifies a container image: unpack.py FILE.tar DIR
 
-Every digest and size must be right, from the index down to the layers. Leaves the root file system in DIR/root, and in DIR/run
-the variables, a line with --, and the command, one word a line.
+Checks every digest and size, from the index down to the layers. Writes the root file system to DIR/root. Writes the
+environment variables, the separator --, and the command to DIR/run, one item per line.
 """
 
 import gzip
@@ -16,7 +16,7 @@ image, directory = pathlib.Path(sys.argv[1]), pathlib.Path(sys.argv[2])
 
 
 def blob(descriptor):
-    """The path of what a descriptor names, if it is that."""
+    """Verifies the size and digest of the descriptor's blob, and returns its path."""
     algorithm, digest = descriptor["digest"].split(":")
     path = directory / "layout" / "blobs" / algorithm / digest
     content = path.read_bytes()
@@ -39,7 +39,7 @@ manifest = document(only, "manifest")
 config = document(manifest["config"], "config")
 assert only["platform"] == {"architecture": config["architecture"], "os": config["os"]}
 
-# What docker load of old reads must name the same blobs.
+# The legacy manifest, which older versions of docker load read, must refer to the same blobs.
 (docker,) = json.loads((directory / "layout/manifest.json").read_text())
 for descriptor, path in zip([manifest["config"], *manifest["layers"]], [docker["Config"], *docker["Layers"]], strict=True):
     assert blob(descriptor) == directory / "layout" / path

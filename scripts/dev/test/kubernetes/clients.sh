@@ -1,10 +1,11 @@
 # shellcheck shell=bash
-# Clients that write to the release shop through its Service, and the check that no acknowledged write is lost. Sourced.
-# The file acknowledged lists their keys. The files scheme and flags say how all clients connect, since that changes while they run.
+# Runs clients that write to the Helm release "shop" through its Service, and checks that no acknowledged write is lost.
+# Source this file. The file "acknowledged" lists the written keys. The connection settings are in the files "scheme"
+# and "flags", because they change while the clients run.
 
 readonly WRITERS=2
 
-# client HOST ARGUMENT...: etcdctl against a Service or a pod, without the log lines that repeat its errors.
+# client HOST ARGUMENT...: runs etcdctl against a Service or a pod, and hides the log lines that repeat its errors.
 client() {
   local flags
   mapfile -t flags <flags
@@ -38,7 +39,7 @@ await_writes() { eventually acknowledged_more_than $(($(wc -l <acknowledged) + W
 
 read_keys() { client "$1" get --prefix --keys-only /load/ >found; }
 
-# expect_keys HOST FILE: it has every key that the file lists by now.
+# expect_keys HOST FILE: checks that the host has every key that the file currently lists.
 expect_keys() {
   local lost
   sort "$2" >expected
@@ -48,12 +49,13 @@ expect_keys() {
   [[ -z $lost ]] || die "$1 lacks $(wc -l <<<"$lost") acknowledged keys: ${lost:0:200}"
 }
 
-# has_voters RELEASE COUNT: and no other members.
+# has_voters RELEASE COUNT: succeeds if the cluster has exactly COUNT members, and all are voters.
 has_voters() {
   client "$1" member list >members && (($(grep -c ', started, .*, false$' members) == $2 && $(wc -l <members) == $2))
 }
 
-# expect_cluster RELEASE REPLICAS FILE: all pods become ready and vote, and each has the keys in the file.
+# expect_cluster RELEASE REPLICAS FILE: checks that all pods become ready voters, and that each has the keys in the
+# file.
 expect_cluster() {
   local i
   kubectl rollout status "statefulset/$1" --timeout="$PATIENCE" >/dev/null
@@ -63,7 +65,7 @@ expect_cluster() {
   done
 }
 
-# expect_nothing_lost [REPLICAS]: and writes go on.
+# expect_nothing_lost [REPLICAS]: checks that every acknowledged write exists, and that writes continue.
 expect_nothing_lost() {
   expect_cluster shop "${1:-3}" acknowledged
   await_writes

@@ -1,8 +1,8 @@
 # shellcheck shell=bash
-# Keeps a Kubernetes node from changing the machine: it gets namespaces and cgroups of its own, and cannot write machine-wide settings.
-# Sourced. Needs cgroup v1.
+# Isolates a Kubernetes node from the host. The node gets its own namespaces and cgroups, and cannot change host-wide
+# settings. Source this file. Needs cgroup v1.
 
-# What a kubelet insists on, and would otherwise set for the whole machine.
+# The kernel settings that the kubelet requires, and would otherwise apply to the whole host.
 readonly KUBELET_SYSCTLS=(vm/overcommit_memory=1 vm/panic_on_oom=0 kernel/panic=10 kernel/panic_on_oops=1
   kernel/keys/root_maxkeys=1000000 kernel/keys/root_maxbytes=25000000)
 
@@ -11,7 +11,8 @@ cgroups=()
 # Prints the controllers of each hierarchy, and the cgroup of this process in it.
 hierarchies() { awk -F: '$2 != "" { print $2, $3 }' /proc/self/cgroup; }
 
-# isolated COMMAND...: runs it as process 1 of new namespaces. All processes, mounts and networks end with it.
+# isolated COMMAND...: runs the command as process 1 of new namespaces. All processes, mounts and networks in them are
+# removed when it exits.
 isolated() {
   local controllers path group
   while read -r controllers path; do
@@ -23,7 +24,7 @@ isolated() {
       cat "$group/../cpuset.mems" >"$group/cpuset.mems"
     fi
   done < <(hierarchies)
-  # In the background, so that this shell can act on signals.
+  # Run in the background, so that this shell can handle signals.
   (
     for group in "${cgroups[@]}"; do
       echo "$BASHPID" >"$group/cgroup.procs"
@@ -33,7 +34,7 @@ isolated() {
   wait $!
 }
 
-# Ends what isolated started, and removes its cgroups.
+# Kills the isolated command, and removes its cgroups.
 end_isolation() {
   local group running
   running=$(jobs -pr)
@@ -43,7 +44,7 @@ end_isolation() {
   done
 }
 
-# Inside: hides or protects all that a node writes to outside of its own directory.
+# Runs inside the namespaces. Hides or write-protects every path that a node writes to outside its own directory.
 confine_mounts() {
   local dir controllers setting
   for dir in /run /var/log /var/lib; do
@@ -58,7 +59,7 @@ confine_mounts() {
     mkdir "$dir"
     mount -t cgroup -o "${controllers/name=/none,name=}" cgroup "$dir"
   done < <(hierarchies)
-  # Only the settings of this network stay writable.
+  # Only the settings of this network namespace stay writable.
   mount --bind /proc/sys/net /proc/sys/net
   mount --rbind /proc/sys /proc/sys
   mount -o remount,bind,ro /proc/sys
@@ -66,6 +67,6 @@ confine_mounts() {
     echo "${setting#*=}" >"/run/${setting//\//.}"
     mount --bind "/run/${setting//\//.}" "/proc/sys/${setting%=*}"
   done
-  # The kubelet needs this. Nothing reaches the machine, because unshare has made all mounts private before.
+  # The kubelet needs shared mounts. They do not propagate to the host, because unshare first made all mounts private.
   mount --make-rshared /
 }

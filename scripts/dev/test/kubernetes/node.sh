@@ -1,9 +1,10 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # kubernetes.sh sets work and tools
-# A Kubernetes of one node, made of plain processes, with Cairn as its store. Sourced inside the namespaces of isolate.sh.
+# Runs a single-node Kubernetes cluster as plain processes, with Cairn as its store. Sourced inside the namespaces of
+# isolate.sh.
 
 readonly NODE=10.244.0.1 PODS=10.244.0.0/24 SERVICES=10.96.0.0/24
-# Every claim uses one up.
+# Every claim consumes one persistent volume.
 readonly VOLUMES=40
 
 # daemon NAME COMMAND...
@@ -12,7 +13,7 @@ daemon() { "${@:2}" >"$work/logs/$1.log" 2>&1 </dev/null & }
 start_network() {
   hostname node
   ip link set lo up
-  # Without an address of its own, a bridge takes that of a port, and changes it when that pod goes.
+  # Without a fixed MAC address, a bridge uses the address of a port, and changes it when that pod is deleted.
   ip link add pods address 02:00:00:00:00:01 type bridge
   ip address add "$NODE/24" dev pods
   ip link set pods up
@@ -24,7 +25,8 @@ start_network() {
   mount --bind "$work/resolv.conf" /etc/resolv.conf
 }
 
-# One key serves the API and signs service accounts, and all components share one token: nobody else is in this network.
+# The API server uses one key for TLS and for service accounts, and all components share one token. This is safe because
+# the network is private.
 make_credentials() {
   local token=$SRANDOM$SRANDOM
   quietly openssl req -x509 -newkey rsa:2048 -nodes -subj /CN=kubernetes -addext "subjectAltName=IP:$NODE" -keyout "$work/api.key" -out "$work/api.crt"
@@ -48,7 +50,7 @@ start_control_plane() {
   daemon scheduler kube-scheduler "${client[@]}"
 }
 
-# The process that holds a pod's namespaces.
+# Imports the image of the pause container, which holds a pod's namespaces.
 import_pause_image() {
   mkdir "$work/pause"
   tar --create --file="$work/pause.tar" --directory="$tools/debian/bin" busybox
@@ -97,23 +99,23 @@ makeIPTablesUtilChains: false
 failSwapOn: false
 oomScoreAdj: $(</proc/self/oom_score_adj)
 maxOpenFiles: $(ulimit -Hn)
-# The disk is shared with the machine, and a collected image could not be pulled again.
+# Ignore disk usage, because the disk is shared with the host and a deleted image could not be pulled again.
 evictionHard: {memory.available: 100Mi}
 imageGCHighThresholdPercent: 100
 YAML
   daemon kubelet kubelet --config="$work/kubelet.yaml" --kubeconfig="$KUBECONFIG" --node-ip="$NODE"
-  # Zero leaves the machine's connection tracking as it is.
+  # The zero values leave the host's connection tracking settings unchanged.
   daemon proxy kube-proxy --kubeconfig="$KUBECONFIG" --proxy-mode=nftables --cluster-cidr="$PODS" --oom-score-adj="$(</proc/self/oom_score_adj)" \
     --conntrack-max-per-core=0 --conntrack-tcp-timeout-established=0 --conntrack-tcp-timeout-close-wait=0
 }
 
-# Without a cache, as kubeadm sets it up for names in the cluster.
+# Starts CoreDNS without a cache, which matches kubeadm's configuration for cluster names.
 start_dns() {
   printf '. {\n bind %s\n kubernetes cluster.local {\n  kubeconfig %s node\n }\n}\n' "$NODE" "$KUBECONFIG" >"$work/Corefile"
   daemon dns coredns -conf "$work/Corefile"
 }
 
-# volume NAME: a local one, which heeds fsGroup, unlike a hostPath.
+# volume NAME: prints the manifest of a local volume. Unlike a hostPath volume, it supports fsGroup.
 volume() {
   mkdir -p "$work/volumes/$1/lost+found"
   cat <<YAML

@@ -1,10 +1,11 @@
 # shellcheck shell=bash
 # shellcheck disable=SC2154 # kubernetes.sh sets work
-# What happens to the release shop. Sourced. Scenarios run in this order after install, and any of them can be left out.
+# Defines the test scenarios for the Helm release "shop". Source this file. The scenarios run in this order after the
+# installation, and any of them can be skipped.
 
 # shellcheck disable=SC2034 # for kubernetes.sh
 readonly SCENARIOS=(upgrade lose_leader lose_claim lose_pods scale secure drill recover restore import)
-# For pods to become ready, on a busy machine and after a back-off.
+# The timeout for pods to become ready. It allows for a busy machine and a restart backoff.
 readonly PATIENCE=5m
 
 # documented TEXT [OLD NEW]: runs the command of docs/guides/kubernetes.md that contains TEXT, as it is written or with one replacement.
@@ -19,7 +20,7 @@ documented() {
 # change RELEASE FLAG...
 change() { helm upgrade "$1" conf/helm/cairn --reuse-values "${@:2}" >/dev/null; }
 
-# delete_pods NAME...: returns when they are gone, and their successors exist.
+# delete_pods NAME...: deletes the pods, and waits until their replacements exist.
 delete_pods() {
   kubectl delete pod "$@" >/dev/null
   eventually quietly kubectl get pod "$@"
@@ -98,7 +99,7 @@ secure() {
   documented 'helm test shop'
 }
 
-# back_up FLAG...: waits for a scheduled backup. The file covered lists keys that it must have.
+# back_up FLAG...: waits for a scheduled backup. The file "covered" lists the keys that the backup must contain.
 back_up() {
   cp acknowledged covered
   change shop --set backup.enabled=true "$@"
@@ -106,7 +107,7 @@ back_up() {
   eventually logged shop-backup-0 '^verified: '
 }
 
-# An S3 server with a private CA, and the secret s3 for it.
+# Starts an S3 server with a private CA, and creates the Secret "s3" for it.
 start_s3() {
   local key=$SRANDOM$SRANDOM
   certify s3 "$NODE"
@@ -116,7 +117,7 @@ start_s3() {
     --from-literal={AWS_ENDPOINT_URL="https://$NODE:9000",AWS_ACCESS_KEY_ID=cairn,AWS_SECRET_ACCESS_KEY="$key"} >/dev/null
 }
 
-# Restores from S3 into a new release, and then does all that might restore it once more.
+# Restores from S3 into a new release. Checks that an upgrade, a rollback and a lost claim do not repeat the restore.
 drill() {
   start_s3
   back_up --set backup.target=s3://backups/shop,backup.secret=s3
@@ -134,7 +135,7 @@ drill() {
   expect_nothing_lost
 }
 
-# Afterwards only what the file covered lists has to survive.
+# Uninstalls the release. Only the keys in the file "covered" have to survive.
 uninstall() {
   documented 'helm get values shop'
   documented 'helm uninstall shop'
@@ -160,7 +161,8 @@ recover() {
   [[ $(checksums "$survivor") == "$before" ]] || die "the recovery changed the surviving claim"
 }
 
-# From the claim of the backups, under the old name: the writers and the schedule find the new cluster by themselves.
+# Restores from the backup claim under the old release name. The writers and the backup schedule must find the new
+# cluster automatically.
 restore() {
   back_up --set backup.target=/var/lib/cairn/backups
   uninstall
@@ -169,7 +171,7 @@ restore() {
   eventually logged shop-backup-0 '^verified: '
 }
 
-# Puts a snapshot of a real etcd on the claim etcd-snapshots. The file covered lists its keys.
+# Saves a snapshot of a real etcd to the claim "etcd-snapshots". The file "covered" lists its keys.
 snapshot_etcd() {
   local endpoint=http://127.0.0.1:3379 volume=etcd-snapshots
   daemon etcd etcd --data-dir=etcd --listen-client-urls="$endpoint" --advertise-client-urls="$endpoint" --listen-peer-urls=http://127.0.0.1:3380
@@ -185,7 +187,7 @@ spec: {volumeName: $volume, accessModes: [ReadWriteOnce], resources: {requests: 
 YAML
 }
 
-# The first attempt fails. Repeating it is an upgrade to Helm, which runs no job.
+# Imports an etcd snapshot after a failed attempt. Helm treats a plain retry as an upgrade, and skips the import job.
 import() {
   local attempt=(helm upgrade --install moved conf/helm/cairn --set 'replicas=1,storage.claimPrefix=first,bootstrap.method=import')
   snapshot_etcd

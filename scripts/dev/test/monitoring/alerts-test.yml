@@ -1,4 +1,5 @@
-# For promtool: each alert fires for the job "bad", but not at once, and never for the job "good". One value a minute.
+# Unit tests for promtool. Each alert must fire for the job "bad" after a delay, and never for the job "good". Each
+# series has one sample per minute.
 rule_files: [../../../../conf/monitoring/alerts.yml]
 tests:
   - interval: 1m

@@ -1,5 +1,5 @@
-// Goes through the page of a cluster of three in a real browser: browse.mjs PLAYWRIGHT NAME=CLIENT_PORT...
-// Kills all peers on the way; their pids are in CAIRN_DATA.
+// Tests the status page of a three-peer cluster in a real browser: browse.mjs PLAYWRIGHT NAME=CLIENT_PORT...
+// The test kills all peers, using the pid files in CAIRN_DATA.
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
@@ -12,7 +12,7 @@ const address = (name) => `http://127.0.0.1:${ports.get(name)}/`;
 const step = (text) => console.log(`- ${text}`);
 const base64 = (text) => Buffer.from(text).toString("base64");
 
-/** As any client of the JSON API. */
+/** Calls the JSON API directly, without the browser. */
 async function call(path, request, token) {
   const response = await fetch(`${address("n1")}v3/${path}`, { method: "POST", body: JSON.stringify(request), headers: token ? { Authorization: token } : {} });
   const text = await response.text();
@@ -42,7 +42,7 @@ async function fitsAPhoneInTheDark(chrome) {
   await page.close();
 }
 
-/** What a healthy cluster of a few seconds does not have is put into the peer's own answer. */
+/** Injects problems into the peer's response, because a new, healthy cluster has none to display. */
 async function showsWhatNeedsAttention(chrome) {
   const page = await open(chrome, address("n3"));
   await page.route("**/cluster", async (route) => {
@@ -137,7 +137,7 @@ async function readsTheEndOfALog(chrome) {
   await page.close();
 }
 
-/** The metrics port, two above the client port, is another origin, and its own page says where the keys are. */
+/** The metrics port (the client port plus 2) is a different origin. Its page reports that it does not serve keys. */
 async function cannotWriteFromAnotherOrigin(chrome) {
   const metrics = `http://127.0.0.1:${Number(ports.get("n1")) + 2}/`;
   const page = await open(chrome, `${metrics}#keys`);

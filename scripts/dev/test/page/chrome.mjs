@@ -1,12 +1,12 @@
-// A browser that goes nowhere but to the peers, and pages that fail the test when anything is wrong with them.
+// Starts a browser that connects only to the peers, and collects page errors so that they fail the test.
 
 import assert from "node:assert/strict";
 import { createRequire } from "node:module";
 
-/** Generous: machines that test may be busy. */
+/** The timeout is long, because test machines may be busy. */
 const TIMEOUT_MS = 30_000;
 
-/** Keeps Chromium from calling home, which it would do in the background. */
+/** Disables Chromium's background network requests. */
 const FLAGS = ["--disable-quic", "--no-first-run", "--disable-background-networking", "--disable-component-update", "--disable-sync"];
 
 export async function startChrome(playwright) {

@@ -27,7 +27,9 @@ async function poll(address) {
   return responses;
 }
 
-/** All requests succeed, and the peers are queried at most once a second: requests in the same second share a response. */
+/**
+ * Checks that all requests succeed, and that they share responses so that peers are queried at most once per second.
+ */
 export async function pollFromAHundredPages(address) {
   const began = performance.now();
   const responses = (await Promise.all(Array.from({ length: PAGES }, () => poll(address)))).flat();

@@ -1,4 +1,5 @@
-// Makes docs/images/page.png: picture.mjs PLAYWRIGHT ADDRESS FILE [SECONDS] [dark] [WIDTH], while `scripts/cairn bench put` gives the peers something to do.
+// Takes the screenshot docs/images/page.png: picture.mjs PLAYWRIGHT ADDRESS FILE [SECONDS] [dark] [WIDTH]
+// Run `scripts/cairn bench put` at the same time, so that the page shows activity.
 
 import { open, says, startChrome } from "./chrome.mjs";
 

@@ -23,7 +23,7 @@ import org.pastalab.fray.core.randomness.ControlledRandomProvider;
 
 /** Runs one {@link Race} for each seed under Fray: {@code Races DIRECTORY FIRST_SEED COUNT}. Fails if any breaks a rule. */
 public final class Races {
-    /** Fray's clock advances by this much at each reading and each operation: too little to cause a timeout by itself. */
+    /** The step of Fray's clock per clock read and per operation. It is too small to trigger a timeout. */
     private static final long NANOS_PER_OPERATION = 4000;
 
     private static final int SECONDS_PER_RACE_MAX = 600;

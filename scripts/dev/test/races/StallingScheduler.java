@@ -18,20 +18,25 @@ import org.pastalab.fray.core.randomness.Randomness;
 import org.pastalab.fray.core.scheduler.Scheduler;
 
 /**
- * Runs threads in random order, and the test's own only when no other can run. In each step of the race it may stall
- * one thread for some steps. Fray's own schedulers spend their choices on the server's start and on the JDK's
- * locks, and let no timeout pass while a thread is ready.
+ * Runs threads in random order, and runs the test thread only when no other thread can run. In each step of the race,
+ * it may stall one thread for several steps. Fray's built-in schedulers are unsuitable because they mostly explore
+ * server startup and the JDK's locks, and never let a timeout expire while a thread is runnable.
  */
 final class StallingScheduler extends Scheduler {
-    /** The code that decides about terms, votes and roles. A thread is stalled at one of its lines. */
+    /** Matches the code that handles terms, votes and roles. Threads are stalled only in this code. */
     private static final Pattern PROTOCOL = Pattern.compile(
             "org.apache.ratis.server.impl.(RaftServerImpl|LeaderElection|ServerState.initElection).*"
                     + "|io.cairn.consensus.ratis.(RatisServer|workaround.(RaftCall|LeaderRequests|RatisFollower|ElectionTimer|VoteDecision|VoterRole)).*");
 
-    /** About as many of those lines as take a lock in an election. A step that passes fewer may go without a stall. */
+    /**
+     * The approximate number of protocol lines that take a lock in an election. A step that executes fewer may have no
+     * stall.
+     */
     private static final int LOCKING_LINES = 20;
 
-    /** The same, with the lines that access a volatile field. Most races are at locks, so few count these. */
+    /**
+     * The same count, including lines that access a volatile field. Few runs use it, because most races involve locks.
+     */
     private static final int SHARING_LINES = 60;
 
     private static final int RACES_PER_SHARING = 4;
@@ -40,7 +45,7 @@ final class StallingScheduler extends Scheduler {
     /** @param until the first step in which the thread may perform the operation */
     private record Pending(Operation operation, int until) {}
 
-    /** The lines that threads have passed in one step, and how many they pass before one of them is stalled. */
+    /** The lines that threads have executed in one step, and the number of lines after which a thread is stalled. */
     private record Lines(Set<StackTraceElement> passed, int beforeStall) {
         boolean isPast() {
             return passed.size() > beforeStall;
@@ -77,7 +82,7 @@ final class StallingScheduler extends Scheduler {
         if (others.isEmpty()) {
             running = fallback;
         } else if (!others.contains(running) || running.getPendingOperation() instanceof LockLockOperation) {
-            // A switch of threads is slow, so there is none at other operations, except by a stall.
+            // Thread switches are slow, so switch only at a lock or when the running thread cannot continue.
             running = others.get(random.nextInt(others.size()));
         }
         return running;
@@ -96,7 +101,10 @@ final class StallingScheduler extends Scheduler {
         return now < known.until();
     }
 
-    /** Lines count once in a step, or most stalls would be in getters and loops. */
+    /**
+     * Returns the number of steps to stall the thread, or 0. Each line counts once per step, because most stalls would
+     * otherwise be in getters and loops.
+     */
     private int drawStall(ThreadContext thread, int now) {
         int most = countsVolatiles ? SHARING_LINES : LOCKING_LINES;
         Lines lines = linesByStep.computeIfAbsent(now, any -> new Lines(new HashSet<>(), random.nextInt(most)));

@@ -5,9 +5,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 
-/** Load.java ENDPOINTS STOP-FILE: writes and reads until the file exists. Any error, lost write or repeated write ends it. */
+/**
+ * Writes and reads until STOP-FILE exists: Load.java ENDPOINTS STOP-FILE. Fails on any error, lost write or duplicate
+ * write.
+ */
 public final class Load {
-    /** More than a log segment holds, so that logs can be purged and snapshots are needed. */
+    /** More than one segment holds, so that the Raft log can be purged and a wiped peer needs a snapshot. */
     private static final int FILLER_MEGABYTES = 12;
 
     public static void main(String[] args) throws InterruptedException {
