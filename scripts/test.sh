@@ -53,13 +53,13 @@ section() {
 start_in_background() {
   output=$(mktemp)
   "$@" >"$output" 2>&1 </dev/null &
-  beside=$!
+  background_pid=$!
   # If a test in the foreground fails, the command still has to clean up.
-  trap 'wait "$beside" || true; cat "$output"; rm -f "$output"' EXIT
+  trap 'wait "$background_pid" || true; cat "$output"; rm -f "$output"' EXIT
 }
 
 await_background() {
-  wait "$beside"
+  wait "$background_pid"
   trap - EXIT
   cat "$output"
   rm -f "$output"

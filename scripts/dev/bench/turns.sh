@@ -157,11 +157,11 @@ show() {
   local other
   ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf ($1 < 100 ? "%.3g" : "%.0f"), $1 }') | | | | | | |"
   for other in "${systems[@]:1}"; do
-    show_beside "$@"
+    show_comparison "$@"
   done
 }
 
-show_beside() {
+show_comparison() {
   local label both failed=
   label="${3:-$1} | $(name_of "$other")"
   local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [cpu]=ms [mb]=MB [threads]=threads [written]=bytes [copied]=bytes)

@@ -34,13 +34,13 @@ final class LogCalls implements AutoCloseable {
     private final Calls calls;
     private final KvCalls keys;
     private final AppendQueues appends;
-    private final FollowStream followers;
+    private final FollowStream subscribers;
     private final Set<CursorConsumer> consumers = ConcurrentHashMap.newKeySet();
 
     LogCalls(Calls calls, KvCalls keys) {
         this.calls = calls;
         this.keys = keys;
-        this.followers = new FollowStream(calls.connections(), calls.requestTimeout());
+        this.subscribers = new FollowStream(calls.connections(), calls.requestTimeout());
         this.appends = new AppendQueues(calls.requestTimeout(), keys::newSeries, this::send);
     }
 
@@ -74,13 +74,13 @@ final class LogCalls implements AutoCloseable {
     }
 
     Follower follow(LogSource source, Start start) {
-        return new LogSubscriber(followers.subscribe(source.request(start).build()), source.text());
+        return new LogSubscriber(subscribers.subscribe(source.request(start).build()), source.text());
     }
 
     LogSubscriber follow(LogSource source, String cursor, CursorResponse acquired) {
         ReadRequest request = source.request(Start.resume(acquired.getAfter(), acquired.getEpoch()))
                 .build();
-        return new LogSubscriber(followers.subscribe(request, cursor, acquired.getEpoch()), source.text());
+        return new LogSubscriber(subscribers.subscribe(request, cursor, acquired.getEpoch()), source.text());
     }
 
     /** Starts a consumer, which is closed with the client at the latest. */
@@ -155,6 +155,6 @@ final class LogCalls implements AutoCloseable {
 
     @Override
     public void close() {
-        followers.close();
+        subscribers.close();
     }
 }

@@ -216,7 +216,7 @@ class LogWritesIT {
     }
 
     @Test
-    void shouldSendALargeAppendByItself() {
+    void shouldSendALargeAppendSeparately() {
         client.log("l").append("x".repeat(2000));
 
         assertEquals(0, streams.get());

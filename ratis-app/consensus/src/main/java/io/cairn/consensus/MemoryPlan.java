@@ -50,7 +50,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     private static final int WATCH_BYTES = 512;
 
     /** The heap used by one subscriber of a log that has a long name. */
-    private static final int FOLLOWER_BYTES = 768;
+    private static final int SUBSCRIBER_BYTES = 768;
 
     /**
      * The heap that no budget covers. It holds the peer's own objects, small caches, the working data of its threads,
@@ -75,7 +75,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         WATCHES(3),
         WATCH_KEYS(1),
         WATCH_WINDOW(1),
-        FOLLOWERS(4),
+        SUBSCRIBERS(4),
         RANGE_CACHE(2);
 
         private static final int TOTAL_WEIGHT =
@@ -198,8 +198,8 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     }
 
     /** Returns the maximum number of log subscribers across all clients. */
-    public long followers() {
-        return bytes(Share.FOLLOWERS) / FOLLOWER_BYTES;
+    public long subscribers() {
+        return bytes(Share.SUBSCRIBERS) / SUBSCRIBER_BYTES;
     }
 
     /**

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * @param active the versions that are active as of the last entry that this peer has applied
  * @param supported the highest versions that this peer can run
  * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
- * @param standstillMillis the remaining length of a clock stall, that is, how far the voters' clocks are behind the
+ * @param clockStallMillis the remaining length of a clock stall, that is, how far the voters' clocks are behind the
  *     time of the last entry; 0 if they are not behind
  * @param startup how this peer recovered its state; null until it has caught up after startup
  */
@@ -40,7 +40,7 @@ public record ReplicaStatus(
         Versions active,
         Versions supported,
         long clockSkewMillis,
-        long standstillMillis,
+        long clockStallMillis,
         @Nullable Startup startup,
         Map<StartupPhase, Duration> startupPhases) {
     public ReplicaStatus {

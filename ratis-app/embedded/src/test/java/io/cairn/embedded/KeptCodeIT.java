@@ -163,7 +163,7 @@ class KeptCodeIT {
     }
 
     @Test
-    void shouldKeepTheOrderOfAsynchronousCommandsAndFailEachByItself() {
+    void shouldKeepTheOrderOfAsynchronousCommandsAndFailEachSeparately() {
         List<CompletableFuture<Bytes>> sums = IntStream.range(0, 600)
                 .mapToObj(i -> client.machine().async().submit(i % 2 == 0 ? "order 1" : "order 1000"))
                 .toList();

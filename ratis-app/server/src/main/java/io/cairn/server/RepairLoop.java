@@ -47,8 +47,8 @@ public final class RepairLoop {
 
     private record Corruption(String what, Throwable cause) {
         boolean isSuperseded() {
-            return cause.getCause() instanceof FailStop.DivergedFromMajorityException outvoted
-                    && outvoted.isSuperseded();
+            return cause.getCause() instanceof FailStop.DivergedFromMajorityException divergence
+                    && divergence.isSuperseded();
         }
     }
 

@@ -54,7 +54,7 @@ class FirstStartIT {
 
     /** The first member of a cluster that has grown still has the flags with which it bootstrapped the cluster. */
     @Test
-    void shouldNotFoundAnEmptyClusterAfterAReset() throws Exception {
+    void shouldNotBootstrapAnEmptyClusterAfterAReset() throws Exception {
         DataDirectory.open(data, "n1", "t").close();
         DirectoryReset.run(data, 1);
 

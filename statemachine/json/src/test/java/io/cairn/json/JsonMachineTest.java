@@ -71,7 +71,7 @@ class JsonMachineTest {
     }
 
     @Test
-    void shouldDecodeOneRecordOfASealedInterfaceByItself() {
+    void shouldDecodeOneRecordOfASealedInterfaceSeparately() {
         assertEquals(
                 new Cancel(7),
                 JsonCodec.of(Cancel.class).decode(JsonCodec.of(Command.class).encode(new Cancel(7))));

@@ -199,7 +199,7 @@ class UserDataTest {
     }
 
     @Test
-    void shouldGoOnFromAnInstalledSnapshot() throws IOException {
+    void shouldContinueFromAnInstalledSnapshot() throws IOException {
         Path files = checkpoint();
         try (Fixture follower = new Fixture(directory.resolve("follower"))) {
             List<String> wakeUps = new ArrayList<>();

@@ -137,9 +137,9 @@ public final class Backups {
                             Endpoint.parse(endpoint).text());
                 }
                 reauthenticated = true;
-            } catch (ReusableFiles.CorruptFilesException damaged) {
+            } catch (ReusableFiles.CorruptFilesException corrupt) {
                 // Each retry offers fewer files, so the loop terminates.
-                damaged.files().forEach(earlier::forget);
+                corrupt.files().forEach(earlier::forget);
             }
         }
     }

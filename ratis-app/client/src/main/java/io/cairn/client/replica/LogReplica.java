@@ -58,7 +58,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     private final SnapshotPair<S> snapshots;
     private final ReplicaState<S> local;
     private final SnapshotWriter<S> writer;
-    private final Thread follower;
+    private final Thread subscriberThread;
     private volatile boolean closed;
 
     private LogReplica(CairnClient client, String name, Supplier<S> empty, SnapshotRule rule) {
@@ -67,7 +67,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         this.snapshots = new SnapshotPair<>(client, name, empty);
         this.local = new ReplicaState<>(name, snapshots.restore());
         this.writer = new SnapshotWriter<>(name, commands, local, snapshots, rule);
-        this.follower = DaemonThreads.of("cairn-replica-" + name, this::run);
+        this.subscriberThread = DaemonThreads.of("cairn-replica-" + name, this::run);
     }
 
     /**
@@ -87,7 +87,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     static <S extends MemoryState> LogReplica<S> open(
             CairnClient client, String name, Supplier<S> empty, SnapshotRule rule) {
         LogReplica<S> replica = new LogReplica<>(client, name, empty, rule);
-        replica.follower.start();
+        replica.subscriberThread.start();
         try {
             replica.catchUp();
         } catch (RuntimeException e) {
@@ -204,9 +204,9 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
         writer.close();
         closed = true;
         local.stop(new CancellationException("it is closed"));
-        follower.interrupt();
+        subscriberThread.interrupt();
         try {
-            follower.join(END_TIMEOUT.toMillis());
+            subscriberThread.join(END_TIMEOUT.toMillis());
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

@@ -44,7 +44,7 @@ class AsyncCallsTest {
     }
 
     @Test
-    void shouldGoOnWhileACallbackWaitsForALaterOne() {
+    void shouldContinueWhileACallbackWaitsForALaterOne() {
         CompletableFuture<Void> later = new CompletableFuture<>();
         CompletableFuture<Void> returned = new CompletableFuture<>();
         callbacks.execute(() -> returned.complete(later.join()));

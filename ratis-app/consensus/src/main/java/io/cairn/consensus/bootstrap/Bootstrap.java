@@ -182,7 +182,7 @@ public final class Bootstrap {
         long clusterId =
                 InitialCluster.clusterId(initialMembers, directory.identity().token());
         directory.acceptInitialMembers(clusterId, InitialCluster.participants(initialMembers));
-        CrashPoint.FOUNDERS_ADOPTED.reached();
+        CrashPoint.INITIAL_MEMBERS_RECORDED.reached();
         acceptedMembers = List.copyOf(initialMembers);
         LOG.info(
                 "bootstrapping cluster {} with {}",

@@ -144,7 +144,7 @@ record LocalReplica(
                 context.store().cluster().versions(),
                 supported,
                 clockSkewMillis(),
-                standstillMillis(),
+                clockStallMillis(),
                 context.progress().startup(),
                 context.timer().phases());
     }
@@ -166,7 +166,7 @@ record LocalReplica(
                         - Math.max(agreed.getAsLong(), context.store().cluster().timeMillis());
     }
 
-    private long standstillMillis() {
+    private long clockStallMillis() {
         return Math.max(
                 0, context.store().cluster().timeMillis() - clock.millis().orElse(Long.MAX_VALUE));
     }

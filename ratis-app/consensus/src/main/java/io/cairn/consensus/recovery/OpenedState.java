@@ -65,7 +65,7 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
             return new OpenedState(store, snapshots, EntryId.START);
         }
         RaftLogFiles files = RatisLog.files(directory.raft(), identity.clusterId());
-        repairHardState(directory, store, files);
+        recoverHardState(directory, store, files);
         Snapshot newest = snapshots.newest();
         requireRaftLogIntact(directory, store, files, newest);
         SnapshotInstall install = new SnapshotInstall(directory, store, snapshots);
@@ -89,10 +89,10 @@ public record OpenedState(ReplicatedState store, SnapshotStore snapshots, EntryI
                 && files.firstIndex() == 0;
     }
 
-    private static void repairHardState(DataDirectory directory, ReplicatedState store, RaftLogFiles files)
+    private static void recoverHardState(DataDirectory directory, ReplicatedState store, RaftLogFiles files)
             throws StartRefusedException {
         try {
-            files.repairHardState(store.lastEntry().term());
+            files.recoverHardState(store.lastEntry().term());
         } catch (IOException e) {
             throw new StartRefusedException(
                     e.getMessage() + ": this peer's term and vote are unknown. " + directory.remedy(), e);

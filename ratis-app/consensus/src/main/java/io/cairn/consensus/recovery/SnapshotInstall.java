@@ -33,7 +33,7 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
      */
     public EntryId ofReceived() throws IOException {
         Snapshot received = snapshots.installIfFinished(directory.incoming());
-        CrashPoint.INSTALL_ADOPTED.reached();
+        CrashPoint.INSTALL_PUBLISHED.reached();
         return of(received);
     }
 

@@ -270,7 +270,7 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
         requireOpen();
         DurableFiles.writeNew(directory.initialCluster(), cluster.toByteArray());
         directory.acceptInitialMembers(clusterId, InitialCluster.participants(cluster.getFoundersList()));
-        CrashPoint.FOUNDERS_ADOPTED.reached();
+        CrashPoint.INITIAL_MEMBERS_RECORDED.reached();
         accepted = cluster;
         requireOpen();
         start.from(snapshot);

@@ -163,7 +163,7 @@ class ApplierTest {
     }
 
     @Test
-    void shouldGoOnFromAnInstalledSnapshot() throws IOException {
+    void shouldContinueFromAnInstalledSnapshot() throws IOException {
         entries.fetchedFiles = install(9);
         entries.fetchedPosition = at(8);
         entries.told.clear();

@@ -57,7 +57,7 @@ class DiskProbeTest {
     }
 
     @Test
-    void shouldGoOnAfterAWriteThatFailed() {
+    void shouldContinueAfterAWriteThatFailed() {
         fails = true;
         latencyAfter(FAST);
         fails = false;

@@ -310,7 +310,7 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldAddAListenerBesideItsLostSelf() {
+    void shouldAddAListenerAlongsideItsLostSelf() {
         join(Step.LISTEN);
         changedTo(N1, N2, N3, joiner(false));
     }

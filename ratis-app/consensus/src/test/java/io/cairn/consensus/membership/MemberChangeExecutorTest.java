@@ -357,7 +357,7 @@ class MemberChangeExecutorTest {
     }
 
     @Test
-    void shouldAddOneReplacementBesideAsManyReadReplicasAsAreAllowed() {
+    void shouldAddOneReplacementAlongsideAsManyReadReplicasAsAreAllowed() {
         haveLearner();
         leader.execute(replacement(45, 3));
         assertEquals(5, members().size());

@@ -51,7 +51,7 @@ class BatchPolicyTest {
     }
 
     @Test
-    void shouldGoOnLingeringDespiteOccasionalMisses() {
+    void shouldContinueLingeringDespiteOccasionalMisses() {
         for (int round = 0; round < 100; round++) {
             boolean miss = round % 3 == 0;
             now += miss ? 50 * MILLISECOND : MILLISECOND;

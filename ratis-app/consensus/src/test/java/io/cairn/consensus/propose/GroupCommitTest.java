@@ -379,7 +379,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldPassOnTheLogsRefusalAndGoOn() {
+    void shouldPassOnTheLogsRefusalAndContinue() {
         log.refusal = RefusedException.Reason.NOT_READY;
         assertRefused(RefusedException.Reason.NOT_READY, append(5, batch(1, 1)));
         log.refusal = null;

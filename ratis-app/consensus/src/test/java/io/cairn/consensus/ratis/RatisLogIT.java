@@ -109,7 +109,7 @@ class RatisLogIT {
 
     /** A proposal for another term must neither get into the log nor cost this peer its leadership. */
     @Test
-    void shouldRefuseAProposalForAnotherTermAndGoOnLeading() throws Exception {
+    void shouldRefuseAProposalForAnotherTermAndContinueLeading() throws Exception {
         long term = server.raft().term();
         long end = server.raft().lastIndex();
         byte[] bytes = BatchCodec.encode(batch(1));
@@ -121,7 +121,7 @@ class RatisLogIT {
     }
 
     @Test
-    void shouldRefuseABatchThatIsTooLargeAndGoOnLeading() throws Exception {
+    void shouldRefuseABatchThatIsTooLargeAndContinueLeading() throws Exception {
         long term = server.raft().term();
         assertEquals(RefusedException.Reason.TOO_LARGE, refusal(term, new byte[RatisLog.ENTRY_BYTES_MAX + 1]));
         append(1);

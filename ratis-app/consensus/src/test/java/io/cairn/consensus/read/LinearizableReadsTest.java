@@ -108,7 +108,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void shouldWaitUntilItsOwnViewReachedTheLeadersIndex() throws Exception {
+    void shouldWaitUntilItHasAppliedTheReadIndex() throws Exception {
         CompletableFuture<Long> read = reads.linearizable();
         time.advance(Duration.ofMillis(2));
         answer(transport.next(), applied.last() + 1);

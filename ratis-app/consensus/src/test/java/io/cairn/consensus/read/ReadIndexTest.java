@@ -219,7 +219,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void shouldAnswerByItselfWhenItIsAlone() throws Exception {
+    void shouldAnswerLocallyWhenItIsAlone() throws Exception {
         raft.configuration = new Configuration(THREE.subList(0, 1), List.of());
         assertEquals(applied.last(), barrier.index().get(60, TimeUnit.SECONDS));
     }

@@ -36,7 +36,7 @@ final class ReceivingPeer implements AutoCloseable {
                 snapshots,
                 () -> 9,
                 copySources,
-                () -> snapshots.adopt(incoming).lastIncluded());
+                () -> snapshots.publish(incoming).lastIncluded());
         NoRaftLog raftLog = NoRaftLog.in(directory.resolve("log"));
         var policy = new SnapshotPolicy(
                 1 << 30, RatisLog.SEGMENT_BYTES, Long.MAX_VALUE, 1 << 20, 1 << 20, Duration.ofDays(1));

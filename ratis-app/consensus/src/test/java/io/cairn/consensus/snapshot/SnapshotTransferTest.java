@@ -502,7 +502,7 @@ class SnapshotTransferTest {
         new SnapshotDownload(hello, List.of("2"), peer.copySources, () -> Long.MAX_VALUE, time)
                 .fetch(1, id -> true, local, incoming);
 
-        assertEquals(leader.last(), local.adopt(incoming).lastIncluded().index());
+        assertEquals(leader.last(), local.publish(incoming).lastIncluded().index());
     }
 
     @Test

@@ -77,7 +77,7 @@ class TickerTest {
     }
 
     @Test
-    void shouldGoOnWithABacklogAndPauseAfterAFailure() {
+    void shouldContinueWithABacklogAndPauseAfterAFailure() {
         applyEntryWithTimerIn(0);
         assertEquals(1, ticksAfter(Ticker.CHECK_DELAY.toMillis()));
         ticks.get(0).complete(new Outcome.Published(1));

@@ -92,7 +92,7 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 .setActiveVersions(AdminMessages.versions(status.active()))
                 .setSupportedVersions(AdminMessages.versions(status.supported()))
                 .setClockSkewMs(status.clockSkewMillis())
-                .setStandstillMs(status.standstillMillis())
+                .setStandstillMs(status.clockStallMillis())
                 .setDisk(AdminMessages.disk(status.disk()))
                 .addAllTransfers(
                         status.transfers().stream().map(AdminMessages::transfer).toList())

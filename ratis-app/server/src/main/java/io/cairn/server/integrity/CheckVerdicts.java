@@ -45,8 +45,8 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
     Optional<Set<Long>> opposingMajority() {
         return status.hashes().keySet().stream()
                 .map(this::verdict)
-                .flatMap(verdict -> verdict instanceof HashVerdict.Diverged outvoted
-                        ? Stream.of(outvoted.majority())
+                .flatMap(verdict -> verdict instanceof HashVerdict.Diverged divergence
+                        ? Stream.of(divergence.majority())
                         : Stream.empty())
                 .findAny();
     }
@@ -58,7 +58,7 @@ record CheckVerdicts(CheckStatus status, Configuration configuration, boolean di
      */
     MemberCheck.Builder describe(Report report, boolean independent) {
         MemberCheck.Builder member = MemberCheck.newBuilder().setNote(report.note());
-        if (report.damaged()) {
+        if (report.corrupt()) {
             return member.setResult(Result.DAMAGED);
         }
         member.setHash(report.hash());

@@ -235,11 +235,11 @@ public final class DivergenceCheck implements AutoCloseable {
             if (verdict instanceof HashVerdict.Confirmed) {
                 ended = true;
                 confirmed(index);
-            } else if (verdict instanceof HashVerdict.Diverged outvoted) {
+            } else if (verdict instanceof HashVerdict.Diverged divergence) {
                 independentMajority
-                        .areMajority(outvoted.majority())
+                        .areMajority(divergence.majority())
                         .thenAcceptAsync(
-                                independent -> handleOpposingMajority(outvoted.majority(), independent), scheduler);
+                                independent -> handleOpposingMajority(divergence.majority(), independent), scheduler);
             } else if (pending == 0) {
                 undecided(verdict instanceof HashVerdict.Disputed);
             }
@@ -263,8 +263,8 @@ public final class DivergenceCheck implements AutoCloseable {
         }
 
         private Set<Long> agreeing() {
-            return HashVerdict.of(network.ownId(), checksums, voters) instanceof HashVerdict.Diverged outvoted
-                    ? outvoted.majority()
+            return HashVerdict.of(network.ownId(), checksums, voters) instanceof HashVerdict.Diverged divergence
+                    ? divergence.majority()
                     : Set.of();
         }
 

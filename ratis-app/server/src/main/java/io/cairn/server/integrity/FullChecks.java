@@ -160,10 +160,10 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         }
         if (verdict instanceof HashVerdict.Confirmed || verdicts.disputed() || isCausedByMachine(index)) {
             judged.publish(index);
-        } else if (verdict instanceof HashVerdict.Diverged outvoted
-                && independentMajority.areMajority(outvoted.majority()).join()) {
+        } else if (verdict instanceof HashVerdict.Diverged divergence
+                && independentMajority.areMajority(divergence.majority()).join()) {
             String message = "after entry " + index + ", the hash of all its data differs from that of a majority";
-            failStop.stop(message, new FailStop.DivergedFromMajorityException(message, index, outvoted.majority()));
+            failStop.stop(message, new FailStop.DivergedFromMajorityException(message, index, divergence.majority()));
             scheduler.close();
         } else if (hasEnded(verdicts)) {
             dispute(verdicts);

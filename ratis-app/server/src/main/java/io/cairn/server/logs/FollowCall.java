@@ -174,7 +174,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         SubscriberState subscriber = subscribers.get(request.getId());
         if (request.hasCreate()) {
             if (subscriber != null) {
-                throw EtcdError.DUPLICATE_FOLLOWER.exception();
+                throw EtcdError.DUPLICATE_SUBSCRIBER.exception();
             }
             create(request);
             return;
@@ -202,7 +202,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
                 : subscriptions.add(logs, caller.tenant(), () -> submit(() -> wake(subscribers.get(id))));
         if (logs == null || subscription == null) {
             handled++;
-            reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_FOLLOWERS).exception());
+            reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_SUBSCRIBERS).exception());
             return;
         }
         SubscriberState subscriber = new SubscriberState(created, logs, subscription);

@@ -34,7 +34,7 @@ public final class Subscriptions implements LogListener {
     private long sequence;
 
     public Subscriptions(MemoryPlan memory) {
-        this.shares = new TenantShares(memory.followers());
+        this.shares = new TenantShares(memory.subscribers());
     }
 
     /** The registration of one subscriber for its logs. A new subscription counts as changed. */

@@ -100,8 +100,8 @@ public enum EtcdError {
     NO_RECORDS("cairn: an append needs at least one record", Code.INVALID_ARGUMENT),
     NEGATIVE("cairn: a position, limit or duration must not be negative", Code.INVALID_ARGUMENT),
     PREFIX_POSITION("cairn: a prefix has no positions; start after a sequence number", Code.INVALID_ARGUMENT),
-    DUPLICATE_FOLLOWER("cairn: the call already has a subscriber with this id", Code.INVALID_ARGUMENT),
-    TOO_MANY_FOLLOWERS(
+    DUPLICATE_SUBSCRIBER("cairn: the call already has a subscriber with this id", Code.INVALID_ARGUMENT),
+    TOO_MANY_SUBSCRIBERS(
             "cairn: this peer has reached its limit of subscribers; subscribe to a prefix instead",
             Code.RESOURCE_EXHAUSTED),
     FENCED(

@@ -165,7 +165,7 @@ final class InstallersTest {
 
     @ParameterizedTest
     @EnumSource
-    void shouldFoundACluster(Installer installer) throws Exception {
+    void shouldBootstrapACluster(Installer installer) throws Exception {
         PeerConfig config = read(installer, installer.initialCluster, Optional.empty());
         assertObeyed(installer, config);
         assertFalse(config.consensus().cluster().joining());

@@ -107,7 +107,7 @@ final class MemoryScriptIT {
         assertRow(plans, "largest `--max-request-bytes`, MiB", MemoryScriptIT::largestRequestMebibytes);
         assertRow(plans, "watches", MemoryPlan::watches);
         assertRow(plans, "leases", MemoryPlan::leases);
-        assertRow(plans, "log subscribers", MemoryPlan::followers);
+        assertRow(plans, "log subscribers", MemoryPlan::subscribers);
         assertRow(plans, "entries in the Raft log", MemoryPlan::logEntries);
     }
 

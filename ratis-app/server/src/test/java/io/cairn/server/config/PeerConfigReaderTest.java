@@ -88,7 +88,7 @@ final class PeerConfigReaderTest {
     }
 
     @Test
-    void shouldKeepTheOrderOfFounders() throws ConfigException {
+    void shouldKeepTheOrderOfInitialMembers() throws ConfigException {
         PeerConfig config = read("--initial-cluster=n3=http://h3:1,n1=http://127.0.0.1:2380,n2=http://h2:1");
 
         assertEquals(

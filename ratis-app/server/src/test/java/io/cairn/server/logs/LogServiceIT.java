@@ -465,11 +465,11 @@ class LogServiceIT {
     @Test
     void shouldRejectOnlyTheSubscriberThatIsOneTooMany() {
         Following following = followEmpty(1, new Metadata());
-        LongStream.range(1, MemoryPlan.DEFAULT.followers())
+        LongStream.range(1, MemoryPlan.DEFAULT.subscribers())
                 .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), Tenant.ADMIN, () -> {}));
 
         assertEquals(
-                EtcdError.TOO_MANY_FOLLOWERS.text(),
+                EtcdError.TOO_MANY_SUBSCRIBERS.text(),
                 following.create(2, from(1)).next().getError().getMessage());
         append("l", "a");
         assertEquals(List.of("1a"), texts(following.next()));

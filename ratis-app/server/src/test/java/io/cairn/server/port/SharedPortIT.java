@@ -264,7 +264,7 @@ class SharedPortIT {
         follow(as("root"));
 
         Await.until("the others follow", () -> run.server.subscriptions.count() == ofEve + 2);
-        assertThat(ended).extracting(Status::getDescription).containsExactly(EtcdError.TOO_MANY_FOLLOWERS.text());
+        assertThat(ended).extracting(Status::getDescription).containsExactly(EtcdError.TOO_MANY_SUBSCRIBERS.text());
     }
 
     private void follow(Channel channel) {

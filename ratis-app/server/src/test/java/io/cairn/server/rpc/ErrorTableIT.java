@@ -312,8 +312,8 @@ class ErrorTableIT {
                                         .setPrefix("l")
                                         .setFrom(1)
                                         .build())),
-                row(wire(EtcdError.DUPLICATE_FOLLOWER), t -> t.followTwice()),
-                row(wire(EtcdError.TOO_MANY_FOLLOWERS), t -> {
+                row(wire(EtcdError.DUPLICATE_SUBSCRIBER), t -> t.followTwice()),
+                row(wire(EtcdError.TOO_MANY_SUBSCRIBERS), t -> {
                     Stream.generate(() -> LogSelector.log("l"))
                             .takeWhile(log -> t.run.server.subscriptions.add(log, Tenant.ADMIN, () -> {}) != null)
                             .forEach(log -> {});

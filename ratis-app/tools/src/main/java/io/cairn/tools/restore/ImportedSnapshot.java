@@ -21,9 +21,9 @@ import java.util.List;
  * @param hash etcd's HashKV at the snapshot's revision
  */
 record ImportedSnapshot(Path file, Path files, HashResult.Hash hash, ScratchDirectory scratch) implements RestoreInput {
-    static ImportedSnapshot of(Path file, Path beside, SnapshotReader.Options options, ToolListener listener)
+    static ImportedSnapshot of(Path file, Path sibling, SnapshotReader.Options options, ToolListener listener)
             throws IOException {
-        ScratchDirectory scratch = new ScratchDirectory(beside);
+        ScratchDirectory scratch = new ScratchDirectory(sibling);
         try {
             Path store = scratch.newPath("imported");
             Path files = SnapshotReader.read(file, options, store, new Relay(listener));

@@ -11,12 +11,12 @@ import java.nio.file.Path;
 /** The input of a verify or restore: a backup, a Cairn or etcd snapshot file, or an etcd data directory. */
 sealed interface RestoreInput extends StoreFiles, AutoCloseable permits SavedBackup, ImportedSnapshot {
     /**
-     * @param beside the path next to which temporary files are created, since the backup may be on read-only storage
+     * @param sibling the path next to which temporary files are created, since the backup may be on read-only storage
      * @param options the options for a snapshot file
      */
-    static RestoreInput open(Path path, Path beside, Options options, ToolListener listener) throws IOException {
+    static RestoreInput open(Path path, Path sibling, Options options, ToolListener listener) throws IOException {
         if (Files.isRegularFile(path)) {
-            return ImportedSnapshot.of(path, beside, options, listener);
+            return ImportedSnapshot.of(path, sibling, options, listener);
         }
         if (!Files.isDirectory(path)) {
             throw new ToolException(path + " does not exist");
@@ -25,7 +25,7 @@ sealed interface RestoreInput extends StoreFiles, AutoCloseable permits SavedBac
         return etcd.exists()
                 ? ImportedSnapshot.of(
                         etcd.completeDatabase(listener::warn),
-                        beside,
+                        sibling,
                         new Options(false, options.migration()),
                         listener)
                 : SavedBackup.of(path);

@@ -12,9 +12,9 @@ final class ScratchDirectory implements AutoCloseable {
     private final Path directory;
     private final Thread shutdownHook = new Thread(this::abandon, "abandon-scratch");
 
-    ScratchDirectory(Path beside) {
+    ScratchDirectory(Path sibling) {
         // The name is random, because containers that share a volume may have the same process ID.
-        this.directory = DurableFiles.parent(beside.toAbsolutePath().normalize())
+        this.directory = DurableFiles.parent(sibling.toAbsolutePath().normalize())
                 .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
         Runtime.getRuntime().addShutdownHook(shutdownHook);
     }

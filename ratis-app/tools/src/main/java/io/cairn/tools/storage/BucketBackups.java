@@ -45,7 +45,7 @@ public final class BucketBackups implements BackupStore {
     public Added add(Path backup, Consumer<String> steps) throws IOException {
         try {
             Added added = new BucketUpload(objects, backup, steps).run();
-            repairManifests(steps);
+            restoreManifests(steps);
             return added;
         } finally {
             if (uploads != null) {
@@ -55,7 +55,7 @@ public final class BucketBackups implements BackupStore {
         }
     }
 
-    private void repairManifests(Consumer<String> steps) throws IOException {
+    private void restoreManifests(Consumer<String> steps) throws IOException {
         for (String name : names()) {
             Optional<byte[]> intent =
                     isCorrupt(name) ? objects.readManifest(name, BucketObjects.INTENT) : Optional.empty();

@@ -198,7 +198,7 @@ class ArchiverTest implements Clock {
     }
 
     @Test
-    void shouldContinueAfterARestartAndBesideAnotherArchiver() throws IOException {
+    void shouldContinueAfterARestartAndAlongsideAnotherArchiver() throws IOException {
         run(3, 1);
         Archiver first = archiver;
         archiver = newArchiver();

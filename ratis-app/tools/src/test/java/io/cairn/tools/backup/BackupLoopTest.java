@@ -414,7 +414,7 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldContinueBesideABackupOfUnknownOriginAndKeepIt() throws Exception {
+    void shouldContinueAlongsideABackupOfUnknownOriginAndKeepIt() throws Exception {
         cron();
         Files.writeString(directory.resolve(good().get(0) + "/manifest"), "damaged");
         for (int i = 0; i < 9; i++) {

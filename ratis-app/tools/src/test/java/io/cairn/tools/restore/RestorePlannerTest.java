@@ -177,7 +177,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldNotDropTheLogBehindAGapByItself() throws IOException {
+    void shouldNotDropTheLogBehindAGapAutomatically() throws IOException {
         Path backup = backup(10);
         archive(11, 20);
         archive(31, 40);
@@ -304,7 +304,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldRefuseTheTimesOfAStandstillButOnlyForItsOwnCluster() throws IOException {
+    void shouldRefuseTheTimesOfAClockStallButOnlyForItsOwnCluster() throws IOException {
         backup(10);
         archive(11, 20);
         archive(CLUSTER)

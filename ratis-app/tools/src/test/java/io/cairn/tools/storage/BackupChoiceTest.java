@@ -61,7 +61,7 @@ class BackupChoiceTest {
     }
 
     @Test
-    void shouldKnowTheHighestRevisionBesideANamedBackup() throws IOException {
+    void shouldKnowTheHighestRevisionAlongsideANamedBackup() throws IOException {
         Path named = backup(1, 5, 1);
         Files.delete(backup(2, 1029, 3, restored(1, 3)).resolve("state"));
 
@@ -87,7 +87,7 @@ class BackupChoiceTest {
     }
 
     @Test
-    void shouldNotFallBackToAnOlderBackupByItself() throws IOException {
+    void shouldNotFallBackToAnOlderBackupAutomatically() throws IOException {
         Path older = backup(1, 5, 1);
         Files.delete(backup(1, 25, 2).resolve("files/a.sst"));
 

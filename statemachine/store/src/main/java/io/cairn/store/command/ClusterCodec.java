@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * alarm   = 34 member:fixed64 type:byte flags:byte                        flags: 1 active, 2 automatic
  * backup  = 35 schedule:fixed64 good:varint every:varint flags:byte name?   milliseconds; flags: 1 continuous, 2 named
  * check   = 37
- * report  = 38 index:varint member:fixed64 damaged:byte hash:varint note
+ * report  = 38 index:varint member:fixed64 corrupt:byte hash:varint note
  * spare   = 90 id:fixed64 after:varint                                    milliseconds
  * maintenance = 91 id:fixed64 flags:byte                                  flags: 1 active
  * vacancy = 92 voter:fixed64

@@ -33,10 +33,10 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
     /**
      * The result of a check on one member.
      *
-     * @param damaged whether the member's store has a block that cannot be read; the hash is then meaningless
+     * @param corrupt whether the member's store has a block that cannot be read; the hash is then meaningless
      * @param note a message for the operator; may be empty, and is truncated to 500 characters
      */
-    public record Report(long member, boolean damaged, int hash, String note) {
+    public record Report(long member, boolean corrupt, int hash, String note) {
         /**
          * The maximum length of a note, which is enough for RocksDB's description of a bad block, with the file's path.
          */
@@ -48,7 +48,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
 
         /** Appends this report in the encoding that both the Raft log and the store use. */
         public void write(ByteWriter out) {
-            out.writeFixed64(member).writeByte(damaged ? 1 : 0);
+            out.writeFixed64(member).writeByte(corrupt ? 1 : 0);
             out.writeVarint(Integer.toUnsignedLong(hash)).writeText(note);
         }
 
@@ -86,7 +86,7 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
     /** Returns the hashes of the newest check, by member ID. */
     public Map<Long, Integer> hashes() {
         return reports.stream()
-                .filter(report -> !report.damaged())
+                .filter(report -> !report.corrupt())
                 .collect(Collectors.toMap(Report::member, Report::hash));
     }
 

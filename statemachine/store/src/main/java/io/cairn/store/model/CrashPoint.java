@@ -13,7 +13,7 @@ public enum CrashPoint {
     IDENTITY_WRITTEN,
     IDENTITY_RENAMED,
     /** The initial members are fixed on this peer, but there is no Raft log yet. */
-    FOUNDERS_ADOPTED,
+    INITIAL_MEMBERS_RECORDED,
     /** The Raft log exists; the identity does not record that yet. */
     LOG_FORMED,
     LOG_STARTED,
@@ -73,7 +73,7 @@ public enum CrashPoint {
     INSTALL_RENAMED,
     INSTALL_FINISHED,
     /** The received snapshot is among the peer's own snapshots; nothing else has changed. */
-    INSTALL_ADOPTED,
+    INSTALL_PUBLISHED,
     /** The store's next generation exists alongside the live one. */
     INSTALL_CLONED,
     INSTALL_OPENED,

@@ -117,7 +117,7 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     /**
-     * Turns the directory into a snapshot that can be installed in the store or passed to {@link SnapshotStore#adopt},
+     * Turns the directory into a snapshot that can be installed in the store or passed to {@link SnapshotStore#publish},
      * and returns it.
      *
      * @throws CorruptSnapshotException as {@link #awaitVerified} does

@@ -124,7 +124,7 @@ public final class SnapshotStore {
      * @throws IllegalArgumentException if the newest snapshot has a later last entry; the directory stays where it is
      * @throws CorruptSnapshotException if the transfer was not finished; the directory stays where it is
      */
-    public Snapshot adopt(Path finishedDirectory) throws IOException {
+    public Snapshot publish(Path finishedDirectory) throws IOException {
         Manifest manifest = Manifest.read(finishedDirectory.resolve(Manifest.NAME));
         Verification.shape(finishedDirectory, manifest);
         Snapshot newest = notBelow(EntryId.lastOf(manifest.info()));
@@ -132,13 +132,13 @@ public final class SnapshotStore {
             DurableFiles.delete(finishedDirectory);
             return newest;
         }
-        Snapshot adopted = directory.publish(finishedDirectory, manifest);
-        snapshotIndex.add(adopted);
-        return adopted;
+        Snapshot published = directory.publish(finishedDirectory, manifest);
+        snapshotIndex.add(published);
+        return published;
     }
 
     /**
-     * Calls {@link #adopt} if the directory holds a finished snapshot that is newer than all local snapshots. Otherwise
+     * Calls {@link #publish} if the directory holds a finished snapshot that is newer than all local snapshots. Otherwise
      * returns null.
      */
     public @Nullable Snapshot installIfFinished(Path directory) throws IOException {
@@ -150,7 +150,7 @@ public final class SnapshotStore {
         boolean newer = newest == null
                 || newest.lastIncluded().index()
                         < Manifest.read(manifest).info().index();
-        return newer ? adopt(directory) : null;
+        return newer ? publish(directory) : null;
     }
 
     /**

@@ -104,7 +104,7 @@ class AlarmRulesTest {
     }
 
     @Test
-    void shouldNotClearByItselfWhatAnOperatorRaised() {
+    void shouldNotClearAutomaticallyWhatAnOperatorRaised() {
         raise(55, Type.NOSPACE, false);
         assertEquals(List.of(), clear(55, Type.NOSPACE, true));
         assertEquals(Reason.NO_SPACE, refusal(PUT));

@@ -153,7 +153,7 @@ class LogsTest {
     }
 
     @Test
-    void shouldKeepNoByteOfATrimmedRecordBesideItsNeighbors() {
+    void shouldKeepNoByteOfATrimmedRecordAlongsideItsNeighbors() {
         fixture.apply(Fixture.append("a", 0, "secret", "kept"), new Trim("a", 2));
 
         assertEquals(

@@ -21,7 +21,7 @@ class RocksTuningTest {
     Path directory;
 
     @Test
-    void shouldKeepFewIndexesBesideASmallCache() throws Exception {
+    void shouldKeepFewIndexesAlongsideASmallCache() throws Exception {
         long usual = bytesBesideTheCache("usual", StoreOptions.DEFAULTS);
         long small = bytesBesideTheCache("small", new StoreOptions(4 << 20, StoreOptions.DEFAULT_MEMTABLE_BYTES));
 

@@ -52,7 +52,7 @@ final class FileReuseTest {
                 key(lender.files().resolve(TABLE)),
                 key(directory.resolve("files").resolve(TABLE)),
                 "a hard link");
-        own.adopt(directory);
+        own.publish(directory);
         own.verify(lender);
     }
 

@@ -59,12 +59,12 @@ final class IncomingSnapshotTest {
             finished = incoming.finish();
         }
         SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
-        Snapshot adopted = follower.adopt(finished);
-        assertEquals(source.manifest(), adopted.manifest());
-        follower.verify(adopted);
+        Snapshot published = follower.publish(finished);
+        assertEquals(source.manifest(), published.manifest());
+        follower.verify(published);
         assertTrue(Files.notExists(directory));
         assertEquals(
-                List.of(adopted),
+                List.of(published),
                 SnapshotStore.open(parent.resolve("follower/snapshots"), 2).list());
     }
 
@@ -241,7 +241,7 @@ final class IncomingSnapshotTest {
             fetch(incoming, Integer.MAX_VALUE);
         }
         SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
-        assertThrows(CorruptSnapshotException.class, () -> follower.adopt(directory));
+        assertThrows(CorruptSnapshotException.class, () -> follower.publish(directory));
         assertEquals(List.of(), follower.list());
         assertTrue(Files.exists(directory));
     }
@@ -251,7 +251,7 @@ final class IncomingSnapshotTest {
         fetchAll(directory);
         Files.delete(directory.resolve("files/CURRENT"));
         SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
-        CorruptSnapshotException e = assertThrows(CorruptSnapshotException.class, () -> follower.adopt(directory));
+        CorruptSnapshotException e = assertThrows(CorruptSnapshotException.class, () -> follower.publish(directory));
         assertEquals("CURRENT", e.file());
         assertEquals(List.of(), follower.list());
     }
@@ -261,15 +261,15 @@ final class IncomingSnapshotTest {
         fetchAll(directory);
         SnapshotStore follower = SnapshotStore.open(parent.resolve("follower/snapshots"), 2);
         Snapshot newer = Samples.create(follower, 3, 101);
-        assertThrows(IllegalArgumentException.class, () -> follower.adopt(directory));
+        assertThrows(IllegalArgumentException.class, () -> follower.publish(directory));
         assertTrue(Files.exists(directory));
         follower.quarantine(newer);
 
-        Snapshot adopted = follower.adopt(directory);
+        Snapshot published = follower.publish(directory);
         fetchAll(directory);
-        assertEquals(adopted, follower.adopt(directory));
+        assertEquals(published, follower.publish(directory));
         assertTrue(Files.notExists(directory));
-        follower.verify(adopted);
+        follower.verify(published);
         assertThrows(IllegalArgumentException.class, () -> Samples.create(follower, 3, 99));
     }
 

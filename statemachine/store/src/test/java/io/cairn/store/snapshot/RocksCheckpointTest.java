@@ -47,9 +47,9 @@ final class RocksCheckpointTest {
             }
             incoming.finish();
         }
-        Snapshot adopted = SnapshotStore.open(parent.resolve("follower"), 2).adopt(directory);
+        Snapshot published = SnapshotStore.open(parent.resolve("follower"), 2).publish(directory);
         try (Options options = new Options();
-                RocksDB db = RocksDB.openReadOnly(options, adopted.files().toString())) {
+                RocksDB db = RocksDB.openReadOnly(options, published.files().toString())) {
             assertArrayEquals(Samples.bytes("v1999"), db.get(Samples.bytes("k1999")));
         }
     }

@@ -232,9 +232,9 @@ public record RaftLogFiles(Path directory) {
      * @param term term of the last entry in the store
      * @throws IOException if the term and vote cannot be recovered
      */
-    public void repairHardState(long term) throws IOException {
+    public void recoverHardState(long term) throws IOException {
         if (exists()) {
-            new HardStateRepair(new HardStateFile(directory), this).repair(term);
+            new HardStateRecovery(new HardStateFile(directory), this).repair(term);
         }
     }
 

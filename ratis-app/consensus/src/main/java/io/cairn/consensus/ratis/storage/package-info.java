@@ -7,7 +7,7 @@
  *
  * <p>After a power loss, or with one flipped bit in Ratis' metadata file, a peer could vote twice in the same term. A
  * peer therefore reveals a new term or a vote only after it has synced both Ratis' file and a copy with a checksum
- * ({@code TermDurability}). If the two files differ at startup, the copy wins ({@code HardStateRepair}). They can
+ * ({@code TermDurability}). If the two files differ at startup, the copy wins ({@code HardStateRecovery}). They can
  * differ even after a clean stop. Each election costs a few additional fsyncs.
  *
  * <h2>The Raft log is validated before Ratis opens it</h2>
@@ -70,8 +70,8 @@
  * <ul>
  *   <li>A power loss makes a peer vote twice in a term. Guarded by {@code TermDurability} and {@code VoteRequests}.
  *       Tested by {@code TermDurabilityTest}, {@code CandidateIT} and {@code VotePowerLossIT}.
- *   <li>A flipped bit makes a peer vote twice in a term. Guarded by {@code HardStateRepair}. Tested by
- *       {@code HardStateRepairTest}.
+ *   <li>A flipped bit makes a peer vote twice in a term. Guarded by {@code HardStateRecovery}. Tested by
+ *       {@code HardStateRecoveryTest}.
  *   <li>A power loss undoes the renaming or truncation of a segment. Guarded by {@code RaftLogDurability}. Tested by
  *       {@code RaftLogDurabilityIT} and {@code PowerLossIT}.
  *   <li>A torn write or an interrupted truncation prevents startup. Guarded by {@code TornTail} and

@@ -150,7 +150,7 @@ class TornTailTest {
 
     /** After a power loss the synced index may lag, so that it does not cover an acknowledged entry. */
     @Test
-    void shouldRefuseEveryFlippedBitAboveTheSyncedIndexAlsoBesideBlankSectors() throws IOException {
+    void shouldRefuseEveryFlippedBitAboveTheSyncedIndexAlsoAlongsideBlankSectors() throws IOException {
         write(0, sparse(3 * SECTOR));
         for (int bit = writeBegin * Byte.SIZE; bit < (whole.length - PREALLOCATED) * Byte.SIZE; bit++) {
             byte[] flipped = whole.clone();

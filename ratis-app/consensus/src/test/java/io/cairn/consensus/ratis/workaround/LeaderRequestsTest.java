@@ -143,7 +143,7 @@ class LeaderRequestsTest {
     }
 
     @Test
-    void shouldGoOnAfterACallHasFailed() {
+    void shouldContinueAfterACallHasFailed() {
         assertTrue(queue.submit(() -> {
                     throw new IOException("disk");
                 })

@@ -34,7 +34,7 @@ public enum CrashTrigger {
 
     public static CrashTrigger of(CrashPoint point) {
         return switch (point) {
-            case FOUNDERS_ADOPTED, LOG_FORMED, LOG_STARTED, JOINED -> BOOTSTRAP;
+            case INITIAL_MEMBERS_RECORDED, LOG_FORMED, LOG_STARTED, JOINED -> BOOTSTRAP;
             case TERM_WRITTEN, TERM_DURABLE, VOTE_READY, CONFIGURATION_APPLIED -> ELECTION;
             case CAMPAIGN_READY, ENTRY_MADE, ENTRY_APPENDED, BATCH_TAKEN -> LEADING;
             case IDENTITY_WRITTEN,
@@ -66,7 +66,7 @@ public enum CrashTrigger {
                     INSTALL_STORED,
                     INSTALL_LOG_CUT,
                     INSTALL_CONTINUES,
-                    INSTALL_ADOPTED -> INSTALL;
+                    INSTALL_PUBLISHED -> INSTALL;
             case BACKUP_PINNED, BACKUP_PART_SENT -> BACKUP;
             case RESTORE_COPIED, RESTORE_VERIFIED, RESTORE_DESCRIBED -> RESTORE;
         };

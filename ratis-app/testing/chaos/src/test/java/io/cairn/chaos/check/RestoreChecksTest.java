@@ -174,7 +174,7 @@ class RestoreChecksTest {
     }
 
     @Test
-    void shouldCheckEachTimelineByItself() {
+    void shouldCheckEachTimelineSeparately() {
         get("a", 0, 4, A);
         restore(3, FIRST, A, B);
         assertBroken("reads", "register");

@@ -89,7 +89,7 @@ class CrashPointIT {
     @Test
     void shouldBootstrapWhenTheDecidingPeerCrashesBeforeNotifyingTheOthers() {
         Cluster cluster = clusters.of(3, directory, LONG_ELECTION_TIMEOUT);
-        new CrashRun(cluster, CrashPoint.FOUNDERS_ADOPTED, random)
+        new CrashRun(cluster, CrashPoint.INITIAL_MEMBERS_RECORDED, random)
                 .bootstrap(cluster.peer(1))
                 .assertNothingLost(cluster);
         cluster.peer(3).client().put("k", "v");

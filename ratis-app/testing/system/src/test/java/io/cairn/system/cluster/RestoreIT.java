@@ -123,7 +123,7 @@ class RestoreIT {
 
     @Test
     @Tag("slow") // On each push: RestoredInitialMembersTest
-    void shouldFoundNothingWithoutAMajorityAndNotJoinAnEarlierRestore() throws Exception {
+    void shouldBootstrapNothingWithoutAMajorityAndNotJoinAnEarlierRestore() throws Exception {
         Cluster cluster = clusters.of(3, folder);
         restore(cluster, backup, cluster.peer(2));
         restore(cluster, newerBackup, cluster.peer(3));
@@ -159,7 +159,7 @@ class RestoreIT {
     /** The initial members crash repeatedly, both before and after the bootstrap takes effect. */
     @Test
     @Tag("slow") // On each push: RestoreBackupTest
-    void shouldFoundTheClusterThroughCrashes() throws Exception {
+    void shouldBootstrapTheClusterThroughCrashes() throws Exception {
         Cluster cluster = clusters.of(2, folder);
         restore(cluster, backup, cluster.peer(1), cluster.peer(2));
         cluster.peer(2).start();
@@ -167,7 +167,7 @@ class RestoreIT {
         cluster.peer(2).kill();
         cluster.peer(2).jvm(crashAt("INSTALL_CLONED"));
         cluster.peer(2).start();
-        crash(cluster.peer(1), "FOUNDERS_ADOPTED", "LOG_FORMED");
+        crash(cluster.peer(1), "INITIAL_MEMBERS_RECORDED", "LOG_FORMED");
         cluster.peer(1).start();
         assertEquals(CrashPoint.EXIT, cluster.peer(2).exitCode(Await.LONG));
         cluster.peer(2).jvm();

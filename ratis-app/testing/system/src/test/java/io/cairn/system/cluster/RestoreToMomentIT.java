@@ -203,7 +203,7 @@ class RestoreToMomentIT {
 
     @Test
     @Tag("slow") // On each push: RestoreIT, RestorePlannerTest
-    void shouldFoundOneClusterWhileTheLogGrowsAndRestoreThatAgain() throws Exception {
+    void shouldBootstrapOneClusterWhileTheLogGrowsAndRestoreThatAgain() throws Exception {
         start(3);
         long moment = load.round();
         long seen = 0;

@@ -56,7 +56,7 @@ class SelfRepairIT {
     }
 
     @Test
-    void shouldComeBackByItselfAndKeepTheEvidence() throws IOException {
+    void shouldRecoverAutomaticallyAndKeepTheEvidence() throws IOException {
         assertTrue(Files.readString(evidence().resolve("reason")).contains("a majority had other data"));
         assertTrue(Files.isDirectory(Inspection.live(evidence())));
         assertTrue(Pattern.compile("(?m)^cairn_repair_age_seconds \\d")

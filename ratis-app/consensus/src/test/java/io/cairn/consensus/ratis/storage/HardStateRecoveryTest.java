@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tests repair when the Ratis file with the term and vote, or Cairn's copy of that file, is corrupt or stale. */
-class HardStateRepairTest {
+class HardStateRecoveryTest {
     private static final RaftPeerId NOBODY = RaftStorageMetadata.getDefault().getVotedFor();
     private static final RaftStorageMetadata PROMISED = RaftStorageMetadata.valueOf(7, RaftPeerId.valueOf("b"));
 
@@ -64,7 +64,7 @@ class HardStateRepairTest {
 
     /** Runs the repair and returns the metadata that Ratis reads at startup. */
     private RaftStorageMetadata started(long storeTerm) throws IOException {
-        raftLog.files().repairHardState(storeTerm);
+        raftLog.files().recoverHardState(storeTerm);
         try (RaftStorage storage = ratis()) {
             return storage.getMetadataFile().getMetadata();
         }
@@ -92,7 +92,7 @@ class HardStateRepairTest {
     void shouldRevertAStateThatWasNeverSent() throws IOException {
         persist(RaftStorageMetadata.valueOf(8, RaftPeerId.valueOf("c")));
 
-        try (Warnings warnings = new Warnings(HardStateRepair.class)) {
+        try (Warnings warnings = new Warnings(HardStateRecovery.class)) {
             assertEquals(PROMISED, started(7));
             assertEquals(0, warnings.count(), "any stop can leave that");
 
@@ -141,14 +141,14 @@ class HardStateRepairTest {
         Files.writeString(file, "tern=7\n");
         Files.writeString(raftLog.directory().resolve(HardStateFile.COPY), "x", StandardCharsets.US_ASCII);
         IOException refused =
-                assertThrows(IOException.class, () -> raftLog.files().repairHardState(3));
+                assertThrows(IOException.class, () -> raftLog.files().recoverHardState(3));
         assertTrue(refused.getMessage().contains(file.toString()), refused.getMessage());
     }
 
     @Test
     void shouldLeaveADirectoryAloneThatRatisHasNotSeen() throws IOException {
         WrittenRaftLog empty = new WrittenRaftLog(directory, 10);
-        empty.files().repairHardState(0);
+        empty.files().recoverHardState(0);
         assertFalse(Files.exists(empty.directory().resolve(HardStateFile.COPY)));
     }
 }

@@ -16,8 +16,8 @@ import org.slf4j.LoggerFactory;
  * that data was lost. Only Raft log entries can have a later term than the copy. They come from a leader that has not
  * received a response yet, and this peer has cast no vote in that term.
  */
-record HardStateRepair(HardStateFile files, RaftLogFiles raftLog) {
-    private static final Logger LOG = LoggerFactory.getLogger(HardStateRepair.class);
+record HardStateRecovery(HardStateFile files, RaftLogFiles raftLog) {
+    private static final Logger LOG = LoggerFactory.getLogger(HardStateRecovery.class);
 
     /**
      * Makes Ratis' file and the copy consistent.
