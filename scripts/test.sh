@@ -94,7 +94,7 @@ push() {
   maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
     --projects '!ratis-app/testing/conformance'
   slowest_classes
-  section "the static checks, which ran beside the tests"
+  section "the static checks, which ran in the background"
   await_background
   # Run the tour with no other load, because the cluster rejects a membership change while a member responds slowly.
   section "the README's tour, the files of all releases, and the programs of the long tier"

@@ -14,7 +14,7 @@
   <!-- Not part of cairn-consensus: the protobuf plugin resolves test dependencies, so "mvn compile" would need the test jars. -->
   <artifactId>cairn-protocol</artifactId>
   <name>Cairn peer protocol</name>
-  <description>The messages that peers exchange beside Raft's own</description>
+  <description>The messages that peers exchange in addition to those of Raft</description>
 
   <properties>
     <java.module.name>io.cairn.protocol</java.module.name>

@@ -66,7 +66,7 @@ group_logs() {
     each follow $((warm_seconds * 5 / 2))
   done
   row "append of 256 B, one at a time" rate append 256 1
-  row "the same, until a follower has it" rate follow
+  row "the same, until a subscriber receives it" rate follow
   row "append of 256 B, 64 in flight" rate append 256 64
   row "append of 256 B, 4,096 in flight" rate append 256 4096
   row "append of 16 KiB, 256 in flight" rate append 16384 256
@@ -90,7 +90,7 @@ group_distance() {
   # Network latency lowers the entry rate, so the JIT warm-up takes longer.
   warm_seconds=$((warm_seconds * 2)) warm put --clients=256
   row "put, 64 clients*" rate generate 2000 put --clients=64
-  row "put, 16 clients at 50 a second: p50*" p50 generate 150 put --clients=16 --rate=50
+  row "put, 16 clients at 50 per second: p50*" p50 generate 150 put --clients=16 --rate=50
   take_turns
   row "a follower catches up 25 MB" ms catch_up 25000000
   take_turns

@@ -13,7 +13,7 @@
 
   <artifactId>cairn-conformance</artifactId>
   <name>Cairn conformance</name>
-  <description>Tests only: Cairn beside a real etcd, and under clients that were written for etcd</description>
+  <description>Tests that compare Cairn with a real etcd, and run etcd's clients against both</description>
 
   <properties>
     <!-- There is no jar. -->

@@ -84,7 +84,7 @@ return_under_load() {
   load "$(tr , '\n' <<<"$PEERS" | grep -v ":$(client_port "$victim")" | paste -sd ,)" &
   loader=$!
   wipe_peer "$victim"
-  timed "a wiped peer is back, beside $PUTS_PER_SECOND puts a second" restart "$victim"
+  timed "a wiped peer recovers, under $PUTS_PER_SECOND puts per second" restart "$victim"
   rm "$DIR/loading"
   wait "$loader" || die "the load failed: $(cat "$DIR/load.json")"
   say "| those puts, in their worst 20 s | p99 $(($(worst p99_micros) / 1000)) ms, $(worst errors) errors |"

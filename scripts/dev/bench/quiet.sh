@@ -144,7 +144,7 @@ row() {
 
 require_etcd
 trap stop EXIT
-say "beside $("$CAIRN_ETCD_BIN/etcd" --version | sed -n 1p)"
+say "compared with $("$CAIRN_ETCD_BIN/etcd" --version | sed -n 1p)"
 for system in "${systems[@]}"; do
   start "$system"
   leader=${ENDPOINTS[$system]}

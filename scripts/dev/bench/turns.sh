@@ -142,7 +142,7 @@ begin_table() {
   group=$1
   : >"$FIGURES"
   say
-  say "| $1 | beside | Cairn : other | ratio (rounds) | p50, ms | p99, ms | CPU a request, ms | thread switches | errors (timeouts) |"
+  say "| $1 | compared with | Cairn : other | ratio (rounds) | p50, ms | p99, ms | CPU per request, ms | thread switches | errors (timeouts) |"
   say "|---|---|---|---|---|---|---|---|---|"
 }
 
