@@ -26,7 +26,7 @@ public record ArchiveFile(long clusterId, long firstIndex, long lastIndex, long 
     public static final String SUFFIX = ".log";
 
     /**
-     * The maximum file size: twice an archiver's size limit, since the largest entry may follow an almost full file.
+     * The maximum file size. It leaves room for the largest entry at the end of a file that is almost full.
      */
     public static final int BYTES_MAX = 48 << 20;
 

@@ -40,8 +40,8 @@ public final class Sessions {
     static final int SLOTS = 16_384;
 
     /**
-     * The maximum size of a stored outcome. It is enough for a transaction that returns a few small keys, and keeps all
-     * slots together within 64 MiB.
+     * The maximum size of a stored outcome. It is enough for a transaction that returns a few small keys, and amounts to
+     * 64 MiB for all slots. For a batch of state machine commands, the limit applies to each result.
      */
     static final int OUTCOME_BYTES_MAX = 4096;
 
