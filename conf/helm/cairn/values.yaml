@@ -46,6 +46,9 @@ bootstrap:
   # The point in time for the method restore: a revision, or a time such as 2026-12-24T14:05:00Z. If empty, the latest state
   # is restored.
   at: ""
+  # Whether the method restore may run the state machine code that is stored in the backup. This is required if the code
+  # changed during the period that is replayed. Enable it only if you trust everyone who can write to the backup.
+  runCode: false
 
 # A peer sizes its heap, buffers and caches according to the memory limit, which must be at least 256Mi. The peer may use
 # all of that memory, so set the memory request equal to the limit.

@@ -60,9 +60,11 @@ for template in peers bootstrap; do
   done
 done
 
-step "a restore gets it too, and the moment"
+step "a restore gets it too, and the point in time"
 restore=(helm template shop "$CHART" --show-only=templates/bootstrap.yaml '--set=bootstrap.method=restore,bootstrap.from=s3://backups/shop')
 expect "the state machine" '[-]-state-machine=/machine/machine.jar' "${restore[@]}" --set=stateMachine.configMap=jobs-1
+expect "approved code" '[-]-run-code' "${restore[@]}" --set=bootstrap.runCode=true
+[[ $("${restore[@]}") != *--run-code* ]] || die "the code in a backup runs without approval"
 expect "a time" '"--at=2026-12-24T14:05:00Z"' "${restore[@]}" --set=bootstrap.at=2026-12-24T14:05:00Z
 expect "a revision" '"--at=3110400000123"' "${restore[@]}" --set-json=bootstrap.at=3110400000123
 [[ $("${restore[@]}" --set=bootstrap.at=4711 --set=bootstrap.at=) != *--at=* ]] || die "an empty bootstrap.at is passed on"

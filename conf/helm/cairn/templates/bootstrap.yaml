@@ -79,6 +79,9 @@ spec:
             {{- with and (eq .Values.bootstrap.method "restore") .Values.bootstrap.at }}
             - {{ kindIs "string" . | ternary . (int64 .) | printf "--at=%v" | quote }}
             {{- end }}
+            {{- if and (eq .Values.bootstrap.method "restore") .Values.bootstrap.runCode }}
+            - --run-code
+            {{- end }}
             {{- if not $sourceClaims }}
             - --staging=/staging
             {{- end }}
