@@ -87,6 +87,21 @@ async function showsTheFetchOfAPeerThatJoins(chrome) {
   await page.close();
 }
 
+async function showsNoFetchForAReplacedMember(chrome) {
+  const page = await open(chrome, address("n3"));
+  await page.route("**/cluster", async (route) => {
+    const response = await route.fetch();
+    const json = await response.json();
+    const [, two, three] = json.members.sort((a, b) => a.name.localeCompare(b.name));
+    json.members.push({ ...two, id: "1", overview: undefined, silence: "is reachable, but reports no status" });
+    three.overview.status.transfers = [{ index: "9000", sending: true, peer_id: two.id, peer_name: "n2", bytes: "1", total_bytes: "2", bytes_per_second: "1", eta_ms: "1000" }];
+    await route.fulfill({ response, json });
+  });
+  await says(page, "#findings", "n2 is reachable, but reports no status");
+  assert.deepEqual(page.complaints, []);
+  await page.close();
+}
+
 async function sendsNothingWhileHidden(page, meanwhile) {
   const hide = (hidden) =>
     page.evaluate((value) => {
@@ -199,6 +214,7 @@ try {
   await fitsAPhoneInTheDark(chrome);
   await showsWhatNeedsAttention(chrome);
   await showsTheFetchOfAPeerThatJoins(chrome);
+  await showsNoFetchForAReplacedMember(chrome);
 
   step("keys, without a mouse");
   await findsAKeyWithTheKeyboard(first);
