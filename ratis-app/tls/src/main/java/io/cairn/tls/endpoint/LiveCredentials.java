@@ -1,5 +1,7 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import java.io.IOException;
@@ -50,7 +52,7 @@ public final class LiveCredentials implements AutoCloseable {
     private TlsContents seen;
     private volatile Credentials current;
     private volatile String reloadError = "";
-    private Instant warned = Instant.MIN;
+    private LogInterval warningInterval = newWarningInterval();
     private volatile Consumer<Credentials> changed = before -> {};
 
     private LiveCredentials(String port, TlsFiles files, @Nullable PeerCertificateCheck peerCheck) throws IOException {
@@ -195,7 +197,7 @@ public final class LiveCredentials implements AutoCloseable {
     private void use(Credentials next) {
         Credentials before = current;
         current = next;
-        warned = Instant.MIN;
+        warningInterval = newWarningInterval();
         LOG.info("reloaded the TLS files of the {} port; its certificate expires at {}", port, expiry());
         warnOfRejection();
         changed.accept(before);
@@ -216,27 +218,28 @@ public final class LiveCredentials implements AutoCloseable {
     }
 
     private void warnOfExpiry(Instant now) {
-        if (!warned.isBefore(now.minus(WARN_INTERVAL))) {
-            return;
-        }
+        List<String> warnings = new ArrayList<>();
         if (isDueForRenewal(now)) {
-            LOG.warn(
-                    "the certificate of the {} port, {}, expires at {}: renew it", port, files.certificate(), expiry());
-            warned = now;
+            warnings.add("the certificate of the %s port, %s, expires at %s: renew it"
+                    .formatted(port, files.certificate(), expiry()));
         }
         Revocations revocations = current.revocations();
         if (revocations != null && !revocations.verified()) {
-            LOG.warn(
-                    "no trusted CA has signed the revocation list of the {} port, {}; it applies nonetheless",
-                    port,
-                    files.revocations());
-            warned = now;
+            warnings.add("no trusted CA has signed the revocation list of the %s port, %s; it applies nonetheless"
+                    .formatted(port, files.revocations()));
         }
         if (revocations != null && revocations.nextUpdate().filter(now::isAfter).isPresent()) {
             // The list is still enforced: listed certificates are rejected, all others accepted.
-            LOG.warn("the revocation list of the {} port, {}, is out of date: renew it", port, files.revocations());
-            warned = now;
+            warnings.add("the revocation list of the %s port, %s, is out of date: renew it"
+                    .formatted(port, files.revocations()));
         }
+        if (!warnings.isEmpty() && warningInterval.tryAcquire()) {
+            warnings.forEach(LOG::warn);
+        }
+    }
+
+    private static LogInterval newWarningInterval() {
+        return new LogInterval(Clock.SYSTEM, Duration.ZERO, WARN_INTERVAL);
     }
 
     @Override
