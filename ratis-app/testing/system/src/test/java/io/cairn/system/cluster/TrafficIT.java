@@ -111,7 +111,7 @@ class TrafficIT {
         Set<Long> revisions = Set.of(put, put + 1, put + 2);
         assertEquals(Map.of(put, "root"), users(first, revisions));
         assertEquals(Map.of(put + 1, "eve", put + 2, "eve"), users(second, revisions));
-        assertRefused("1 to 1000", root.traffic().history(KEY, 0, 1001));
+        assertRefused("between 1 and 1000", root.traffic().history(KEY, 0, 1001));
         root.kv().compact(put + 1);
         assertRefused("compacted", root.traffic().history(KEY, put, 1));
     }
