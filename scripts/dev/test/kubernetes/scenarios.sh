@@ -194,7 +194,7 @@ import() {
   expect_failure "a wrong claim" 'there is no claim "snapshots"' "${attempt[@]}" --set bootstrap.from=snapshots/etcd.db
   expect_failure "a wrong file" 'wrong.db' "${attempt[@]}" --set bootstrap.from=etcd-snapshots/wrong.db
   "${attempt[@]}" --set bootstrap.from=etcd-snapshots/etcd.db >/dev/null
-  eventually logged moved-0 'uninstall and install again'
+  eventually logged moved-0 'uninstall and reinstall'
   helm uninstall moved --cascade foreground --wait >/dev/null
   documented bootstrap.method=import REGISTRY/cairn cairn
   # This release has neither TLS nor users, and the writers are done.
