@@ -28,6 +28,9 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
 
+    <!-- "processing" and "classfile" only warn about annotations in libraries. -->
+    <javac.lint>all,-processing,-classfile</javac.lint>
+
     <ratis.version>3.3.0</ratis.version>
     <ratis-thirdparty.version>1.1.0</ratis-thirdparty.version>
     <rocksdb.version>11.8.1</rocksdb.version>
@@ -423,6 +426,10 @@
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
           <version>3.10.3</version>
+          <configuration>
+            <!-- No .proto file imports one from a dependency, so the plugin need not search their jars. -->
+            <ignoreProjectDependencies>true</ignoreProjectDependencies>
+          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -431,8 +438,7 @@
           <configuration>
             <showWarnings>true</showWarnings>
             <compilerArgs>
-              <!-- "processing" and "classfile" only warn about annotations in libraries. -->
-              <arg>-Xlint:all,-processing,-classfile</arg>
+              <arg>-Xlint:${javac.lint}</arg>
               <arg>-Werror</arg>
             </compilerArgs>
           </configuration>

@@ -1,9 +1,14 @@
 #!/usr/bin/env bash
-# Speeds up the startup of peers and of the command line, once per build and Java version; start-cluster.sh runs it automatically: prepare.sh
-# Runs a temporary cluster with TLS and a state machine. One peer is killed and restarted, so that it replays its Raft log and installs
-# a snapshot, and then serves some load. The JVM's archive of the classes that this peer loaded is kept, from Java 25 on together with
-# the list of methods that it compiled. A start then takes less than half of the CPU time.
-# dev/image.sh calls it with --image ROOT: the same for the image whose root file system is ROOT.
+# Usage: prepare.sh
+#
+# Creates the class archives that speed up the startup of peers and of the command line. Run it once per build and Java
+# version. start-cluster.sh runs it automatically.
+#
+# The script runs a temporary cluster with TLS and a state machine. It kills and restarts one peer, which then replays
+# its Raft log, installs a snapshot and serves requests. The archive contains the classes that this peer loaded and, on
+# Java 25 and later, the list of methods that it compiled. With the archive, startup takes less than half of the CPU time.
+#
+# dev/image.sh passes --image ROOT to create the archive of the image whose root file system is ROOT.
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
@@ -14,13 +19,13 @@ readonly READY_SECONDS=120
 # The JVM writes the archive as it exits, which takes long on a slow machine.
 readonly STOP_SECONDS=180
 readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
-# Enough for the JVM to record that it should compile their code.
+# This many appends make the JVM record the append path as code to compile.
 readonly APPENDS=150
-# Three, so that the others can go on while the first is down. The first one writes the archive.
+# The first peer writes the archive. The other two form a majority while it is down.
 readonly NAMES=(recorded second third)
-# The place of the recorded command line in pids, after the peers.
+# The index in pids of the command that writes the command line's archive.
 readonly CLI_INDEX=3
-# Below the ephemeral ports, above the well-known ones.
+# This range is below the ephemeral ports, so no outgoing connection takes one of its ports.
 readonly FIRST_PORT=20000 LAST_PORT=30000
 
 dir=
@@ -69,7 +74,7 @@ make_certificate() {
   shared+=(--{,peer-}cert-file="$dir/peer.pem" --{,peer-}key-file="$dir/peer.key" --peer-trusted-ca-file="$dir/ca.pem")
 }
 
-# make_state_machine: as a jar, because a peer that compiled it would put the whole compiler into the archive. Needs a JDK.
+# make_state_machine: builds a jar if a JDK is available. A peer that compiled the source would archive the compiler.
 make_state_machine() {
   [[ -x $JAVA_HOME/bin/javac && -r $CAIRN_HOME/conf/examples/Bank.java ]] || return 0
   "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CAIRN_DIST/lib/*" -d "$dir/bank" "$CAIRN_HOME/conf/examples/Bank.java" \
@@ -77,7 +82,7 @@ make_state_machine() {
     && shared+=(--state-machine="$dir/bank.jar")
 }
 
-# start_peer INDEX VARIABLE=VALUE...: without the caller's settings.
+# start_peer INDEX VARIABLE=VALUE...: starts a peer without the caller's settings.
 start_peer() {
   local i=$1 name=${NAMES[$1]}
   env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_LOG_FILE="$dir/$name.log" "${@:2}" \
@@ -87,10 +92,10 @@ start_peer() {
   pids[i]=$!
 }
 
-# start_unrecorded INDEX: it is too short-lived for the optimizing compiler.
+# start_unrecorded INDEX: starts a peer that writes no archive. It is too short-lived for the optimizing compiler.
 start_unrecorded() { start_peer "$1" CAIRN_JAVA_OPTS=-XX:TieredStopAtLevel=1; }
 
-# start_recorded: with the caller's JVM flags, which must match those of later starts.
+# start_recorded: starts the peer that writes the archive. It gets the caller's JVM flags, as later peers will.
 start_recorded() { start_peer 0 ${CAIRN_GC:+CAIRN_GC="$CAIRN_GC"} CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-}" CAIRN_SAVE_CLASSES="$dir/archive"; }
 
 kill_first() {
@@ -120,21 +125,21 @@ await_exit() {
   unset "pids[$1]"
 }
 
-# load KIND SECONDS: only to load classes. On a busy machine no request may complete in that time, which is not an error.
+# load KIND SECONDS: sends requests so that the peers load classes. It is not an error if none completes on a busy host.
 load() {
   "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
 }
 
-# use_logs CAIRN...: appends and reads, a few dozen times each.
+# use_logs CAIRN...: appends records while a subscriber reads them.
 use_logs() {
-  local i follower
+  local i subscriber
   "$@" log read prepare --follow --limit="$APPENDS" &>/dev/null &
-  follower=$!
+  subscriber=$!
   for ((i = 0; i < APPENDS; i++)); do
     say "$i"
     sleep 0.01
   done | "$@" log append prepare &>/dev/null
-  kill "$follower" 2>/dev/null
+  kill "$subscriber" 2>/dev/null
 }
 
 # start_recorded_cli: a backup loads nearly all classes that other commands need. The image has no archive for the command line.
@@ -145,7 +150,7 @@ start_recorded_cli() {
   pids[CLI_INDEX]=$!
 }
 
-# keep_cli_archive: the commands of this script already start faster with it.
+# keep_cli_archive: installs the command line's archive, which also speeds up the rest of this script.
 keep_cli_archive() {
   [[ -z $image ]] || return 0
   await_exit "$CLI_INDEX" && [[ -s $dir/cli-archive ]] && mv "$dir/cli-archive" "$CLI_ARCHIVE"
@@ -166,7 +171,8 @@ recover() {
   await_ready
 }
 
-# serve: first as a follower, then as the leader. An archive that lacks a part of this is better than none.
+# serve: sends requests to the recorded peer, first as a follower and then as the leader. Failures are ignored, because
+# an incomplete archive is better than none.
 serve() {
   local cairn=("${client[@]}" --endpoints="http://127.0.0.1:${clients[0]}")
   load mixed 2
@@ -212,7 +218,7 @@ if [[ -n $image ]]; then
   PEER_ARCHIVE=$image/usr/share/cairn/peer.archive
 fi
 trap clean_up EXIT
-# Beside the archive: moving it must not copy it.
+# The directory is on the archive's file system, so that moving the archive into place is atomic.
 dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
 # The caller's certificates and login are for another cluster.
 client=(env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" "$cli")

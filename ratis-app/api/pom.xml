@@ -19,6 +19,8 @@
     <java.module.name>io.cairn.api</java.module.name>
     <!-- Mostly generated code. -->
     <doclint>none</doclint>
+    <!-- The code is generated, and the optional checks are slow on its large classes. -->
+    <javac.lint>none</javac.lint>
   </properties>
 
   <dependencies>

@@ -18,6 +18,8 @@
 
   <properties>
     <java.module.name>io.cairn.protocol</java.module.name>
+    <!-- The code is generated, and the optional checks are slow on its large classes. -->
+    <javac.lint>none</javac.lint>
   </properties>
 
   <dependencies>
