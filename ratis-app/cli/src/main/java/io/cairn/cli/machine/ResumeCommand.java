@@ -83,8 +83,7 @@ final class ResumeCommand extends ClientCommand {
                 .collect(Collectors.joining(
                         ", ",
                         "waiting for ",
-                        " to fetch the copy of " + from
-                                + "; an embedded peer stops first, and you must restart it")));
+                        " to fetch the copy of " + from + "; an embedded peer stops first, and you must restart it")));
         return chosen.isEmpty();
     }
 }

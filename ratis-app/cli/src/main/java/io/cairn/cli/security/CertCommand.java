@@ -227,8 +227,8 @@ public final class CertCommand extends CommandGroup {
             X509Certificate issuer = authority.own().certificate();
             // Peers match a revocation by the issuer's name and the serial number.
             if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
-                throw new CliException(file(name + ".pem") + " was issued by another CA, so " + file("ca.key")
-                        + " cannot revoke it");
+                throw new CliException(
+                        file(name + ".pem") + " was issued by another CA, so " + file("ca.key") + " cannot revoke it");
             }
             revoked.add(certificate.getSerialNumber());
             replace(file("crl.pem"), Pem.text(authority.revoke(revoked, validity())));

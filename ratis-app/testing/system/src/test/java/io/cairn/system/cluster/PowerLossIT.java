@@ -164,7 +164,8 @@ class PowerLossIT {
 
     private List<Bytes> appendBulkRecords(Cluster cluster, int count) {
         List<Bytes> acknowledged = new ArrayList<>();
-        try (CairnClient client = CairnClient.connect(cluster.awaitLeader().address().clientUrl())) {
+        try (CairnClient client =
+                CairnClient.connect(cluster.awaitLeader().address().clientUrl())) {
             while (acknowledged.size() < count) {
                 byte[] record = new byte[BULK_RECORD_BYTES];
                 random.nextBytes(record);
