@@ -33,10 +33,10 @@ import org.jspecify.annotations.Nullable;
  * }</pre>
  *
  * <p>The client retries reads on other endpoints until the request timeout expires. It also retries puts, deletes,
- * transactions and writes to logs, because Cairn deduplicates them. It retries other writes, such as adding a member,
- * only if it is certain that nothing was applied. The same restriction applies to every write if the server is etcd.
- * Otherwise the call fails, {@link CairnException#applied()} returns UNKNOWN, and the caller must decide whether to
- * retry.
+ * transactions, writes to logs and state machine commands, because Cairn deduplicates them. It retries other writes,
+ * such as adding a member, only if it is certain that nothing was applied. The same restriction applies to every write
+ * if the server is etcd. If such a write may have been applied, the call fails, {@link CairnException#applied()}
+ * returns UNKNOWN, and the caller must decide whether to retry.
  *
  * <p>For locks and leader elections, see the package {@code io.cairn.client.concurrency}.
  */
@@ -179,7 +179,8 @@ public final class CairnClient implements AutoCloseable {
      * Returns whether the client has TLS settings or an {@code https://} endpoint.
      *
      * <p>If any configured endpoint uses TLS, the client does not connect in plaintext to an address that is not among
-     * its endpoints. A call to such an address, for example one from the member list, fails with FAILED_PRECONDITION.
+     * its endpoints. For example, a call to an unlisted {@code http://} URL from the member list fails with
+     * FAILED_PRECONDITION, and a call to an unlisted {@code host:port} uses TLS.
      */
     @Preview
     public boolean isTlsEnabled() {
@@ -293,9 +294,9 @@ public final class CairnClient implements AutoCloseable {
         }
 
         /**
-         * Sets whether puts, deletes, transactions and writes to logs use sessions, which make them safe to retry after
-         * a lost response. The default is true. Opening a session costs as much as a write, so an application that
-         * writes only once may want to disable sessions.
+         * Sets whether puts, deletes, transactions, writes to logs and state machine commands use sessions, which make
+         * them safe to retry after a lost response. The default is true. Opening a session costs as much as a write, so
+         * an application that writes only once may want to disable sessions.
          */
         public Builder exactlyOnce(boolean on) {
             this.exactlyOnce = on;

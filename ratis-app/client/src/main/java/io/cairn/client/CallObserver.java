@@ -9,9 +9,10 @@ import java.time.Duration;
 @FunctionalInterface
 public interface CallObserver {
     /**
-     * Called when an attempt completes. Each retry is reported separately. Streams, such as watches, are not reported.
+     * Called when an attempt completes. Each retry is reported separately. Streams, such as watches and lease renewals,
+     * are not reported.
      *
-     * @param method the service and method of etcd's API, such as {@code KV/Put}
+     * @param method the gRPC service and method, such as {@code KV/Put} or {@code Log/Append}
      * @param outcome the name of the gRPC status, which is {@code OK} for success
      * @param took the duration of the attempt
      */

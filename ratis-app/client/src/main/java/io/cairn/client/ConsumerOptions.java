@@ -43,7 +43,8 @@ public final class ConsumerOptions {
 
     /**
      * Returns a copy with the given maximum number of records per batch. The operations for a batch must fit into one
-     * transaction. A transaction has at most 128 operations, one of which moves the cursor.
+     * transaction. The peers' {@code --max-txn-ops} limits a transaction to 128 operations by default, one of which
+     * moves the cursor.
      */
     public ConsumerOptions batchSize(int records) {
         return new ConsumerOptions(records, maxAttempts, maxBackoff, deadLetterLog, takeoverTimeout);

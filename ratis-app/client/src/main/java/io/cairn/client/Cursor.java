@@ -66,9 +66,9 @@ public final class Cursor implements Follower {
      * @param lagIncomplete whether the cursor is so far behind that the lag is only a lower bound
      * @param oldest the time of the oldest record that is not committed yet
      * @param error the reason why the cursor must be reset, or empty if it can continue
-     * @param holdsRetention whether this cursor keeps its uncommitted records from being trimmed by a retention that is
-     *     set to wait for cursors. This is true once a user with write permission on the cursor's logs has acquired or
-     *     reset the cursor.
+     * @param holdsRetention whether {@link Log.Retention#waitingForCursors()} and {@link Log#delete()} take this cursor
+     *     into account. This is true once a user with write permission on the cursor's logs has acquired or reset the
+     *     cursor.
      */
     public record Info(
             String name,

@@ -68,8 +68,9 @@ public final class GetOptions {
     }
 
     /**
-     * Applies the limit in key order first, and then sorts the remaining keys by {@code target}. For example, with a
-     * limit of 10, the read selects the first ten keys in key order and sorts only those ten.
+     * Sorts only the first keys of the range by {@code target}, in ascending order, as etcd does for a request without
+     * a sort order. For example, with a limit of 10, the read loads the first 11 keys in key order, sorts them, and
+     * returns the first ten. With a revision filter, the read sorts all matching keys before the limit applies.
      */
     public GetOptions sortedAfterLimit(SortBy target) {
         return with(template.toBuilder().setSortOrder(SortOrder.NONE).setSortTarget(wire(target)));

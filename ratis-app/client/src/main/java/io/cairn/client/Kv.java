@@ -39,8 +39,9 @@ import java.util.stream.Stream;
  * kv.delete("config/limit");
  * }</pre>
  *
- * <p>Every method blocks for at most the client's request timeout, and throws a {@link CairnException} on failure. The
- * same rules apply to {@link Leases}, {@link io.cairn.client.admin.Members}, {@link io.cairn.client.admin.Auth},
+ * <p>Methods block, and throw a {@link CairnException} on failure. Each request to the cluster takes at most the
+ * client's request timeout, unless the method has its own timeout. Most methods send one request. The same rules apply
+ * to {@link Leases}, {@link io.cairn.client.admin.Members}, {@link io.cairn.client.admin.Auth},
  * {@link io.cairn.client.admin.Maintenance}, {@link io.cairn.client.admin.Status} and
  * {@link io.cairn.client.admin.Snapshots}. Each of these classes has an {@code async()} view whose methods return
  * futures instead of blocking.
@@ -52,7 +53,10 @@ public final class Kv {
         this.async = new Async(calls, keys);
     }
 
-    /** The result of one operation. Within a transaction, only the revision of its header is set. */
+    /**
+     * The result of one operation. For a get, put or delete within a transaction, only the revision of the header is
+     * set.
+     */
     public sealed interface OpResult {
         /** Returns the response header, which identifies the responding member and the store's revision. */
         Header header();
@@ -333,12 +337,13 @@ public final class Kv {
      * client:
      *
      * <ul>
-     *   <li>A future completes within the request timeout. It fails only with a {@link CairnException}, except that a
-     *       closed client causes an {@link IllegalStateException}.
+     *   <li>The timeouts are the same as for the blocking methods. A future fails only with a {@link CairnException},
+     *       except that a closed client causes an {@link IllegalStateException}.
      *   <li>Callbacks run on the client's callback thread, or on a thread that waits for the future. They never run on
      *       a network thread, so they may block, call the client and close it.
      *   <li>Short callbacks run one at a time. While a callback blocks, another thread runs the next callback. If
-     *       65,536 callbacks are waiting, a new call blocks its caller until they have caught up.
+     *       65,536 callbacks are waiting, a new call blocks its caller until the backlog shrinks, for at most the
+     *       request timeout.
      *   <li>Cancelling a future abandons the call, but a write may still be applied. Cancelling a derived future, such
      *       as the result of {@code thenApply}, does not cancel the call.
      * </ul>

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps one lease alive by renewing it three times per TTL (time to live), on the client's threads. The keeper stops
- * when the lease is lost. A lease is lost if the cluster reports that it no longer exists, or if the TTL elapses while
- * the cluster is unreachable. {@link Leases#keepAlive(Leases.Lease)} creates a keeper. Thread-safe.
+ * when the lease is lost. A lease is lost if the cluster reports that it no longer exists, if a renewal fails with
+ * PERMISSION_DENIED, or if the TTL elapses while the cluster is unreachable. {@link Leases#keepAlive(Leases.Lease)}
+ * creates a keeper. Thread-safe.
  */
 public final class LeaseKeeper implements AutoCloseable {
     /** The number of renewals per TTL. Three renewals leave room for one that fails and one that is late. */

@@ -77,7 +77,7 @@ public final class Log extends LogSource {
      * @param bytes the maximum total length of the records
      * @param age the maximum time since a record was appended
      * @param waitsForCursors whether a record is kept beyond the bounds until all cursors on its log have committed it
-     *     or a later record
+     *     or a later record. Only cursors that {@linkplain Cursor.Info#holdsRetention() hold retention} count.
      */
     public record Retention(long records, long bytes, Duration age, boolean waitsForCursors) {
         /** The retention without bounds, which keeps all records. */
@@ -111,7 +111,7 @@ public final class Log extends LogSource {
 
         /**
          * Returns a copy that keeps each record, even beyond the bounds, until all cursors on the log have committed
-         * that record or a later one.
+         * that record or a later one. Only cursors that {@linkplain Cursor.Info#holdsRetention() hold retention} count.
          */
         public Retention waitingForCursors() {
             return new Retention(records, bytes, age, true);
@@ -219,8 +219,8 @@ public final class Log extends LogSource {
 
     /**
      * Deletes the log with its records and its retention, and returns the state of the log before the deletion. The
-     * log's readers fail with DELETED. The call fails with REJECTED if a cursor on the log has not yet committed the
-     * log's last record.
+     * log's readers fail with DELETED. The call fails with REJECTED if a cursor that
+     * {@linkplain Cursor.Info#holdsRetention() holds retention} has not yet committed the log's last record.
      */
     public Info delete() {
         return Calls.await(async.delete());

@@ -15,7 +15,7 @@ import java.time.Instant;
  * @param sequence the sequence number, which orders the records of all logs by commit and may have gaps. It is never
  *     reused, not even after a restore. Store this number to resume reading, or use it as an idempotency key in other
  *     systems.
- * @param time the leader's time when the record was appended, in whole milliseconds. It is never earlier than the time
+ * @param time the cluster's time when the record was appended, in whole milliseconds. It is never earlier than the time
  *     of the previous record.
  * @param value the record's content
  */

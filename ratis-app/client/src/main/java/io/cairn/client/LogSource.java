@@ -101,7 +101,8 @@ public abstract sealed class LogSource permits Log, Logs {
     /**
      * Like {@link #consume(String, CursorConsumer.RecordHandler)}, with options.
      *
-     * @throws IllegalArgumentException if the dead-letter log is one of the logs that are consumed
+     * @throws IllegalArgumentException if the dead-letter log is one of the logs that are consumed, unless the number
+     *     of attempts is unlimited
      */
     @Preview
     public final CursorConsumer consume(String cursor, ConsumerOptions options, CursorConsumer.RecordHandler handler) {
@@ -181,8 +182,10 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Creates a cursor at the given start, or moves an existing cursor there, and fences the cursor's consumer. The
-     * cursor skips records that have already been removed.
+     * Creates a cursor at the given start, or moves an existing cursor there, and fences the cursor's consumer. With
+     * {@link Start#time}, the cursor skips records that have already been removed. With {@link Start#position} or
+     * {@link Start#after}, the call fails in the same cases as a read. To continue with the oldest remaining record,
+     * use {@link Start#OLDEST}.
      *
      * @throws IllegalArgumentException if the start is a time in the future, because a cursor always points between two
      *     records

@@ -11,8 +11,9 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction. It runs one list of operations if all of its conditions are true, and another list otherwise. The
- * transaction is atomic and uses a single revision. It may have at most 128 conditions, and at most 128 operations per
- * list. Instances are immutable, and every method returns an extended copy.
+ * transaction is atomic and uses a single revision. By default, it may have at most 128 conditions, and at most 128
+ * operations per list. The peers' {@code --max-txn-ops} sets this limit. Instances are immutable, and every method
+ * returns an extended copy.
  *
  * <pre>{@code
  * Txn claim = Txn.when(Compare.missing("owner")).then(Op.put("owner", "me")).otherwise(Op.get("owner"));

@@ -94,8 +94,8 @@ public final class Backups {
     /**
      * Saves the state of the peer at {@code endpoint} to a new directory in {@code root}, and blocks until the backup
      * is complete. The directory is named after the revision and the time. Files that an earlier backup in {@code root}
-     * already contains are hard-linked instead of transferred. If a backup fails, or the process terminates before it
-     * is complete, the partial backup is deleted.
+     * already contains are hard-linked instead of transferred. If the backup fails or the JVM shuts down, the partial
+     * backup is deleted. A crash or SIGKILL leaves a directory whose name begins with {@code .saving-}.
      *
      * @param root the parent directory of the backups. It is created if it is missing, and must be on a single file
      *     system.

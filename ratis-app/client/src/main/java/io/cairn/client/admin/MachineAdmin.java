@@ -123,9 +123,9 @@ public final class MachineAdmin {
     }
 
     /**
-     * Skips the Raft log entry in which a call of the state machine is stuck, and returns the entry's index. This
-     * method does not wait for members that are down. If such a member has applied the entry, the results that it
-     * returned to clients are lost.
+     * Skips the Raft log entry in which a call of the state machine is stuck, and returns the entry's index. The call
+     * must have stalled on a majority, including every voter that responds. This method does not wait for members that
+     * are down. If such a member has applied the entry, the results that it returned to clients are lost.
      */
     public long skip() {
         return Calls.await(calls.write(

@@ -232,8 +232,11 @@ public final class Members {
 
     /**
      * Marks a member as under maintenance, or removes the mark. No spare replaces a marked voter, and a marked spare
-     * replaces no voter. The call fails like {@link #setSpare}. It also fails with FAILED_PRECONDITION if this member
-     * is the spare or the voter in a replacement that has already begun.
+     * replaces no voter.
+     *
+     * <p>While a spare is replacing a voter, marking that voter or any unmarked spare fails with FAILED_PRECONDITION.
+     * The call also fails with FAILED_PRECONDITION until an upgrade from 1.0 has been finalized, and with UNIMPLEMENTED
+     * against etcd.
      */
     public MemberList setMaintenance(long id, boolean active) {
         return Calls.await(async.setMaintenance(id, active));

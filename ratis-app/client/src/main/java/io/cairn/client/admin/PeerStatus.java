@@ -25,7 +25,8 @@ import java.util.stream.Collectors;
  * @param commit the index of the last entry that the peer knows to be committed
  * @param applied the index of the last entry applied to the peer's store
  * @param revision the current revision of the peer's store
- * @param compactRevision the oldest revision that can still be read
+ * @param compactRevision the revision of the last compaction, which is the oldest revision that can still be read, or
+ *     -1 if the keys were never compacted
  * @param snapshotIndex the index of the last entry in the peer's newest snapshot, or 0 if there is no snapshot
  * @param snapshotAge the time since the newest snapshot was finished, or empty if there is no snapshot
  * @param raftLog the range and size of the peer's Raft log, whose last index is {@code index}
@@ -40,9 +41,10 @@ import java.util.stream.Collectors;
  * @param dbBytes the size of the peer's store on disk
  * @param userData the amount of data in the logs and the state machine
  * @param disk the usage of the disk that contains the data directory
- * @param backupAge the age of the newest successful scheduled backup known to this peer, or empty if there is none
+ * @param backupAge the age of the newest successful scheduled backup known to this peer, or empty if there is none. If
+ *     there are several schedules, this value and {@code backupInterval} describe the one that becomes overdue first.
  * @param backupInterval the time between scheduled backups, or zero if there is no schedule
- * @param backupContinuous whether the schedule archives the Raft log
+ * @param backupContinuous whether any schedule archives the Raft log
  * @param backupArchiveAge the time since the archive with the largest lag last contained all acknowledged writes. It is
  *     empty until the peer has received a report from each continuous schedule.
  * @param transfers the snapshots that the peer is sending or receiving
@@ -119,7 +121,7 @@ public record PeerStatus(
         FOLLOWER,
         /** A voter that is campaigning to become the leader. */
         CANDIDATE,
-        /** A non-voting follower. */
+        /** A learner, which receives entries but has no vote. */
         LISTENER
     }
 
@@ -356,9 +358,9 @@ public record PeerStatus(
     /**
      * The amount of data in the logs and the state machine.
      *
-     * @param logs the number of logs that were ever written
+     * @param logs the number of logs, excluding deleted logs
      * @param records the number of records in all logs, excluding trimmed records
-     * @param machineBytes the size of the state machine's own keys and of its timers
+     * @param machineBytes the size of the state machine's own keys, values and timers, and of all idempotency keys
      */
     public record UserData(
             long logs, long records, long recordBytes, long machineKeys, long timers, long machineBytes) {

@@ -54,9 +54,10 @@ public final class Snapshots {
      * A snapshot that was taken on request, with measurements of its impact on the peer.
      *
      * @param took the time that it took to write the snapshot
-     * @param maxApplyDelay the longest time that a committed entry waited to be applied while the snapshot was taken
-     * @param applyGaps a histogram of the gaps, which are the times between consecutive applied entries, while the
-     *     snapshot was taken, shortest gaps first. The list is empty if the peer does not measure the gaps.
+     * @param maxApplyDelay the longest apply delay while the snapshot was taken. An entry's delay starts when it is
+     *     committed and the previous entry has been applied, and ends when the entry is applied.
+     * @param applyGaps a histogram of the apply delays while the snapshot was taken, shortest delays first. The delays
+     *     exclude idle time. The list is empty if the peer does not measure them.
      * @param raftLogBefore the Raft log on disk before the snapshot
      * @param raftLogAfter the Raft log on disk after it was purged
      * @param heldBy the reason why entries from before the request are still in the Raft log, or empty if none are
@@ -86,10 +87,10 @@ public final class Snapshots {
     }
 
     /**
-     * A bucket of the histogram of gaps between applied entries.
+     * A bucket of the histogram of apply delays.
      *
      * @param upTo the inclusive upper bound of the bucket, or empty for the last bucket
-     * @param count the number of gaps in the bucket
+     * @param count the number of delays in the bucket
      */
     public record GapCount(Optional<Duration> upTo, long count) {
         private static GapCount of(io.cairn.api.admin.GapCount wire) {
@@ -106,8 +107,10 @@ public final class Snapshots {
     }
 
     /**
-     * Takes a snapshot on the peer at {@code endpoint}, and purges the Raft log entries from before this call. If the
-     * peer has to keep some of them, {@link SnapshotTaken#heldBy()} returns the reason.
+     * Takes a snapshot on the peer at {@code endpoint}, and purges the Raft log entries from before this call. If a
+     * continuous backup has not archived these entries within a few seconds, or the purge fails, the call takes the
+     * snapshot but fails with FAILED_PRECONDITION. If the peer keeps entries for another reason, such as a snapshot
+     * transfer, the call succeeds and {@link SnapshotTaken#heldBy()} returns the reason.
      */
     public SnapshotTaken create(String endpoint, Duration timeout) {
         return Calls.await(async.create(endpoint, timeout));

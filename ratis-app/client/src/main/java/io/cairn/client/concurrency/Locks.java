@@ -19,8 +19,8 @@ import java.util.Optional;
  * <p>Locks are not reentrant, so a thread that acquires the same lock twice deadlocks.
  *
  * <p>As in etcd, a lock reserves all keys under its name. For example, the lock {@code orders} reserves the prefix
- * {@code orders/}. Acquiring it also waits for other locks under that prefix, and fails with FAILED_PRECONDITION if
- * other data is stored there. Each lock has its own lease.
+ * {@code orders/}. Acquiring it also waits for other locks under that prefix, and fails with FAILED_PRECONDITION if it
+ * would have to wait for a key without a lease. Each lock has its own lease.
  */
 public final class Locks {
     /** The default TTL, which is longer than most JVM pauses and than a leader change. */

@@ -57,7 +57,7 @@ public interface MemoryState {
     }
 
     /**
-     * Returns the version of this class, which is at least 1. Increase the version whenever you add a command, change
+     * Returns the version of this class, from 1 to 999,999,999. Increase the version whenever you add a command, change
      * the effect of a command, or change the saved format. Once a replica with a higher version has submitted a command
      * or saved a snapshot, replicas with older versions stop.
      */
