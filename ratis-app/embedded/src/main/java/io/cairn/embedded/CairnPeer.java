@@ -143,7 +143,8 @@ public final class CairnPeer implements AutoCloseable {
     /**
      * Replicates a command, which every peer's {@link StateMachine} applies in Raft log order. The command is applied
      * once, even across leader changes, and requires no permission. Its size is limited by {@code max-request-bytes},
-     * which defaults to 1.5 MiB. Commands are rejected until the cluster has an active state machine.
+     * which defaults to 1.5 MiB. While the cluster is still activating the state machine, the command first waits for
+     * up to 7 seconds.
      *
      * <p>On failure, the future completes with a {@link CairnException} within about 7 seconds. If the state machine
      * rejected the command, the kind is REJECTED and the message is the reason. If the state machine threw anything

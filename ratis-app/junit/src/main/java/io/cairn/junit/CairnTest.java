@@ -15,7 +15,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * lifecycle methods may declare {@link io.cairn.embedded.CairnCluster} and {@link io.cairn.client.CairnClient}
  * parameters. Any etcd client can connect to {@link io.cairn.embedded.CairnCluster#endpoints}.
  *
- * <p>Requires JUnit Jupiter 5.13 or later. Test classes may run in parallel.
+ * <p>Supports JUnit Jupiter 5.12 and later. Test classes may run in parallel.
  *
  * <pre>{@code
  * @CairnTest(peers = 3)

@@ -32,10 +32,11 @@ import java.util.function.Function;
  * Runs a state machine on Cairn's real store, without a network, and with a clock that moves only when the test
  * advances it.
  *
- * <p>To detect nondeterminism, the tester runs every call twice. The first run uses an instance that lives as long as
- * the tester. The second run uses a new instance in a second JVM, which simulates another peer that keeps restarting.
- * If the runs differ in a change, a result or the class of an exception, the method throws an {@link AssertionError}
- * that shows the difference. A method also throws an {@link AssertionError} if a timer throws while it runs.
+ * <p>To detect nondeterminism, the tester runs every call three times. The first run uses an instance that lives as
+ * long as the tester. The other two runs each use a new instance in a second JVM, which simulates another peer that
+ * keeps restarting. If the runs differ in a change, a result or the class of an exception, the method throws an
+ * {@link AssertionError} that shows the difference. A method also throws an {@link AssertionError} if a timer throws
+ * while it runs.
  *
  * <p>The tester checks neither permissions nor the size of a command. The data that a call reads and changes must fit
  * within the lowest limits that a peer can have. Not thread-safe.

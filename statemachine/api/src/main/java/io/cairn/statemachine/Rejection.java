@@ -39,7 +39,8 @@ public final class Rejection extends RuntimeException {
      * Creates a rejection with a code that applications can test for. The code is prepended to the reason, as in
      * {@code SOLD_OUT: seat 1A is taken}. Clients in any language receive this text.
      *
-     * @param code a constant whose name consists of capital letters, digits and underscores
+     * @param code a constant whose name begins with a capital letter and consists of capital letters, digits and
+     *     underscores
      * @throws IllegalArgumentException if the constant's name does not have this form
      */
     @Preview

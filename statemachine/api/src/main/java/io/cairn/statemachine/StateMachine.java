@@ -34,7 +34,7 @@ public interface StateMachine {
      *
      * <p>A call is stalled if it takes more than ten seconds or throws a {@link VirtualMachineError}. Cairn does not
      * treat a stall as a failed command, because other peers may complete the same call. If the call stalls on every
-     * peer, it changes nothing, and the cluster suspends the state machine.
+     * voter, it changes nothing, and the cluster suspends the state machine.
      *
      * @param command the command as it was submitted
      * @param transaction access to the state, which is valid only during this call

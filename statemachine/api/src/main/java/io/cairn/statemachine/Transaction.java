@@ -19,7 +19,8 @@ import java.time.Instant;
  *
  * <p>A command whose changes exceed the memory limit of a Raft log entry is rejected as a whole, even if the command
  * catches the exception. A command also fails if it reads more than a sixth of that limit, whether or not it catches
- * the exception. For example, with a limit of 24 MiB, a command may read 4 MiB.
+ * the exception. For example, with a limit of 24 MiB, a command may read 4 MiB. Each read of a key counts 64 bytes in
+ * addition to the key and its value.
  */
 public interface Transaction extends MutableKeys {
     /**
@@ -33,6 +34,7 @@ public interface Transaction extends MutableKeys {
      *
      * @return the record's position
      * @throws IllegalArgumentException unless the log's name has 1 to 255 bytes of UTF-8 and no control character
+     * @throws Rejection if the record is larger than the log's retention allows
      */
     long append(String log, Bytes record);
 
@@ -56,8 +58,9 @@ public interface Transaction extends MutableKeys {
     int version();
 
     /**
-     * Schedules a timer, which calls {@link StateMachine#onTimer} once. The timer runs in the first later Raft log
-     * entry whose time is at or after {@code at}. It replaces any pending or failed timer with the same ID.
+     * Schedules a timer, which calls {@link StateMachine#onTimer} once. The timer runs in a later Raft log entry whose
+     * time is at or after {@code at}. This is normally the first such entry, but a backlog of due timers can take
+     * several entries. The timer replaces any pending or failed timer with the same ID.
      *
      * <p>Timers are replicated. They are delayed while the cluster is down, has a CORRUPT alarm, or has suspended the
      * state machine. During a NOSPACE alarm, only timers that add data are delayed.
@@ -71,8 +74,8 @@ public interface Transaction extends MutableKeys {
 
     /**
      * Returns how many bytes of heap this call may use for the data that it decodes. The limit is derived from the
-     * smallest {@code --memory-limit} in the cluster and is the same on every peer, so a command may be rejected
-     * because of it. Until the upgrade to Cairn 1.1 is finalized, the limit is {@link Long#MAX_VALUE}.
+     * smallest {@code --memory-limit} in the cluster and is the same on every peer, so rejecting a command that exceeds
+     * it is deterministic. Until the upgrade to Cairn 1.1 is finalized, the limit is {@link Long#MAX_VALUE}.
      */
     @Preview
     default long memoryLimit() {

@@ -31,7 +31,7 @@ import tools.jackson.databind.ObjectReader;
  *   <li>An array, list, set, map or {@code Optional} of supported types. A null {@code Optional} is decoded as empty.
  *       Decoded sets and maps are equal to the originals, but do not keep their iteration order.
  *   <li>{@code Object}, if it contains only strings, booleans, numbers, lists and maps with string keys. Its numbers
- *       are decoded as Integer, Long, BigInteger or Double.
+ *       must be finite, and must not be BigDecimal. They are decoded as Integer, Long, BigInteger or Double.
  * </ul>
  *
  * <p>A record that implements a sealed interface is wrapped in an object whose only key is the simple name of the
