@@ -25,12 +25,13 @@ import java.util.zip.ZipFile;
 public final class MachineFile {
     /**
      * Matches a class file's references to the API that Cairn 1.1 added to the packages that a state machine shares
-     * with its peer.
+     * with its peer. The common name {@code code} is matched as a whole constant, with its tag and length (JVMS 4.4.7).
      */
     private static final Pattern API_OF_V11 = Pattern.compile(
             "io/cairn/(common/Request|statemachine/TypedKeys|json/(TypedJsonMachine|Json(Command|Query|Timer|Request)))"
                     + "|\\A(?=.*io/cairn/statemachine/Transaction).*memoryLimit"
-                    + "|\\A(?=.*io/cairn/statemachine/Rejection).*\\(Ljava/lang/Enum;Ljava/lang/String;\\)V",
+                    + "|\\A(?=.*io/cairn/statemachine/Rejection).*\\(Ljava/lang/Enum;Ljava/lang/String;\\)V"
+                    + "|\\A(?=.*io/cairn/statemachine/Rejection)(?=.*\\(\\)Ljava/util/Optional;).*\\x01\\x00\\x04code",
             Pattern.DOTALL);
 
     private final MachineCode code;

@@ -165,6 +165,8 @@ class MachineFileTest {
                 .needsV11());
         assertTrue(load("public class A" + BODY + "Object o = new Rejection(Thread.State.NEW, \"no\"); }")
                 .needsV11());
+        assertTrue(load("public class A" + BODY + "Object m(Rejection r) { return r.code(); } }")
+                .needsV11());
         assertTrue(load("public class A" + BODY + "TypedKeys<String, String> keys; }")
                 .needsV11());
         assertTrue(load("public class A" + BODY + "long m(Transaction t) { return t.memoryLimit(); } }")
