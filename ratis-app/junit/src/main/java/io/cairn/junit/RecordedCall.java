@@ -27,6 +27,7 @@ record RecordedCall(
         Instant time,
         String user,
         int version,
+        long memoryLimit,
         TreeMap<String, @Nullable String> own,
         TreeMap<String, @Nullable String> shared,
         TreeMap<String, Long> positions)
@@ -36,9 +37,9 @@ record RecordedCall(
     static final String QUERY = "query";
 
     /** Returns a call that has read nothing yet. */
-    static RecordedCall of(String method, Bytes argument, Instant time, String user, int version) {
+    static RecordedCall of(String method, Bytes argument, Instant time, String user, int version, long memoryLimit) {
         return new RecordedCall(
-                method, text(argument), time, user, version, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+                method, text(argument), time, user, version, memoryLimit, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
     }
 
     static String text(Bytes bytes) {

@@ -109,6 +109,11 @@ final class RecordingTransaction implements Transaction {
     }
 
     @Override
+    public long memoryLimit() {
+        return transaction.memoryLimit();
+    }
+
+    @Override
     public void schedule(Bytes id, Instant at) {
         transaction.schedule(id, at);
         timers.put(id, Bytes.utf8(at.toString()));

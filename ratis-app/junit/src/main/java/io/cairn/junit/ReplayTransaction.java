@@ -88,6 +88,11 @@ class ReplayTransaction implements Transaction {
     }
 
     @Override
+    public long memoryLimit() {
+        return call.memoryLimit();
+    }
+
+    @Override
     public void schedule(Bytes id, Instant at) {}
 
     @Override

@@ -73,7 +73,7 @@ final class TracedMachine implements StateMachine {
         private final Keys keys;
 
         QueryTransaction(Keys keys) {
-            super(RecordedCall.of(RecordedCall.QUERY, Bytes.EMPTY, Instant.EPOCH, "", 0));
+            super(RecordedCall.of(RecordedCall.QUERY, Bytes.EMPTY, Instant.EPOCH, "", 0, Long.MAX_VALUE));
             this.keys = keys;
         }
 
@@ -100,7 +100,7 @@ final class TracedMachine implements StateMachine {
 
     private Bytes trace(String method, Bytes argument, Transaction transaction) {
         RecordedCall call =
-                RecordedCall.of(method, argument, transaction.time(), transaction.user(), transaction.version());
+                RecordedCall.of(method, argument, transaction.time(), transaction.user(), transaction.version(), transaction.memoryLimit());
         RecordingTransaction recording = new RecordingTransaction(transaction, call);
         try {
             Bytes result = call.invoke(machine, recording);

@@ -69,6 +69,9 @@ class MachineTesterTest {
                     transaction.shared().put(text("copy"), transaction.shared().get(K));
                 }
                 case "large" -> transaction.put(K, Bytes.unsafeWrap(new byte[(int) EntryLimit.BYTES_MIN]));
+                case "limit" -> {
+                    return text(transaction.memoryLimit());
+                }
                 case "who" -> {
                     return text(transaction.user() + transaction.version());
                 }
@@ -114,6 +117,14 @@ class MachineTesterTest {
         });
 
         assertTrue(found.getMessage().contains("Scripted is not deterministic"), found.getMessage());
+    }
+
+    @Test
+    void shouldReportTheMemoryLimitOfTheStoreInBothJvms() {
+        try (MachineTester tester = MachineTester.of(Scripted::new)) {
+            long limit = Long.parseLong(tester.submit(text("limit")).text());
+            assertTrue(limit <= EntryLimit.BYTES_MIN, "the limit is " + limit);
+        }
     }
 
     @Test
