@@ -20,7 +20,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -87,6 +89,22 @@ class LocksIT {
         try (HeldLock again = Locks.of(client).acquire("lost")) {
             assertTrue(again.isHeld());
             assertFalse(lock.isHeld());
+        }
+    }
+
+    @Test
+    void shouldReportALossWhileTheCommonPoolIsBusy(CairnClient client) throws Exception {
+        int threads = ForkJoinPool.getCommonPoolParallelism();
+        Semaphore busy = new Semaphore(0);
+        try (HeldLock lock = Locks.of(client).ttl(TTL).acquire("busy")) {
+            Await.until("the common pool is busy", () -> {
+                ForkJoinPool.commonPool().execute(busy::acquireUninterruptibly);
+                return busy.getQueueLength() >= threads;
+            });
+            client.kv().delete(client.kv().getAll("busy/").get(0).key().text());
+            Await.until("the loss is reported", () -> lock.lost().isDone());
+        } finally {
+            busy.release(Integer.MAX_VALUE);
         }
     }
 

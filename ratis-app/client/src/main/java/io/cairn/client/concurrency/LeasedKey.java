@@ -19,6 +19,7 @@ import io.cairn.client.Watch;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Errors;
 import io.cairn.common.Bytes;
+import io.cairn.common.concurrent.DaemonThreads;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -33,6 +34,9 @@ import org.jspecify.annotations.Nullable;
 final class LeasedKey implements AutoCloseable {
     /** The retry delay, which is short compared with an election and long compared with a call. */
     private static final Duration PAUSE = Duration.ofMillis(100);
+
+    /** Enough attempts to get past a failover. After that, the caller's timeout decides whether to start again. */
+    private static final int GRANT_ATTEMPTS = 3;
 
     private final CairnClient client;
     private final LeaseKeeper keeper;
@@ -69,12 +73,15 @@ final class LeasedKey implements AutoCloseable {
 
     /** Grants a lease. Retrying after a lost response is safe, because an orphaned lease simply expires. */
     private static Lease grant(CairnClient client, Duration ttl) throws InterruptedException {
-        while (true) {
+        for (int attempt = 1; ; attempt++) {
             try {
                 return Calls.get(client.leases().async().grant(ttl.toSeconds()));
             } catch (CairnException e) {
                 if (!e.isTransient() || e.applied() == Applied.NO) {
                     throw e;
+                }
+                if (attempt == GRANT_ATTEMPTS) {
+                    throw new CairnException(Kind.TIMEOUT, Applied.NO, "no lease was granted: " + e.getMessage(), e);
                 }
             }
         }
@@ -200,7 +207,8 @@ final class LeasedKey implements AutoCloseable {
     private void lose(CairnException why) {
         if (ended.complete(Optional.of(why))) {
             end();
-            lost.completeAsync(() -> why);
+            // Callbacks may block, and a busy common pool must not delay the notification.
+            DaemonThreads.start("cairn-lock-lost", () -> lost.complete(why));
         }
     }
 
