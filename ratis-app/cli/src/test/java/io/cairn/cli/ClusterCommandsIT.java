@@ -287,6 +287,15 @@ class ClusterCommandsIT {
     }
 
     @Test
+    void shouldCompareHashesWhileALearnerIsDown() {
+        cluster.makeLearner(2);
+        cluster.stop(2);
+        CommandLineRun run = at(0, "hash");
+        assertEquals(0, run.exitCode(), run.err());
+        assertEquals("n3 is a learner, and is not compared\n", run.err());
+    }
+
+    @Test
     void shouldFailToHashWhenAMemberIsDown() {
         cluster.stop(0);
         CommandLineRun run = at(1, "hash");

@@ -449,6 +449,7 @@ final class FakeCairn implements AutoCloseable {
                 list.addMembers(Member.newBuilder()
                         .setID(FIRST_ID + i)
                         .setName(name(i))
+                        .setIsLearner(i == learner)
                         .addPeerURLs("http://" + name(i) + ":2380")
                         .addClientURLs("http://" + (moved ? "127.0.0.1:1" : endpoints.get(i))));
             }

@@ -60,13 +60,20 @@ public final class HashCommand extends ClientCommand {
                 Peers.query(Peers.endpoints(peers), client.status().async()::etcd);
         Map<Peer, Response<EtcdStatus>> voters = new LinkedHashMap<>();
         for (int i = 0; i < peers.size(); i++) {
-            if (statuses.get(i).either(EtcdStatus::learner, error -> false)) {
-                console().error(peers.get(i).label() + " is a learner, and is not compared");
+            Peer peer = peers.get(i);
+            if (statuses.get(i).either(EtcdStatus::learner, error -> isListedAsLearner(client, peer))) {
+                console().error(peer.label() + " is a learner, and is not compared");
             } else {
-                voters.put(peers.get(i), statuses.get(i));
+                voters.put(peer, statuses.get(i));
             }
         }
         return voters;
+    }
+
+    private static boolean isListedAsLearner(CairnClient client, Peer peer) {
+        return Peers.lastKnownMembers(client).stream()
+                .flatMap(list -> list.members().stream())
+                .anyMatch(member -> member.id() == peer.id() && member.learner());
     }
 
     private static long lowestRevision(List<Response<EtcdStatus>> responses) {
