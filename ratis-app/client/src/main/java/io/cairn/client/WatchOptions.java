@@ -9,7 +9,11 @@ import io.cairn.api.etcd.WatchCreateRequest;
  * @param prevKv whether events include the previous state of the key
  */
 public record WatchOptions(long fromRevision, boolean prevKv) {
-    /** The default options, which report only new changes and omit previous values. */
+    /**
+     * The default options, which omit previous values and report the changes after a peer has registered the watch.
+     * Registration is asynchronous. To see every change after a read or write, pass the revision of its response plus 1
+     * to {@link #fromRevision(long)}.
+     */
     public static final WatchOptions DEFAULTS = new WatchOptions(0, false);
 
     /**
