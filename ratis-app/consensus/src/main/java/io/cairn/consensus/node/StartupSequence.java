@@ -134,7 +134,8 @@ final class StartupSequence implements AutoCloseable {
                 "{}",
                 context.progress().recovered(Duration.ofNanos(context.clock().nanoTime() - context.openedNanos())));
         if (caughtUp) {
-            // The limit is published before this peer's clients can send a command that the peer has no memory for.
+            // Publish the entry limit before serving clients. Otherwise, a client could send a command that needs more
+            // memory than this peer has.
             entryLimit().tryPublish();
         }
         if (caughtUp && bootstrap.hasBootstrapped()) {

@@ -88,7 +88,7 @@ final class LocalCheck {
         int hash;
         try (pinned) {
             requireWanted();
-            // Include the running checksum, so that a complete check also settles a dispute about it.
+            // Include the running checksum, so that equal hashes also prove that the members' running checksums agree.
             hash = pinned.stateHash(throttle) ^ runningChecksum;
         }
         hashed = true;

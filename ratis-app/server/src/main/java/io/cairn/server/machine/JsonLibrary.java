@@ -57,7 +57,8 @@ final class JsonLibrary {
     }
 
     /**
-     * Returns the files of a state machine, and those of each jar of the library that it needs and does not contain.
+     * Returns the files of a state machine, together with the library's files if the state machine uses the library.
+     * Skips any jar of the library that the state machine already includes.
      */
     static SortedMap<String, byte[]> addedTo(Map<String, byte[]> own) throws IOException {
         SortedMap<String, byte[]> all = new TreeMap<>(own);

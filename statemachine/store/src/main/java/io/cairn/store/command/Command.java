@@ -136,8 +136,8 @@ public sealed interface Command
     /**
      * Opens a session, in which a client can retry a write without it being applied twice.
      *
-     * @param nonce a random number that distinguishes this session from others in the same slot, even in a restored
-     *     cluster
+     * @param nonce a random number that distinguishes this session from others that use the same slot of the session
+     *     table, even in a restored cluster
      */
     record OpenSession(long nonce) implements Command {}
 
