@@ -39,7 +39,7 @@ import org.rocksdb.WriteBatch;
  * applied      fixed64 each: term, index, revision, compacted revision, time, checksum. Written with every entry
  * machine      version:varint name?      see {@link Versions}
  * membership   see {@link ClusterMetadataCodec}
- * origin + id  fixed64 each: incarnation, nonce, sequence
+ * origin + id  fixed64 each: incarnation, nonce, sequence. One row per peer: see {@link DedupEntry}
  * collected    see {@link CollectorRow}
  * lineage      see {@link LineageRow}
  * entry.limits see {@link EntryLimit}

@@ -14,7 +14,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * Reads the state machine's metadata and data from the store. The note rows are {@link io.cairn.store.row.LocalRows}.
+ * Reads the state machine's metadata and data from the store. The rows marked "note" below are
+ * {@link io.cairn.store.row.LocalRows}, which peers do not compare.
  *
  * <pre>
  * state "state"       see {@link MachineState}
@@ -60,8 +61,8 @@ public record MachineRows(RowTable table) {
     }
 
     /**
-     * Returns the identity that this store's data had when the state machine was last suspended because the peers
-     * diverged.
+     * Returns the fingerprint, revision and sequence number of this store's data, as recorded when a divergence last
+     * suspended the state machine.
      */
     public Suspension.Copy copy() {
         return read(

@@ -20,8 +20,9 @@ final class LatestConfiguration {
 
     /**
      * Passes an append to Ratis. If the append overlaps the Raft log, Ratis loses track of configurations that the Raft
-     * log still contains. It loses those in the request if it truncates, and those after the request if it does not.
-     * This method reloads them. Appends must not run concurrently.
+     * log still contains. If the append truncates the Raft log, Ratis loses the configurations in the request.
+     * Otherwise, it loses those that follow the request's last entry. This method reloads them. Appends must not run
+     * concurrently.
      */
     static CompletableFuture<AppendEntriesReplyProto> append(Division division, AppendEntriesRequestProto request)
             throws IOException {
@@ -55,8 +56,9 @@ final class LatestConfiguration {
 
     /**
      * Makes a candidate use only the new members of a joint configuration, as Ratis' leader does from its first entry
-     * on. That is safe because a change adds or removes only one voter. Ratis fails to start a leader whose
-     * configuration has a peer as an old listener and a new voter, and leaves it in the leader role.
+     * on. That is safe because a change adds or removes only one voter. It is necessary while a listener is being
+     * promoted to voter. Ratis fails to start a leader with such a joint configuration, but leaves the elected peer in
+     * the leader role.
      */
     static void leaveJoint(Division division) {
         synchronized (division) {

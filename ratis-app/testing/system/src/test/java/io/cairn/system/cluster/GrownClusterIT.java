@@ -54,7 +54,10 @@ class GrownClusterIT {
         }
     }
 
-    /** The election timeout also sets how long the peer waits to be contacted, so it is raised for busy hosts. */
+    /**
+     * The election timeout also sets how long the wiped peer waits for its old cluster to contact it before it
+     * bootstraps a new one. The test raises the timeout to allow for busy hosts.
+     */
     @Test
     void shouldRejoinWhenTheFirstPeerLosesItsDisk() {
         first.kill();
