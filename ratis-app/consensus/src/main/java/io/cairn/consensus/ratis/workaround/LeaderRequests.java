@@ -48,7 +48,10 @@ public final class LeaderRequests {
     private final RaftCallQueue queue;
     private final Follower follower;
 
-    /** The newest append that has not begun, or null if there is none. Guarded by this, like the next field. */
+    /**
+     * The newest append that has not begun, or null if there is none. Both this field and {@link #waitingBytes} are
+     * guarded by {@code this}.
+     */
     private @Nullable CoalescedAppends waiting;
 
     private long waitingBytes;
@@ -109,8 +112,8 @@ public final class LeaderRequests {
     }
 
     /**
-     * Rejects a request that the network has delayed. Ratis would activate the configuration in it, and lose all later
-     * ones.
+     * Rejects a request that the network has delayed. Ratis would activate any Raft configuration in that request, and
+     * lose all later configurations.
      */
     private void requireInOrder(long term, RaftRpcRequestProto header) throws IOException {
         if (term == latestTerm && header.getCallId() < latestCallId) {

@@ -19,8 +19,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Passes the {@link LeaderRequests} to Ratis, and delays each reply until its term is durable.
  *
- * @param divisions supplies the division, which is not null once a request has been admitted, and is replaced by an
- *     install
+ * @param divisions supplies the division, which is Ratis' server for one Raft group. The division is not null once a
+ *     request has been admitted, and a snapshot installation replaces it
  */
 public record RatisFollower(
         Supplier<@Nullable Division> divisions, TermDurability durability, InstallRequests installs, ApplySignal apply)
@@ -84,7 +84,7 @@ public record RatisFollower(
                 ? current.getRaftServer().appendEntriesAsync(request)
                 : VoterRole.append(current, request);
         return reply.thenApply(sent -> {
-            // Ratis replies to the first request of a term with the term before it.
+            // Ratis' reply to the first request of a new term still carries this peer's previous term.
             durability.ensure(Math.max(request.getLeaderTerm(), sent.getTerm()));
             return sent;
         });
