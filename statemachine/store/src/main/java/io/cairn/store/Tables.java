@@ -49,9 +49,10 @@ public final class Tables {
     }
 
     /**
-     * Returns the bytes that count against the quota: the uncompacted keys, on disk and in memtables, and the live
-     * {@link Store#usage}. The "latest" column family is excluded, because it only speeds up reads and may hold second
-     * copies of values. A given quota therefore holds as much data as in etcd. This call is cheap.
+     * Returns the bytes that count against the quota: the uncompacted keys, on disk and in memtables, and the live data
+     * of the logs and the state machine ({@link Store#usage}). The "latest" column family is excluded, because it only
+     * speeds up reads and may hold second copies of values. A given quota therefore holds as much data as in etcd. This
+     * call is cheap.
      */
     public long bytes() {
         return quotaBytes(TABLE_BYTES);
@@ -150,8 +151,8 @@ public final class Tables {
     }
 
     /**
-     * Deletes history rows that the published compaction made unreachable, resuming where the last call stopped, even
-     * after a crash. Only one call may run at a time, but it may run concurrently with any other method.
+     * Deletes history rows that the last applied key compaction made unreachable, resuming where the last call stopped,
+     * even after a crash. Only one call may run at a time, but it may run concurrently with any other method.
      *
      * @param maxRows approximate limit on rows examined, excluding a key's older rows that are deleted with it
      * @return the number of rows examined, or 0 if there was nothing to do

@@ -36,8 +36,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Peer 1 of three installs a real snapshot while it runs. The cluster has grown to five before that snapshot. Its leader,
- * peer 2, is forged. Indices are in Ratis' numbering.
+ * Tests that a running peer installs a real snapshot. Peer 1 knows of three members, whereas the snapshot has five. The
+ * test forges the requests of the leader, peer 2. Indices are in Ratis' numbering.
  */
 class LiveInstallIT {
     private static final long CLUSTER = 9;
