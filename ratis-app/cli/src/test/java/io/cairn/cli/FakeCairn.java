@@ -83,7 +83,7 @@ final class FakeCairn implements AutoCloseable {
     private final int[] hashes;
     private final AtomicInteger emptyMemberLists = new AtomicInteger();
 
-    /** The responses that the peers return, in order. The last one is repeated. */
+    /** The responses that the peers return to {@code DescribeCheck}, in order. The last one is repeated. */
     final Queue<DescribeCheckResponse> check = new ConcurrentLinkedQueue<>();
 
     volatile Checks checks = Checks.getDefaultInstance();

@@ -16,8 +16,8 @@ public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableB
     public static final long DEFAULT_CACHE_BYTES = 32L << 20;
 
     /**
-     * The default memtable size. It is large enough that a flush is a rare, sequential write, and small enough to be
-     * flushed within a checkpoint.
+     * The default memtable size. It is large enough that a flush is a rare, sequential write, and small enough that the
+     * flush before a RocksDB checkpoint is quick.
      */
     public static final long DEFAULT_MEMTABLE_BYTES = 32L << 20;
 

@@ -87,7 +87,7 @@ public final class LockService extends LockGrpc.LockImplBase {
             }
             return own.awaitTurn(candidates, key, created, EXPIRED, cancelled)
                     .whenComplete((revision, failure) -> {
-                        // A client that cancelled its call during the read will never release the lock it now holds.
+                        // A client that cancelled its call just as it acquired the lock will never release that lock.
                         if (failure != null || cancelled.isDone()) {
                             own.withdraw(key, created);
                         }
