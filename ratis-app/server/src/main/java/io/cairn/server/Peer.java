@@ -150,7 +150,8 @@ public final class Peer implements AutoCloseable {
         this.resources = resources;
         ConsensusOptions options = config.consensus();
 
-        // Lock the directory first, because another peer that uses the directory also owns the certificate in it.
+        // Lock the directory before loading the certificates. If another peer is using the directory, this peer must
+        // not replace the auto-TLS certificate in it.
         DataDirectory directory = resources.push(DataDirectory.open(
                 options.dataDir().toAbsolutePath(),
                 options.name(),

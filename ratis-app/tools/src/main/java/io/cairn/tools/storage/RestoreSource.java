@@ -43,8 +43,8 @@ public record RestoreSource(Path path, long highestRevision) {
         try {
             return highest(DurableFiles.names(backup.resolve("..")).stream());
         } catch (AccessDeniedException e) {
-            // The revisions of the other backups matter only if the clocks are wrong, so failing to list them must not
-            // prevent a restore.
+            // A restored cluster derives its first revision from the clocks, and needs the revisions of the other
+            // backups only if the clocks are wrong. Failing to list them must not prevent a restore.
             return 0;
         }
     }

@@ -164,8 +164,8 @@ public final class Exchange {
         }
 
         /**
-         * Returns whether the path is one that probes and scrapers request, under any host name. These paths expose no
-         * keys and no records.
+         * Returns whether the path is one that health probes and metrics scrapers request. By default, these paths are
+         * served under any host name, because they expose no keys and no records.
          */
         boolean isProbe() {
             return PROBE.matcher(path).matches();
