@@ -29,8 +29,9 @@ final class StallingScheduler extends Scheduler {
                     + "|io.cairn.consensus.ratis.(RatisServer|workaround.(RaftCall|LeaderRequests|RatisFollower|ElectionTimer|VoteDecision|VoterRole)).*");
 
     /**
-     * The approximate number of protocol lines that take a lock in an election. A step that executes fewer may have no
-     * stall.
+     * The approximate number of source lines in {@link #PROTOCOL} that take a lock during an election. Each step stalls
+     * a thread after a random number of such lines, up to this limit. A step that executes fewer lines may therefore
+     * stall no thread.
      */
     private static final int LOCKING_LINES = 20;
 

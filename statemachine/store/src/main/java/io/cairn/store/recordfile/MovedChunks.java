@@ -16,9 +16,10 @@ import org.rocksdb.Slice;
 import org.rocksdb.WriteBatch;
 
 /**
- * The chunks that were still live when their record file was deleted. They are local rows of the records family, which
- * RocksDB keeps in its blob files. Their pointers stay as they are, because only the apply thread may write the row of
- * a chunk. Each chunk has two rows, so that the moved chunks can be listed without reading their contents.
+ * The chunks that were still live when their record file was deleted. Such a chunk is moved to the records column
+ * family, whose values RocksDB keeps in blob files. The chunk's own row still points to the deleted file, because only
+ * the apply thread may write that row. The move adds two rows that are local to this peer, so that the moved chunks can
+ * be listed without reading their contents.
  *
  * <pre>
  * 'q' pointer    the key of the chunk's own row

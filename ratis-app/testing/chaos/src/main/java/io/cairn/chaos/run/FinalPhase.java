@@ -46,8 +46,7 @@ final class FinalPhase {
             Await.until(peer.name() + " accepts a write", CAUGHT_UP_TIMEOUT, () -> finalReads.put(peer));
         }
         Await.until("every lease has ended", CAUGHT_UP_TIMEOUT, () -> finalReads.revokeLeases(peers.get(0)));
-        // The response to this write certainly carries the last revision. The response to a lease revocation may have
-        // been lost.
+        // Write once more to learn the latest revision, because the response to a lease revocation may have been lost.
         Await.until(
                 peers.get(0).name() + " accepts the last write", CAUGHT_UP_TIMEOUT, () -> finalReads.put(peers.get(0)));
         awaitWatchers(recorder.revision(), finalReads);
