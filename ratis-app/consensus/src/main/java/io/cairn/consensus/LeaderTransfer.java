@@ -18,7 +18,7 @@ public interface LeaderTransfer {
 
     /**
      * Transfers leadership to a member. Fails with {@link MemberControl.MemberChangeException} if the member is not in
-     * sync. Writes pause during a transfer, so they would otherwise have to wait for that member to catch up.
+     * sync. Writes pause during a transfer, so a transfer to such a member would block them until it had caught up.
      */
     CompletableFuture<Result> transfer(long member);
 }
