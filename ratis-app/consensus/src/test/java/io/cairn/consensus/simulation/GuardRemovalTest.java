@@ -72,7 +72,7 @@ class GuardRemovalTest {
                 "reply.getMatchIndex()",
                 "reply.getServerReply().getSuccess() ? reply.getNextIndex() - 1 : -1"),
         MATCH_IGNORES_SUCCESSORS_COMMIT(
-                Invariant.COMMITTED_ENTRIES_NEVER_CHANGE,
+                Invariant.MATCH_INDEX_IS_DURABLE,
                 "consensus.ratis.rpc.FollowerProgress",
                 "Math.min(commit, Math.max(accepted, raftLog.getLastCommittedIndex()))",
                 "commit"),
