@@ -140,12 +140,13 @@ final class Links {
         Interruption planned = interruption;
         if (planned != null && !isCut(from) && hasConfiguration(entries, planned.joint())) {
             withholdEntries(from);
-            if (to.equals(planned.receiver())) {
+            boolean arrives = to.equals(planned.receiver());
+            // An unplanned election may have made the receiver the leader, which already has the configuration.
+            if (arrives || from.equals(planned.receiver())) {
                 interruption = null;
                 cut(from);
-                return CompletableFuture.completedFuture(null);
             }
-            return hold(from, to);
+            return arrives ? CompletableFuture.completedFuture(null) : hold(from, to);
         }
         return planned == null && withoutEntries.contains(from) ? hold(from, to) : carry(from, to, timer);
     }
