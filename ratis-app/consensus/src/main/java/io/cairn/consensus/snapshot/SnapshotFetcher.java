@@ -20,7 +20,10 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -115,31 +118,75 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
 
     @Override
     public CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members) {
-        CompletableFuture<@Nullable EntryId> done = new CompletableFuture<>();
+        Request request = new Request(leader, members, first.index() - 1);
         transfers.incrementAndGet();
-        scheduler.execute(() -> {
-            try {
-                EntryId lastIncluded = fetchNow(new Request(leader, members, first.index() - 1, done));
-                failedAt = null;
-                done.complete(lastIncluded);
-            } catch (IOException | RuntimeException e) {
-                failedAt = progress.delivered();
-                if (e instanceof CancelledException) {
-                    LOG.info("snapshot transfer stopped: {}", e.getMessage());
-                } else if (!(e instanceof NoSpaceException)) {
-                    backoff.failed(leader, Objects.requireNonNullElse(e.getMessage(), e.toString()));
-                    LOG.warn("snapshot transfer stopped, the leader will request it again: {}", e.toString());
-                }
-                done.completeExceptionally(e);
-            } finally {
-                transfers.decrementAndGet();
-            }
-        });
-        return done;
+        // A cancellation takes effect immediately, although the transfer's thread may still be blocked. Otherwise this
+        // peer would keep rejecting client requests after it has caught up from the Raft log.
+        request.result.whenComplete((lastIncluded, failure) -> finish(request, failure == null));
+        scheduler.execute(() -> run(request));
+        return request.result;
     }
 
-    /** @param result the future of the fetch, which is completed early if the fetch is cancelled */
-    private record Request(long leader, Configuration members, long minIndex, CompletableFuture<?> result) {
+    private void run(Request request) {
+        try {
+            EntryId lastIncluded = fetchNow(request);
+            finish(request, true);
+            request.result.complete(lastIncluded);
+        } catch (IOException | RuntimeException e) {
+            finish(request, false);
+            if (e instanceof CancelledException) {
+                LOG.info("snapshot transfer stopped: {}", e.getMessage());
+            } else if (!(e instanceof NoSpaceException)) {
+                backoff.failed(request.leader, Objects.requireNonNullElse(e.getMessage(), e.toString()));
+                LOG.warn("snapshot transfer stopped, the leader will request it again: {}", e.toString());
+            }
+            request.result.completeExceptionally(e);
+        }
+    }
+
+    /** Records the outcome of a fetch. Only the first call for a request has an effect. Thread-safe. */
+    private void finish(Request request, boolean succeeded) {
+        if (request.finished.compareAndSet(false, true)) {
+            failedAt = succeeded ? null : progress.delivered();
+            transfers.decrementAndGet();
+            request.cancelCalls();
+        }
+    }
+
+    /** A leader's request to fetch a snapshot. Thread-safe. */
+    private static final class Request {
+        private final long leader;
+        private final Configuration members;
+        private final long minIndex;
+        private final AtomicBoolean finished = new AtomicBoolean();
+
+        /** The future of the fetch, which is completed early if the fetch is cancelled. */
+        private final CompletableFuture<@Nullable EntryId> result = new CompletableFuture<>();
+
+        /** The calls to a source that have no response yet. */
+        private final Set<CompletableFuture<?>> pendingCalls = ConcurrentHashMap.newKeySet();
+
+        Request(long leader, Configuration members, long minIndex) {
+            this.leader = leader;
+            this.members = members;
+            this.minIndex = minIndex;
+        }
+
+        /** Returns a copy of the call that fails on cancellation, so that a silent source does not delay the next fetch. */
+        <T> CompletableFuture<T> cancellable(CompletableFuture<T> call) {
+            CompletableFuture<T> copy = call.copy();
+            pendingCalls.add(copy);
+            copy.whenComplete((response, failure) -> pendingCalls.remove(copy));
+            if (result.isDone()) {
+                cancelCalls();
+            }
+            return copy;
+        }
+
+        void cancelCalls() {
+            pendingCalls.forEach(call -> call.completeExceptionally(new CancelledException()));
+        }
+
         void checkCancelled() throws CancelledException {
             if (result.isDone()) {
                 throw new CancelledException();
@@ -259,10 +306,10 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         }
 
         @Override
-        public CompletableFuture<PeerResponse> call(PeerRequest.Builder request) {
+        public CompletableFuture<PeerResponse> call(PeerRequest.Builder message) {
             recordProgress();
-            Duration timeout = request.hasChunk() ? TransferLimits.CHUNK_TIMEOUT : TransferLimits.OFFER_TIMEOUT;
-            return members.call(source, request, timeout);
+            Duration timeout = message.hasChunk() ? TransferLimits.CHUNK_TIMEOUT : TransferLimits.OFFER_TIMEOUT;
+            return request.cancellable(members.call(source, message, timeout));
         }
 
         private void recordProgress() {

@@ -2,6 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -19,6 +20,7 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
+import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.nio.file.Files;
@@ -59,9 +61,14 @@ class FollowerTransferTest {
     /** Checked for each chunk that the follower is to send from the second half of its file. */
     private volatile BooleanSupplier followerIsCut = () -> false;
 
+    /** The kind of call whose next request gets no response, or null. */
+    private volatile CallCase hangingCall;
+
+    private final CompletableFuture<byte[]> hangingResponse = new CompletableFuture<>();
     private volatile boolean followerIsSilent;
     private volatile Duration waitedForFollower = Duration.ZERO;
 
+    private final PooledScheduler fetcherThread = new PooledScheduler("fetcher");
     private AppliedEntries receiver;
     private ReceivingPeer peer;
     private SnapshotFetcher fetcher;
@@ -137,7 +144,7 @@ class FollowerTransferTest {
                 ScriptedBlockCheck.NONE,
                 (what, cause) -> {});
         // Everything runs on this thread, and no other thread advances the clock.
-        fetcher = peer.fetcher(self, this::carry, new PooledScheduler("fetcher"));
+        fetcher = peer.fetcher(self, this::carry, fetcherThread);
     }
 
     @AfterEach
@@ -152,6 +159,10 @@ class FollowerTransferTest {
         try {
             PeerRequest request = PeerRequest.parseFrom(bytes);
             requests.add(request);
+            if (request.getCallCase() == hangingCall) {
+                hangingCall = null;
+                return hangingResponse;
+            }
             if (request.getTarget() == 3 && followerIsSilent) {
                 waitedForFollower = waitedForFollower.plus(timeout);
                 return CompletableFuture.failedFuture(new SocketTimeoutException("no response"));
@@ -304,6 +315,36 @@ class FollowerTransferTest {
                 .map(PeerRequest::getTarget)
                 .toList();
         assertEquals(List.of(3L, 3L), wanted, "the former leader was contacted too");
+    }
+
+    /** The peer rejects reads and writes while a fetch is in progress, and an idle cluster sends no further entry. */
+    @Test
+    void shouldNotBeInProgressOnceTheNextLeaderHasSentEntries() throws Exception {
+        cancelWhileWaitingFor(CallCase.HOLD);
+        assertTrue(fetcher.inProgress());
+        receiver.configuration(raft.configuration.current());
+        assertFalse(fetcher.inProgress());
+
+        hangingResponse.completeExceptionally(new SocketTimeoutException("no response"));
+        CompletableFuture.runAsync(() -> {}, fetcherThread).get(60, TimeUnit.SECONDS);
+        assertFalse(fetcher.inProgress(), "the late failure of the cancelled fetch counts");
+    }
+
+    @Test
+    void shouldFetchForTheNextLeaderWithoutWaitingForASilentSource() throws Exception {
+        cancelWhileWaitingFor(CallCase.CHUNK);
+        CompletableFuture<EntryId> next = fetcher.fetch(3, new EntryId(5, 31), raft.configuration);
+        // This is just below the time after which the fetcher stops waiting for the chunk anyway.
+        Duration timeout = TransferLimits.CHUNK_TIMEOUT.multipliedBy(2).minusSeconds(1);
+        assertEquals(new EntryId(5, 40), next.get(timeout.toSeconds(), TimeUnit.SECONDS));
+        assertFilesOf(3);
+    }
+
+    private void cancelWhileWaitingFor(CallCase call) {
+        hangingCall = call;
+        CompletableFuture<EntryId> fetch = fetcher.fetch(2, new EntryId(5, 31), raft.configuration);
+        Await.until("the call hangs", () -> hangingCall == null);
+        fetch.completeExceptionally(new IOException("the leader has changed"));
     }
 
     /** The leader changed before it repeated its install request. */
