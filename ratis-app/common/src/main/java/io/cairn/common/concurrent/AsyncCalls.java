@@ -70,7 +70,8 @@ public final class AsyncCalls {
             if (writes.get() > 0) {
                 drained.await(timeout.toNanos(), TimeUnit.NANOSECONDS);
             }
-            // Two callbacks that both close would otherwise wait for each other.
+            // Only the first caller waits for the callbacks. Otherwise, two callbacks that both call drain() would wait
+            // for each other.
             if (first) {
                 callbacks.awaitIdle(timeout);
             }

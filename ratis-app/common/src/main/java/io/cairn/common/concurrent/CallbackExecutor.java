@@ -51,7 +51,7 @@ public final class CallbackExecutor implements Executor {
     /** The thread that takes the next callback; null if there is none. */
     private @Nullable Thread owner;
 
-    /** How many checks in a row have found the owner in the same callback. */
+    /** How many checks in a row have found the {@link #owner} thread in the same callback. */
     private int checks;
 
     private boolean checkScheduled;

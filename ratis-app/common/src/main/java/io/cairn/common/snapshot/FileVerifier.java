@@ -80,7 +80,8 @@ final class FileVerifier {
         try {
             DurableFiles.sync(path);
         } catch (IOException e) {
-            // After a failed fsync, Linux would report a second one as successful without writing the file.
+            // Delete the file so that it is fetched again. After a failed fsync, Linux would report a second fsync as
+            // successful without writing the file.
             DurableFiles.delete(path);
             throw e;
         }

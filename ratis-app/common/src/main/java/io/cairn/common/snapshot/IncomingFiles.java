@@ -33,7 +33,7 @@ public final class IncomingFiles implements AutoCloseable {
     /** The files that are not complete, in the order in which they are fetched. Only the first is being written. */
     private final Deque<PartialFile> partial = new ArrayDeque<>();
 
-    /** The checksum of what was written to the first of them through {@link #channel}. */
+    /** The checksum of what was written to the first incomplete file through {@link #channel}. */
     private final CRC32C sum = new CRC32C();
 
     private long received;
