@@ -132,7 +132,7 @@ public final class Applier implements CommitListener {
 
     @Override
     public void advance(EntryId entryId) {
-        // Configuration entries have already been delivered.
+        // Skip a configuration entry, which has already been delivered through its own callback.
         if (entryId.index() <= delivered().index()) {
             return;
         }

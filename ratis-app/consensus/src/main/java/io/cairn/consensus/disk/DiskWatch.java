@@ -147,7 +147,8 @@ public final class DiskWatch implements AutoCloseable {
         if (measure()) {
             purge.expedite();
         }
-        // A snapshot must fit, because the store rejects writes once a snapshot has run out of space.
+        // An early purge takes a snapshot. Request it only if the snapshot fits, because the store rejects writes once
+        // a snapshot has run out of space.
         boolean snapshotFits = !fallsFast && space.freeBytes() >= StartupSpace.NEEDED_BYTES;
         if (space.level().compareTo(Level.PURGING) >= 0 && snapshotFits) {
             purge.request();

@@ -78,8 +78,8 @@ final class FollowerEstimates {
     }
 
     /**
-     * Requests an estimate. The call does not use the connection for quick calls, which reads keep congested if the
-     * leader has a slow link.
+     * Requests an estimate. The call does not use the connection for quick calls, because read traffic congests that
+     * connection if the leader has a slow link.
      */
     private void ask(long follower, boolean overdue) {
         EstimateRequest request = EstimateRequest.newBuilder()

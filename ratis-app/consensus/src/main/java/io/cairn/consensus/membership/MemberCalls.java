@@ -116,7 +116,7 @@ public record MemberCalls(
                 return CompletableFuture.failedFuture(cause(failure));
             }
             if (change.hasDryRun() && refusal.reason() == Refusal.Reason.INVALID) {
-                // A leader of version 1.0.0 does not know the field, and finds no change in the request.
+                // A leader of version 1.0.0 does not know the dry-run field, and finds no change in the request.
                 return CompletableFuture.failedFuture(
                         new MemberChangeException(MemberChangeException.Reason.NO_DRY_RUN));
             }

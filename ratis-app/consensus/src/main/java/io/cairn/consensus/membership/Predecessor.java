@@ -26,7 +26,8 @@ record Predecessor(long id, boolean votes) {
                 .filter(p -> p.id() != joiner.getId() && !isEarlierAttempt(p, joiner, table))
                 .filter(p -> hasName(p, joiner, table) || p.address().equals(joiner.getPeerUrl()))
                 .toList();
-        // A joiner that restarts at another member's address may have had its predecessor removed already.
+        // A joiner that restarts at a different address may have had its predecessor removed already. A member that
+        // matches only the new address must not be removed as a second predecessor.
         boolean moved = configuration
                 .address(joiner.getId())
                 .filter(address -> !address.equals(joiner.getPeerUrl()))

@@ -48,7 +48,8 @@ final class WriteAdmission implements Admission {
             return Reason.NO_SPACE;
         }
         // A write is acknowledged when this peer applies it, which takes too long on a lagging peer. Alarms are exempt,
-        // because they need no response, and a lagging peer must be able to stop the others.
+        // because they need no response, and a lagging peer must be able to raise an alarm that stops writes on the
+        // other peers.
         long behind = command instanceof SetAlarm ? 0 : lag.getAsLong();
         if (behind == ReplicaLag.UNKNOWN) {
             return Reason.NOT_READY;

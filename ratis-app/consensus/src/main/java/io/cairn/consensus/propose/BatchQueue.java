@@ -83,7 +83,8 @@ final class BatchQueue {
     }
 
     /**
-     * Rejects the batches of other terms, and successors that have waited so long that their peers will resend them.
+     * Rejects the batches of other terms, and the batches that have waited so long for a predecessor that their peers
+     * will resend them.
      */
     void rejectStale(long term, long nowNanos) {
         for (Waiting waiting : List.copyOf(queue)) {

@@ -73,8 +73,8 @@ final class RaftSettings {
         Log.setCorruptionPolicy(p, Log.CorruptionPolicy.EXCEPTION);
         Log.setUnsafeFlushEnabled(p, false);
         Log.setAsyncFlushEnabled(p, false);
-        // Ratis then waits for the state machine's flush after its own fsync instead of before it, which is when
-        // RaftLogDurability records the synced index.
+        // With this setting, Ratis waits for the state machine's flush after its own fsync instead of before it.
+        // RaftLogDurability uses that wait to record the synced index.
         Log.StateMachineData.setSync(p, false);
         // Every in-process request has a new id, so the retry cache only wastes memory.
         RetryCache.setExpiryTime(p, millis(100));

@@ -317,14 +317,16 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         Division division = running().division();
         SnapshotInfo reported = division.getStateMachine().getLatestSnapshot();
         if (reported != null && reported.getIndex() == division.getInfo().getLastAppliedIndex()) {
-            // Ratis would ignore the request. After startup, however, Ratis treats the store's last entry as its
-            // snapshot although nothing is purged yet, so the purge is requested directly.
+            // Ratis ignores a snapshot request if its latest snapshot already covers the last applied entry. The Raft
+            // log may still need a purge, because after startup Ratis treats the store's last entry as its snapshot
+            // although nothing is purged yet. Purge the Raft log directly instead.
             return CompletableFuture.anyOf(
                     running().closed(), division.getRaftLog().purge(reported.getIndex()));
         }
         SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
                 clientId, server().getId(), groupId(), callId.incrementAndGet(), timeout.toMillis(), 1);
-        // Ratis would let the request time out when it closes. An install supersedes the purge anyway.
+        // Stop waiting if the division closes, because Ratis would leave the request to time out. If it closes for a
+        // snapshot install, that install supersedes the purge anyway.
         return CompletableFuture.anyOf(running().closed(), succeeded(server().snapshotManagementAsync(request)));
     }
 

@@ -88,8 +88,8 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Like {@link #retainBytes}, but in entries. The other half of the Raft log is for entries that no snapshot covers
-     * yet.
+     * Like {@link #retainBytes}, but in entries. The result is half of the Raft log's entry limit. The other half is
+     * for entries that no snapshot covers yet.
      */
     long retainEntries() {
         return raftLogEntriesMax / 2;

@@ -41,8 +41,8 @@ final class Snapshotter implements SnapshotService.Listener {
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
     /**
-     * The longest replay that a receiver is left with before this peer takes a new snapshot for it. A new snapshot
-     * takes about as long.
+     * The longest time that a receiver should spend replaying the entries after a transferred snapshot. If the replay
+     * would take longer, this peer first takes a new snapshot, which itself takes about this long.
      */
     private static final Duration REPLAY_AFTER_TRANSFER_MAX = Duration.ofMillis(50);
 

@@ -25,7 +25,8 @@ final class FrameCodec extends ByteToMessageDecoder {
     private boolean prefaceRead;
 
     FrameCodec() {
-        // The default would copy the part of a large frame that has arrived again whenever its buffer grows.
+        // While a large frame arrives, Netty's default cumulator would copy the received bytes each time its buffer
+        // grows.
         setCumulator(COMPOSITE_CUMULATOR);
     }
 

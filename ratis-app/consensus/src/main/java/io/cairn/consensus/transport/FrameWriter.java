@@ -28,7 +28,8 @@ final class FrameWriter extends OutputStream {
 
     private FrameWriter(Channel connection, int frameBytes) {
         this.connection = connection;
-        // On another thread, the slices of two frames could interleave.
+        // Slice the frame only on the connection's event loop. On another thread, the slices of two frames could
+        // interleave.
         this.sliceBytes = connection.eventLoop().inEventLoop() ? SLICE_BYTES : frameBytes;
         this.remaining = frameBytes;
         this.slice = allocate();

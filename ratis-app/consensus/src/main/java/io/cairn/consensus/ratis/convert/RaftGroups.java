@@ -42,7 +42,8 @@ public final class RaftGroups {
     }
 
     /**
-     * Returns the priority shared by all peers. A joining peer needs it too, or it would never or always be the leader.
+     * Returns the priority shared by all peers. A joining peer must get the same priority. With a lower one it would
+     * never be the leader, and with a higher one it would always be.
      */
     private static int priority(RaftConfiguration present) {
         return present.getCurrentPeers().stream()

@@ -105,8 +105,9 @@ final class FollowerProgress {
     }
 
     /**
-     * Returns the leader's commit index, capped at the current limit. An early commit is never capped, because a
-     * follower that has used one confirms its entries only by accepting it again.
+     * Returns the leader's commit index, capped at the current limit. The limit does not apply to an index from
+     * {@link EarlyCommit}. A follower may already have committed up to that index, and {@code replied} counts such a
+     * commit as an acknowledgement only if the request also carried the index.
      */
     private long limitedCommit() {
         return Math.min(raftLog.getLastCommittedIndex(), commitLimit.getAsLong());
@@ -136,8 +137,8 @@ final class FollowerProgress {
     }
 
     /**
-     * Returns a request for a snapshot that covers at least half of the entries that the follower lacks, or null unless
-     * that is faster than replaying them.
+     * Returns a request for a snapshot that covers at least half of the entries that the follower lacks. Returns null
+     * if {@link CatchUpChoice} prefers to send those entries instead.
      */
     private @Nullable InstallSnapshotRequestProto optionalInstall() {
         long next = follower.getNextIndex();

@@ -326,7 +326,8 @@ public final class Replicator extends LogAppenderBase {
             }
             AppendEntriesRequestProto request = progress.entries(next, end);
             if (LeavingVoters.hasLaterConfiguration(request, members)) {
-                // Ratis notifies this replicator again once it has activated that configuration.
+                // The request contains a configuration that Ratis has not activated yet. Ratis notifies this replicator
+                // again after the activation.
                 return;
             }
             if (timing.hasReaders()) {

@@ -312,8 +312,9 @@ public record RaftLogFiles(Path directory) {
     }
 
     /**
-     * After a failed fsync, Linux keeps the pages in its cache but marks them as clean, so that a later fsync succeeds
-     * without writing them. Writing the same bytes again makes them dirty.
+     * Rewrites a segment so that the next fsync stores it. After a failed fsync, Linux keeps the pages in its cache but
+     * marks them as clean, so that a later fsync succeeds without writing them. Writing the same bytes again makes them
+     * dirty.
      */
     private static void rewrite(Path segment) throws IOException {
         byte[] bytes = Files.readAllBytes(segment);

@@ -31,8 +31,9 @@ public final class SyncedIndexFile implements AutoCloseable {
         }
 
         /**
-         * Returns the index, or 0 if the Raft log has an entry of a later term. Version 1.0.0 does not update this
-         * file, and after a rollback it may have replaced uncommitted entries with fewer ones of a later leader.
+         * Returns the synced index, or 0 if the Raft log has an entry of a later term than this file records. That
+         * happens after a rollback to version 1.0.0, which does not update this file. The index may then be too high,
+         * because a later leader may have replaced uncommitted entries with fewer entries.
          */
         long indexUnlessAfter(long lastTerm) {
             return lastTerm > term ? 0 : index;

@@ -101,7 +101,8 @@ final class TornTail {
     }
 
     static boolean isZero(byte[] file, int from, int to) {
-        // Each byte equals the next. The JVM compares arrays quickly even before it has compiled this code.
+        // The range is all zeros if its first byte is zero and each byte equals the next. Unlike a loop, Arrays.equals
+        // is fast even before the JVM has compiled this code.
         return from >= to || (file[from] == 0 && Arrays.equals(file, from, to - 1, file, from + 1, to));
     }
 }

@@ -14,7 +14,7 @@ public final class CacheEviction {
      */
     public static void allowStored(Division division) {
         RaftLog raftLog = division.getRaftLog();
-        // The last entry may be in the open segment, whose file is renamed when it is closed.
+        // Exclude the last entry, because it may be in the open segment, whose file is renamed when it is closed.
         RatisInternals.get().safeCacheEvictIndex(raftLog).updateToMax(raftLog.getFlushIndex() - 1, change -> {});
     }
 

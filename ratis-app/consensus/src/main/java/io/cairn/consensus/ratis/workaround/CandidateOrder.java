@@ -50,7 +50,10 @@ public final class CandidateOrder {
         rivals.putIfAbsent(request.getServerRequest().getRequestorId(), new Rival(request, clock.nanoTime()));
     }
 
-    /** Returns whether a preferred candidate goes before the one that sent this pre-vote request. */
+    /**
+     * Returns whether this peer must give up its own pre-vote, because it has recently granted a pre-vote to a
+     * preferred candidate.
+     */
     synchronized boolean yields(RequestVoteRequestProto own) {
         long now = clock.nanoTime();
         return rivals.values().stream()

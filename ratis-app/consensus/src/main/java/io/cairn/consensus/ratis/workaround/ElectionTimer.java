@@ -170,7 +170,8 @@ public final class ElectionTimer {
         polledNanos = now;
         leading = role == Role.LEADER;
         if (leading) {
-            // A leader that steps down has a reason to, so the other peers get the first chance to succeed it.
+            // Double the wait, so that the other peers campaign first if this leader steps down. Whatever made it step
+            // down may still apply.
             leaderTerm = term.getAsLong();
             starting = false;
             heard = false;

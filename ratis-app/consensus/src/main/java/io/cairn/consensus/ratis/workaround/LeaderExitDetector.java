@@ -57,7 +57,7 @@ public final class LeaderExitDetector {
         this.refuses = refuses;
     }
 
-    /** Called when a connection that carried this peer's appends has closed. Does not block. */
+    /** Called when a connection that carried appends from the given peer has closed. Does not block. */
     public void disconnected(RaftPeerId peer) {
         String address = followed.addressOf(peer);
         if (address != null && polling.compareAndSet(false, true)) {

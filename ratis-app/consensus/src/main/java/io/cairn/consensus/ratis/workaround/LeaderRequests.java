@@ -85,7 +85,8 @@ public final class LeaderRequests {
         }
         queue.submit(() -> write(take(appends)), () -> follower.isRoutine(take(appends)))
                 .whenComplete((reply, failure) -> {
-                    // A request that the queue has rejected was never taken.
+                    // If the queue rejected the call, take() may not have run yet. Call it to release the waiting
+                    // bytes.
                     take(appends);
                     appends.complete(reply, failure);
                 });

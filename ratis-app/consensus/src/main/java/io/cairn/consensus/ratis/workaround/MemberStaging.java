@@ -18,8 +18,9 @@ public final class MemberStaging {
      */
     public static void skip(LeaderState leader, FollowerInfo follower) {
         if (leader.isFollowerBootstrapping(follower)) {
-            // Only progress of a staged follower queues the check that ends the staging. The check needs the division's
-            // monitor, which this thread holds, so it finds the follower caught up.
+            // Ratis queues the check that ends the staging only when a staged follower makes progress, so report
+            // progress first. The check needs the division's monitor, which this thread holds. It therefore runs only
+            // after the follower has been marked as caught up.
             leader.onFollowerSuccessAppendEntries(follower);
             RatisInternals.get().markCaughtUp(follower);
         }
