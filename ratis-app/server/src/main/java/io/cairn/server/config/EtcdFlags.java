@@ -64,9 +64,8 @@ final class EtcdFlags {
                 "snapshot-count max-snapshots" + " max-wals snapshot-catchup-entries");
         ignore("the Raft log is in the data directory", "wal-dir");
         ignore("it is derived from --election-timeout", "heartbeat-interval initial-election-tick-advance");
-        // CandidateIT and MemberChangeExecutorTest verify the claim about these two flags, and PowerLossIT verifies
-        // that the
-        // Raft log is always synced.
+        // CandidateIT and MemberChangeExecutorTest verify that pre-vote and the strict reconfiguration check are always
+        // on. PowerLossIT verifies that the Raft log is always synced.
         ignore("Cairn always does this", "strict-reconfig-check pre-vote");
         ignore("there is no v2 API", "enable-v2 enable-v2v3 v2-deprecation");
         ignore("Cairn always syncs its Raft log", "unsafe-no-fsync");

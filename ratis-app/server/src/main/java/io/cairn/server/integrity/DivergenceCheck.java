@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  *   <li>If an {@link IndependentMajority} agrees on another checksum, the peer stops for a repair.
  *   <li>If the checksums differ and there is no such majority, the peer raises the CORRUPT alarm.
  *   <li>If the state machine caused the difference, the peer suspends the state machine instead of raising the alarm.
- *       For such a difference, a suspension also replaces the stop for a repair if the peer would not restart
- *       automatically.
+ *       It also suspends the state machine instead of stopping for such a difference, unless it would repair its store
+ *       and restart automatically.
  * </ul>
  *
  * <p>Its state is confined to the scheduler.
@@ -357,7 +357,7 @@ public final class DivergenceCheck implements AutoCloseable {
 
     private void stop(String message, Exception cause) {
         close();
-        // Stopping writes to the disk, which the scheduler must not wait for.
+        // Stop the peer on another thread, because the scheduler must not wait for the disk writes that this involves.
         DaemonThreads.start("diverged", () -> failStop.stop(message, cause));
     }
 

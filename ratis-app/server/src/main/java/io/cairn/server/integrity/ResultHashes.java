@@ -11,8 +11,9 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hashes of what the state machine returned and wrote in the latest entries, and the entry in which they were found to
- * differ. The apply thread records them before the store has the entry's running checksum. Thread-safe.
+ * Hashes of what the state machine returned and wrote in the latest entries. This class also remembers the entry in
+ * which another member's hash was found to differ. The apply thread records an entry's hash before the store has the
+ * entry's running checksum. Thread-safe.
  */
 public final class ResultHashes {
     /**

@@ -66,7 +66,7 @@ final class DivergenceResolver {
                 report -> report.getFingerprint() == suspension.chosen().getAsLong());
         SortedSet<Long> superseded = reports.that(suspended.and(chosen.negate()));
         // Once a majority has the chosen copy, the copy survives the loss of any one member, and the cluster stays
-        // available if all other members stop.
+        // available even if all members without that copy stop to fetch it.
         if (superseded.isEmpty() && reports.majority(chosen)) {
             return proposals.propose(new MachineControl.Resume(suspension.index()), Requester.CLUSTER);
         }
@@ -77,7 +77,8 @@ final class DivergenceResolver {
             String message = "the cluster continues from the data of other members";
             Throwable cause = FailStop.DivergedFromMajorityException.superseded(
                     message, suspension.index(), reports.that(chosen));
-            // Stopping writes to the disk, which the scheduler must not wait for.
+            // Stop the peer on another thread, because the scheduler must not wait for the disk writes that this
+            // involves.
             return CompletableFuture.runAsync(
                     () -> failStop.stop(message, cause), task -> DaemonThreads.start("superseded", task));
         }

@@ -281,7 +281,8 @@ public final class MachineHost implements AutoCloseable {
     }
 
     private void requireMatch() throws StartRefusedException {
-        // Read the versions first, because a single entry both raises them and makes the cluster store the code.
+        // Read the versions before the state machine's status, because a single entry both raises the cluster version
+        // and makes the cluster store the code.
         String mismatch = own.mismatch(store.status().versions(), store.status().machine());
         if (mismatch != null) {
             throw new StartRefusedException(mismatch);

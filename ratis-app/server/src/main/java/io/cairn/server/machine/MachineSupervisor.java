@@ -192,8 +192,8 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
         } else {
             journal.stalled(Stall.NONE);
         }
-        // Check the journal again, because an operator may have skipped the entry since the verdict. From here on, that
-        // is no longer possible.
+        // Check the journal again, because an operator may have skipped the entry since the verdict. An operator cannot
+        // skip it after this point, because the journal no longer records a stall.
         if (journal.skipReason(index) != null) {
             return skip(index, attempts);
         }

@@ -67,8 +67,9 @@ final class VoterProgress {
     }
 
     /**
-     * Returns the state of an entry that no member has passed. A learner that has since been promoted may be the only
-     * member left to run the entry, and the other members then wait for it.
+     * Returns the state of an entry that no member has passed. This peer may run the entry if it was a learner at that
+     * entry but has since been promoted. It may be the only member left to run the entry, in which case the other
+     * members are waiting for it.
      */
     private static State withoutResult(long index, MachineReports now) {
         if (now.any(report -> report.getStalled() == index)) {

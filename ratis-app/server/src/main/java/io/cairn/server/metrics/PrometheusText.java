@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  * whichever registry, are grouped under one type, as the format demands.
  *
  * <p>The help text and the type come from {@link MetricFamily}. Ratis' metrics are not in that table, so their type is
- * inferred. A counter or gauge is a counter when its name ends in {@code _total}. Meters become counters,
- * {@link BucketTimer}s histograms, and other timers (in seconds) and histograms summaries.
+ * inferred. A counter or gauge is a counter when its name ends in {@code _total}. Meters become counters, and a
+ * {@link BucketTimer} becomes a histogram. Other timers (in seconds) and Dropwizard histograms become summaries.
  *
  * <p>Gauges whose value is neither a number nor a boolean, or cannot be read, are left out.
  */

@@ -164,8 +164,8 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             }
             MethodDescriptor<?, ?> method = call.getMethodDescriptor();
             boolean retained = method.getType().clientSendsOneMessage();
-            // Nothing would limit how long a lock or a stream holds the charge. Backup requests are exempt: they list
-            // many files, but there are few of them.
+            // Reject a large request that a lock call or a stream would retain, because it could stay charged to the
+            // budget indefinitely. Backup requests are exempt, because they must list many files and are rare.
             boolean endless = OpenStreams.isStream(method) && !isBackup(method);
             if (fieldBytes > budgets.requests().limit() || retained && endless) {
                 throw EtcdError.REQUEST_TOO_LARGE.exception();

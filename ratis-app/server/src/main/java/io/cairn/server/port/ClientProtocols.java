@@ -168,7 +168,8 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
                         InternalProtocolNegotiationEvent.getDefault(), attributes(ctx.channel(), metered)));
             } else {
                 connection.notifyUnused();
-                // The last handler would buffer writes until gRPC has negotiated.
+                // Remove gRPC's last handler, which buffers writes until gRPC's negotiation completes. That never
+                // happens on an HTTP/1 connection.
                 ctx.pipeline().removeLast();
                 http.accept(ctx.pipeline());
             }

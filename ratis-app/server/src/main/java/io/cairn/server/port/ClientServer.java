@@ -85,8 +85,8 @@ public final class ClientServer {
     }
 
     private static NettyServerBuilder configure(NettyServerBuilder builder, RequestLimits limits, PortBudgets budgets) {
-        // One connection may have half of all calls. Its client queues further calls, which is better than rejecting
-        // them.
+        // The calls of one connection may use half of the connection budget. The client queues further calls, which is
+        // better than rejecting them.
         long share = budgets.connections().limit() / 2 / InboundFrames.CALL_BYTES;
         return builder.maxConcurrentCallsPerConnection((int) Math.min(limits.streams(), share))
                 .flowControlWindow(RequestAdmission.WINDOW_BYTES)

@@ -108,7 +108,7 @@ final class InboundStream {
         if (backlog != null) {
             keep(data);
         } else if (oneMessage && !begun && !closed && isOneSmallMessage(data)) {
-            // The usual case: gRPC parses it right away.
+            // In the usual case, the data is one complete, small message, which gRPC parses immediately.
             begun = true;
             sink.accept(data, endOfStream);
         } else {
@@ -158,7 +158,7 @@ final class InboundStream {
         }
         dropBacklog();
         if (ended) {
-            // gRPC reports an unfinished message.
+            // If a message is incomplete, pass its prefix on, so that gRPC reports the error.
             sink.accept(prefix == null ? Unpooled.EMPTY_BUFFER : prefix, true);
         }
     }
@@ -250,7 +250,8 @@ final class InboundStream {
         message = new Message(messageBytes, isSmall());
         message.writeBytes(prefix, 0, PREFIX_BYTES);
         if (arrived.readableBytes() < message.writableBytes()) {
-            // Netty sends a window update only if it would at least double the remaining window.
+            // Widen the window by more than the message needs, because Netty sends a window update only if that would
+            // at least double the remaining window.
             widened = messageBytes + RequestAdmission.WINDOW_BYTES;
             admission.widen(stream, widened);
         }

@@ -173,7 +173,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
         synchronized (this) {
             if (!closed) {
                 closed = true;
-                // gRPC would report a missing response as a bug.
+                // A cancelled call may have sent no response. If it closed with OK, gRPC would report that as a bug.
                 super.close(status.isOk() && isCancelled() ? Status.CANCELLED : status, trailers);
             }
         }

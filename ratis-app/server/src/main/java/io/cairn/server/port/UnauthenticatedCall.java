@@ -40,8 +40,8 @@ final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q>
      * Starts the call with these limits.
      *
      * @param call a call that any thread may close
-     * @param noLogin the error for the missing login; null for a method that needs none, whose deadline only applies to
-     *     its request
+     * @param noLogin the error for the missing login, or null if the method needs no login. In that case, the deadline
+     *     applies only until the request has arrived
      */
     static <Q, R> ServerCall.Listener<Q> start(
             ServerCall<Q, R> call,

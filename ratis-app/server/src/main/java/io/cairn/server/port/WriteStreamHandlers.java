@@ -15,7 +15,7 @@ import java.util.function.Supplier;
 
 /** Serves the methods that are {@link WriteStream}s, and closes their calls when the peer stops. Thread-safe. */
 final class WriteStreamHandlers {
-    /** The unary method that handles the requests of each such method, by full name. */
+    /** Maps the full name of each write stream method to that of the unary method that handles its requests. */
     private static final Map<String, String> UNARY_METHODS = Map.of(
             LogGrpc.getAppendStreamMethod().getFullMethodName(),
                     LogGrpc.getAppendMethod().getFullMethodName(),

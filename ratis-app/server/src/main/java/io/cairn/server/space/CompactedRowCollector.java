@@ -13,7 +13,10 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** Deletes the rows that compactions made unreachable, in small batches, and counts new keys. */
+/**
+ * Deletes the rows that compactions made unreachable, in small batches. It also counts new keys in the background with
+ * {@link View#countAhead}.
+ */
 final class CompactedRowCollector implements PhysicalCompaction, AutoCloseable {
     /**
      * The number of rows that are deleted in one batch. As in etcd, the collector pauses after each batch to let other
@@ -100,8 +103,8 @@ final class CompactedRowCollector implements PhysicalCompaction, AutoCloseable {
     }
 
     /**
-     * Drops the waiters whose calls were cancelled. A deletion can take minutes, and the number of open calls then
-     * bounds the number of waiters.
+     * Drops the waiters whose calls were cancelled. They would otherwise accumulate without limit during a deletion,
+     * which can take minutes.
      */
     private void dropAbandoned() {
         waiting.stream().filter(waiter -> waiter.requester().isCancelled()).forEach(Waiter::fail);

@@ -209,7 +209,8 @@ final class Quota implements Proposals, AutoCloseable {
                 .orElse(null);
         boolean full = overflowed.getAndSet(false) || rule.isFull(used, 0);
         if (!inputs.isVoter().getAsBoolean()) {
-            // The voters do not need a learner, so its smaller quota or larger files must not stop their writes.
+            // A learner raises no alarm. It is not part of the quorum, so a lack of space on it must not stop the
+            // cluster's writes.
             if (own != null && own.automatic()) {
                 set(ownId, false);
             }

@@ -12,7 +12,7 @@ final class ReclaimRule {
      */
     private static final long DEAD_BYTES_MIN = 16L << 20;
 
-    /** The divisor for the number of bytes that a rewrite must free, which applies while the disk is low on space. */
+    /** While the disk is low on space, the number of bytes that a rewrite must free is divided by this value. */
     private static final int LOW_DISK_PART = 8;
 
     /** The size of a full record file. */

@@ -99,7 +99,8 @@ final class Reclaimer implements AutoCloseable {
     private void replaceSnapshots(DiskHeadroom disk) throws ExecutionException, TimeoutException, InterruptedException {
         SnapshotControl snapshots = replicated.consensus().snapshots();
         List<SnapshotMetadata> old = snapshots.list();
-        // An entry is acknowledged just before a snapshot can include it, so a round may produce no new snapshot.
+        // Allow two rounds per snapshot. The no-op entry is acknowledged slightly before a snapshot can include it, so
+        // a round may produce no new snapshot.
         for (int rounds = 2 * old.size();
                 rounds > 0 && disk.isLow() && !Collections.disjoint(old, snapshots.list());
                 rounds--) {

@@ -11,8 +11,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records who wrote the latest revisions through this peer, and when. Every write passes through, so it is a ring of
- * parallel arrays: an object per write would live long enough for the garbage collector to copy it. Thread-safe.
+ * Records who wrote the latest revisions through this peer, and when. Every write is recorded, so the data is kept in a
+ * ring buffer of parallel arrays. An object per write would live long enough for the garbage collector to copy it.
+ * Thread-safe.
  */
 public final class RevisionAuthors {
     private final long[] revisions = new long[TrafficLimits.AUTHORS];

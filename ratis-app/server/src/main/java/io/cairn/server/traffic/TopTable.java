@@ -10,7 +10,10 @@ import java.util.Map;
 
 /** Aggregates requests by key, prefix, user, client or method. */
 final class TopTable implements Recording<TopResponse> {
-    /** The overflow row. Busy names almost always appear early, so it collects the rare ones. */
+    /**
+     * The name of the row that aggregates all new names once the table is full. Frequent names almost always appear
+     * before then, so this row mostly counts rare names.
+     */
     private static final ByteString OTHERS = ByteString.copyFromUtf8("(others)");
 
     private final TopRequest options;

@@ -23,8 +23,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Rejects certificates revoked by the CRLs in a file (RFC 5280, section 5).
  *
- * <p>A list can only deny, so it applies even if no trusted CA has signed it. Its issuer may be an intermediate CA, or
- * a CA that was just removed from the trusted CAs; that removal must not fail because of the CA's list.
+ * <p>A list can only cause certificates to be rejected, so it applies even if no trusted CA has signed it. Its issuer
+ * may be an intermediate CA, or a CA that was just removed from the trusted CAs; that removal must not fail because of
+ * the CA's list.
  *
  * @param verified whether a trusted CA has signed at least one list in the file
  */

@@ -52,7 +52,8 @@ final class StrictTrustPolicy extends X509ExtendedTrustManager {
             throws CertificateException {
         String host = engine.getPeerHost();
         if (host != null && host.contains("_")) {
-            // The JDK finds no certificate valid for a name with an underscore, whereas etcd does.
+            // Check the host name here, because the JDK rejects every name with an underscore, whereas etcd accepts
+            // such names.
             authorities.checkServerTrusted(chain, authType);
             requireHost(chain, host);
         } else {

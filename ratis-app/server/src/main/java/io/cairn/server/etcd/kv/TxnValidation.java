@@ -71,7 +71,8 @@ final class TxnValidation {
     private static @Nullable EtcdError checkOps(TxnRequest request, int budget, int depth) {
         int longest =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
-        // With a raised max-txn-ops, the budget alone allows deeper nesting than a Raft log entry can hold.
+        // Check the depth separately, because a raised max-txn-ops would allow deeper nesting than a Raft log entry can
+        // hold.
         if (longest > budget || depth > BatchCodec.MAX_TXN_DEPTH) {
             return EtcdError.TOO_MANY_OPERATIONS;
         }

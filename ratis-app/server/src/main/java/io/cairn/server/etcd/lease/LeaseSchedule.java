@@ -43,8 +43,8 @@ final class LeaseSchedule {
     private Ended ended = new Ended(0, new Deadlines(), 0);
 
     /**
-     * @param atMillis the time at which this peer noticed that the term had ended. No other peer could renew leases
-     *     until then, so later time is not counted
+     * @param atMillis the time at which this peer noticed that the term had ended. The remaining TTLs are handed over
+     *     as of this time, because clients may be unable to renew from then until the next leader takes over
      */
     private record Ended(long term, Deadlines deadlines, long atMillis) {}
 

@@ -137,8 +137,8 @@ final class SnapshotFile implements Backup {
                 .with(Schema.TERM, Schema.number(view.lastEntry().term()))
                 .with(Schema.STORAGE_VERSION, Bytes.utf8(STORAGE_VERSION).unsafeArray());
         if (view.compactedRevision() > 0) {
-            // The compaction is also marked as finished, because etcd before 3.7 relies on that when the last change is
-            // older.
+            // The compaction is also marked as finished, because etcd before 3.7 relies on that mark if the last change
+            // to a key is older than the compacted revision.
             meta.with(Schema.SCHEDULED_COMPACTION, Schema.revision(view.compactedRevision()))
                     .with(Schema.FINISHED_COMPACTION, Schema.revision(view.compactedRevision()));
         }

@@ -87,8 +87,9 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     }
 
     /**
-     * Returns the tenant whose share the call counts against. Logins count as administrator calls and have their own
-     * fair queue. Otherwise a flood of unauthenticated calls would use up their share and prevent all logins.
+     * Returns the tenant whose share the call counts against. Logins count as administrator calls, because a flood of
+     * other unauthenticated calls could otherwise use up the unauthenticated share and prevent all logins. Logins are
+     * instead limited by their own fair queue.
      */
     Tenant tenant() {
         return route.method().equals(AuthGrpc.getAuthenticateMethod())

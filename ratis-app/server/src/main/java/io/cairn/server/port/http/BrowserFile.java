@@ -30,7 +30,7 @@ final class BrowserFile implements HttpHandler {
             "api.js",
             "elements.js");
 
-    /** The content types of the other files, by name; the empty name is the index page. */
+    /** The content types of the files that are not scripts, by name. The empty name is the index page. */
     private static final Map<String, String> TYPES =
             Map.of("", "text/html; charset=utf-8", "page.css", "text/css; charset=utf-8", "icon.svg", "image/svg+xml");
 
@@ -77,7 +77,7 @@ final class BrowserFile implements HttpHandler {
                 .set("X-Content-Type-Options", "nosniff")
                 .set("Referrer-Policy", "no-referrer");
         boolean cached = tag.equals(exchange.request().headers().get(HttpHeaderNames.IF_NONE_MATCH));
-        // Netty leaves the body out of a 304, and only the body.
+        // Pass the contents even for a 304 response. Netty omits the body, but keeps the headers that describe it.
         exchange.send(cached ? 304 : 200, type, contents);
     }
 }
