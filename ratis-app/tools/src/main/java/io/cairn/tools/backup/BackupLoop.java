@@ -259,9 +259,9 @@ final class BackupLoop {
 
     /**
      * Returns the outdated backups that may be deleted. The first backup of a {@link RestorableRange} is needed to
-     * restore any point in time before the second backup. The first backup is therefore kept as long as the retention
-     * rule keeps its hour, day or week. If all backups of the range are outdated, the first is also kept until it is a
-     * day old.
+     * restore any point in time before the second backup. The first backup is therefore kept as long as it falls into
+     * an hour, day or week for which the retention rule keeps a backup. If all backups of the range are outdated, the
+     * first is also kept until it is a day old.
      */
     private List<StoredBackup> deletable(BackupInventory backups) throws IOException {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));

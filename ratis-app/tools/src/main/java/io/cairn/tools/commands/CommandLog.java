@@ -88,7 +88,10 @@ public final class CommandLog {
         }
     }
 
-    /** Returns the index of the first entry that the peer still had. */
+    /**
+     * Collects the commands from the index {@code first} on. Returns the index of the first entry that was read, which
+     * is higher if the peer has purged entries, or {@link Long#MAX_VALUE} if there was none.
+     */
     private long read(Pages pages, CommittedEntries end, long first) throws IOException {
         CommittedEntries page = pages.read(end.getClusterId(), first);
         long oldest = page.getEntriesCount() == 0 ? Long.MAX_VALUE : page.getFirstIndex();

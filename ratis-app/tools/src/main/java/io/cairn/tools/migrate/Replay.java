@@ -149,8 +149,8 @@ final class Replay {
             writeWithoutConditions(change);
             return;
         }
-        // If the conditions failed at or after the change's revision, an earlier attempt was applied, and later
-        // revisions may exist by now.
+        // If the conditions failed and the new cluster has already reached the change's revision, an earlier attempt
+        // was applied. Later changes may have been applied too.
         if (result.succeeded() || result.header().revision() < change.revision()) {
             reached(change, result.header().revision());
         } else {

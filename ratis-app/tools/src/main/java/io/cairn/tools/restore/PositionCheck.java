@@ -75,8 +75,8 @@ final class PositionCheck {
     }
 
     /**
-     * Collects the candidates of one plan, and returns the sequence number of the log's last deletion at its end; 0 if
-     * there was none.
+     * Replays one plan and collects its {@link #candidates}. Returns the sequence number of the log's last deletion as
+     * of the end of the replay, or 0 if there was none.
      */
     private long scan(RestorePlan plan) throws IOException {
         LogScan scan = new LogScan();

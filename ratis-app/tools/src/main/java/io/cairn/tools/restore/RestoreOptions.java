@@ -6,8 +6,8 @@ import java.util.Optional;
 /**
  * How to restore. Start with {@link #DEFAULTS}.
  *
- * @param at the point in time to restore; if empty, a location is restored to its latest state, and a single backup
- *     without the archive
+ * @param at the point in time to restore. If it is empty, a location of backups is restored to its latest state, and a
+ *     single backup is restored without replaying the archive
  * @param checkHash false to accept a snapshot file without its SHA-256, or a replay whose result differs from the
  *     peer's
  */

@@ -131,7 +131,8 @@ final class RestorePlanner {
 
     /**
      * Plans a restore to a point in time, starting from the backup that the address names, or else from the last backup
-     * before the point in time. For a position, it returns a plan from each backup up to the next, newest first.
+     * before the point in time. For a log position, it returns one plan per backup, newest first. Each of those plans
+     * replays the archive up to the next backup.
      */
     List<RestorePlan> to(PointInTime target) throws IOException {
         return target instanceof PointInTime.Position ? eachBackup(target) : List.of(at(target));
@@ -288,8 +289,9 @@ final class RestorePlanner {
     }
 
     /**
-     * Plans the replay of a backup's archive up to the point in time. Several files may end in the same millisecond as
-     * the point in time. The file after them is left out, because it is not needed and may be corrupt.
+     * Plans the replay of a backup's archive up to the point in time. If the target is a time, the plan normally ends
+     * with the first file that extends beyond that time. If the preceding file ends in exactly the target's
+     * millisecond, the plan ends there instead, so that it does not depend on another file that may be corrupt.
      */
     private RestorePlan upTo(StoredBackup base, PointInTime target) throws IOException {
         if (target instanceof PointInTime.Revision) {

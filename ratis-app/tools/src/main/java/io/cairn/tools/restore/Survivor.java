@@ -44,8 +44,8 @@ record Survivor(
     }
 
     /**
-     * Returns the base state. Without a base, the state of an empty store, onto which a complete Raft log can be
-     * replayed.
+     * Returns the newest readable state. If there is none, returns the state of an empty store, onto which a complete
+     * Raft log can be replayed.
      */
     StoredState state() {
         return base == null

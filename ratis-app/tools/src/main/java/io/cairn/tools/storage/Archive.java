@@ -63,8 +63,8 @@ public record Archive(long clusterId, BackupStore store) {
     }
 
     /**
-     * Returns the files that continue the Raft log after the given index without a gap, in order. Each file adds
-     * entries, but may begin with entries that precede them.
+     * Returns the files that continue the Raft log after the given index without a gap, in order. Each file contains at
+     * least one new entry, but its first entries may overlap the previous file or lie at or before the given index.
      *
      * @param isLast ends the list early: the first file that it accepts is the last file returned
      */
@@ -129,7 +129,8 @@ public record Archive(long clusterId, BackupStore store) {
     }
 
     /**
-     * Reads the files with entries after one index and up to another, and records which are corrupt.
+     * Reads the files that contain entries with an index above {@code after} and at most {@code upTo}, and records
+     * which files are corrupt.
      *
      * @param stop checked before each file; true ends the verification
      * @param problems receives a line for each corrupt file

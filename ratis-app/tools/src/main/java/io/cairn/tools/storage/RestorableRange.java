@@ -23,7 +23,8 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
     /** A point in a cluster's history. */
     public record Point(long index, long revision, Instant time) {
         /**
-         * Returns the point of a backup. The backup has all entries up to the point's index and none after its time.
+         * Returns the point of a backup. The backup contains every entry up to the point's index. It may contain later
+         * entries, but none that is newer than the point's time.
          */
         public static Point of(StoredBackup backup) {
             BackupManifest manifest = backup.manifest().orElseThrow();
