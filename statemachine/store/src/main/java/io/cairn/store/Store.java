@@ -265,8 +265,9 @@ public final class Store implements ReplicatedState {
         StoreMetadata written = writer.write(database.get(), state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
         if (machineAfter.isDiverged() && !machine.isDiverged()) {
-            // Flush now, because a replay after a crash would rerun nondeterministic commands. The replay might produce
-            // different data, and the copy that an operator chooses to keep would then be lost.
+            // The peers have diverged, and an operator may choose to keep this peer's copy of the data. Flush it now,
+            // because a replay after a crash would rerun the nondeterministic commands and might produce different
+            // data.
             database.flush();
         }
         boolean membershipChanged = after.clusterMetadata() != metadata.clusterMetadata();

@@ -121,8 +121,8 @@ public record ClusterMetadata(
     }
 
     /**
-     * Returns the metadata with this spare table, without the spare and maintenance marks that no longer apply, for
-     * example because the member has left.
+     * Returns the metadata with this spare table. Drops the table's spare marks and maintenance marks that no longer
+     * apply, for example because the member has left.
      */
     ClusterMetadata with(SpareTable next) {
         return new ClusterMetadata(

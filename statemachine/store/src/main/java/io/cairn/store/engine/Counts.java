@@ -7,7 +7,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 
-/** The number of keys in some ranges, at one revision. Adjacent ranges are joined when the memory limit is exceeded. */
+/**
+ * The known key counts at one revision, as a list of spans. A span is a key range together with its number of keys.
+ * Adjacent spans are joined when the memory limit is exceeded.
+ */
 record Counts(Spans spans) {
     static final Counts NONE = new Counts(Spans.NONE);
 

@@ -273,7 +273,10 @@ public final class Database {
         }
     }
 
-    /** Copies the live records of all blob files to new ones. Call after {@link #compact}, or each level would copy them again. */
+    /**
+     * Copies the live records of all blob files to new ones. Call after {@link #compact}. Otherwise the records would
+     * be copied once for each RocksDB level that their references are compacted through.
+     */
     public void rewriteBlobFiles() {
         try {
             BlobFiles.setRewriting(rocks, handle(Family.RECORDS), true);

@@ -10,8 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts keys in the background before a client requests a count, so that a {@link RangeCounter} finds all keys in
- * spans of moderate size.
+ * Counts keys in the background before a client requests a count. It divides the keys into spans, which are ranges with
+ * a known count, so that a {@link RangeCounter} can add up those counts instead of scanning every key.
  */
 public final class KeyPrecounter {
     /**

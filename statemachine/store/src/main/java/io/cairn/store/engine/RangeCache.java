@@ -157,8 +157,8 @@ final class RangeCache {
         Page undated = new Page(range, Long.MAX_VALUE, null, size, 0);
         bytes.addAndGet(size);
         pages.put(range.start(), undated);
-        // The revision is read after the page is added, because an entry that did not see the page has already updated
-        // the revision by then.
+        // Read the revision only after adding the page. The apply thread sets the revision before it updates the pages,
+        // so this read includes any entry that missed the new page.
         replace(undated, new Page(range, revision, null, size, 0));
     }
 

@@ -14,8 +14,8 @@ public final class RecentChecksums {
     static final int KEPT = 1 << 15;
 
     /**
-     * A ring buffer. Each slot holds a checksum in its low half, and in its high half the lap number, which identifies
-     * the entry among all indexes that share the slot.
+     * A ring buffer. Each slot holds a checksum in its low 32 bits and the entry's {@link #lap} in its high 32 bits.
+     * Many indexes map to the same slot, and the lap shows which of them the checksum belongs to.
      */
     private final AtomicLongArray slots = new AtomicLongArray(KEPT);
 

@@ -20,8 +20,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key = 'u' ('l' | 'p') logs 0 name          'p' for a prefix
- * row = id (0 owner holds:byte)? epoch:varint after:varint removal?          no epoch is 0
+ * row = id (0 owner holds:byte)? epoch:varint after:varint removal?
  * </pre>
+ *
+ * <p>An epoch is never 0, so a 0 after the ID shows that the optional owner fields follow.
  *
  * @param epoch the sequence number at which its consumer acquired it
  * @param after the sequence number of the last record that was consumed
@@ -39,8 +41,8 @@ record CursorRow(
      *
      * @param user the user whose share the cursor counts against. It is empty for an administrator, and before cluster
      *     version 7.
-     * @param holdsRetention whether the cursor blocks the trims of a retention that waits for cursors, and the deletion
-     *     of the log
+     * @param holdsRetention whether the cursor protects the records that it has not consumed. It then blocks the
+     *     deletion of the log, and delays trimming if the log's retention is set to wait for cursors
      */
     record Owner(String user, boolean holdsRetention) {
         static final Owner NONE = new Owner("", true);

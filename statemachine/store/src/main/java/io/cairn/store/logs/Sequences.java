@@ -27,8 +27,8 @@ public final class Sequences {
     private static final Bytes JUMPS = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("j"));
 
     /**
-     * The time that corresponds to the sequence number 0 when a restore derives a number from the clock. No cluster did
-     * so before this date.
+     * The start date for sequence numbers that a restore derives from the clock. This date corresponds to the number 0,
+     * and precedes all such restores.
      */
     private static final long EPOCH_MILLIS =
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
@@ -40,8 +40,8 @@ public final class Sequences {
     private static final long NUMBERS_PER_MILLI = 10_000;
 
     /**
-     * The minimum jump of a restore whose clock is behind that of an earlier restore. It covers eleven days at a
-     * million records per second.
+     * The minimum amount by which a restore raises the sequence number if the clock yields no higher number, for
+     * example because it was set back. Allocating this many numbers takes eleven days at a million records per second.
      */
     private static final long JUMP_MIN = 1_000_000_000_000L;
 

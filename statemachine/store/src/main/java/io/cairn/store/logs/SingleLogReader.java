@@ -75,7 +75,8 @@ final class SingleLogReader extends LogReader {
 
     /**
      * Returns the position of the log's first record after a sequence number. One index lookup is enough if the next
-     * record of all logs belongs to this log, as it does between pages. Otherwise the chunks are searched.
+     * record in commit order belongs to this log, as it does when a paginated read continues. Otherwise the chunks are
+     * searched.
      */
     private long positionAfter(long sequence) {
         if (sequence >= log.lastSequence()) {

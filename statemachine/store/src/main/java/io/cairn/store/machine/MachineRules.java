@@ -126,8 +126,8 @@ public final class MachineRules {
                     old.index(), old.timeMillis(), true, old.fence().with(command.fence()), old.chosen())));
             return;
         }
-        // The fingerprint includes the state machine's checksum, because the state machine may already have run in this
-        // entry, which the running checksum does not cover yet.
+        // The fingerprint includes the state machine's checksum, because the running checksum covers only earlier
+        // entries, and the state machine may already have run in this entry.
         long fingerprint =
                 (long) entry.checksum() << Integer.SIZE | Integer.toUnsignedLong(new MachineRows(table).checksum());
         MachineRows.put(table, new Suspension.Copy(fingerprint, overlay.revision(), Sequences.last(table)));

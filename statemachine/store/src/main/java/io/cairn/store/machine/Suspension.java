@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  */
 public record Suspension(long index, long timeMillis, boolean diverged, WriteSet fence, OptionalLong chosen) {
     /**
-     * Identifies one peer's data at the start of the suspension. Peers that had the same data then keep the same data,
-     * because nothing nondeterministic runs during a suspension.
+     * Identifies one peer's data at the start of the suspension. Peers whose data was equal at that point continue to
+     * have equal data, because nothing nondeterministic runs during a suspension.
      */
     public record Copy(long fingerprint, long revision, long sequence) {}
 

@@ -40,8 +40,8 @@ public record MachineCode(String name, int version, String checksum, Bytes diges
     }
 
     /**
-     * Returns whether the checksum and the claimed checksum are both equal. Cairn 1.0 compares them as one stored
-     * string.
+     * Returns whether the other code has the same checksum and the same claimed checksum as this code. Both must match,
+     * because Cairn 1.0 stores and compares them as one string.
      */
     public boolean hasChecksumsOf(MachineCode other) {
         return checksum.equals(other.checksum) && claimedChecksum.equals(other.claimedChecksum);

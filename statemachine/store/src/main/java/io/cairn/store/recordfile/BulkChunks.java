@@ -26,9 +26,9 @@ final class BulkChunks {
     private static final int SAMPLE_BYTES = 64;
 
     /**
-     * The number of distinct values among the 256 sampled bytes from which a chunk counts as incompressible. Compressed
-     * or encrypted data has 162 distinct values on average, with a standard deviation of 5. Text has fewer than 100,
-     * and most binary formats have many zeros.
+     * A chunk counts as incompressible if its 256 sampled bytes have at least this many distinct values. Compressed or
+     * encrypted data has 162 distinct values on average, with a standard deviation of 5. Text has fewer than 100, and
+     * most binary formats have many zeros.
      */
     private static final int DISTINCT_BYTES_MIN = 140;
 

@@ -27,7 +27,7 @@ import org.rocksdb.WriteOptions;
 public final class RecordFileCollector {
     /** Which files a pass deletes. The live chunks of a deleted file are copied to RocksDB first. */
     public enum Scope {
-        /** The files without live chunks. Costs about one lookup for each other file. */
+        /** The files without live chunks. Costs about one lookup for each file that is kept. */
         UNUSED_FILES,
         /** The unused files, the files that are less than half live, and the small files if there are too many. */
         SPARSE_FILES,

@@ -6,7 +6,8 @@
  * <p>On the way into a blob file, RocksDB copies a chunk three times, tries to compress it, and computes its CRC-32C in
  * software (see {@code findings/rocksdb-java-computes-crc32c-in-software.sh}). A snapshot then reads the file again for
  * its own checksum. Together, these steps took about a quarter of the peers' CPU time under bulk appends. A prototype
- * of the record files improved the CPU efficiency of 16 KiB appends by a factor of 1.33 (four pairs of 2 s).
+ * of the record files improved the CPU efficiency of 16 KiB appends by a factor of 1.33 (measured in four pairs of 2 s
+ * runs).
  *
  * <p>If an entry has at least 128 KiB of incompressible chunks, the store therefore appends them to a record file,
  * syncs the file, and writes only a {@code RecordPointer} into the row of each chunk. For example, a batch of 64

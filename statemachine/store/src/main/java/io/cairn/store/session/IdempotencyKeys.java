@@ -34,7 +34,8 @@ import org.jspecify.annotations.Nullable;
  * expiry     "r"             varint: the retention in milliseconds, if it was set
  * </pre>
  *
- * Before cluster version 7, the key's row is the CRC-32C as a varint, and a result row takes the place of the outcome.
+ * Before cluster version 7, a key row holds only the CRC-32C of the command or the records, as a varint. The result is
+ * then stored without a sequence number, in an {@link UserDataRows#IDEMPOTENT_RESULT} row.
  */
 public final class IdempotencyKeys {
     /** The maximum length of a key, which is enough for a UUID with a prefix, or a hash in hexadecimal. */
