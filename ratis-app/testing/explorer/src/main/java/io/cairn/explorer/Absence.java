@@ -32,7 +32,8 @@ enum Absence {
                 draft.requireMajority();
             }
             case DAMAGE -> {
-                // The repair fetches from another peer only if the Raft log was purged, which requires a new term.
+                // The repair fetches from another peer only if the Raft log was purged. Ratis purges only closed
+                // segments, so start a new term, which closes the open segment.
                 draft.step(Verb.ELECT).leave(peer, Verb.DAMAGE, Verb.START);
             }
             case OLD_DISK -> {

@@ -11,7 +11,7 @@ record FaultSteps(ExploredCluster cluster, PeerMonitor monitor, ClientRequests c
     /** A torn value consists of this many UUIDs, which span several pages. */
     private static final int TORN_VALUE_UUIDS = 500;
 
-    /** How long the power stays on for a peer that the write does not reach. */
+    /** How long {@link #tear} waits for its write to reach the peers' disks before it crashes the peers anyway. */
     private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(3);
 
     void begin(GrayFailure fault, ExploredPeer peer) throws IOException {

@@ -82,7 +82,8 @@ enum Incident {
             default -> learner;
         };
         if (this == JOINT_AT_OLD) {
-            // A replacement consists of two changes, and the interruption hits the first of them.
+            // A replacement consists of two configuration changes, and only the first would be interrupted. Promote the
+            // learner in advance, so that the interruption hits the removal of the old member.
             draft.promote(learner);
         }
         draft.step(Verb.LEAD, leader)

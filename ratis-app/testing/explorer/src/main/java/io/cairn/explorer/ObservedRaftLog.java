@@ -103,7 +103,7 @@ final class ObservedRaftLog {
 
     /**
      * Records the entries that an accepted request commits. A commit index counts only once a follower has accepted it,
-     * because the index of an early commit is only an offer.
+     * because the leader may offer a distant follower an index that is not committed yet (see {@code EarlyCommit}).
      */
     synchronized void accepted(Append append) {
         List<Sent> sent = append.entries();

@@ -114,8 +114,8 @@ record PeerDisk(Path directory) {
     }
 
     /**
-     * Returns whether the peer has repaired itself. Removes the evidence as an operator would, since the evidence
-     * prevents the next repair.
+     * Returns whether the peer has repaired itself. Deletes the {@link RepairEvidence} directory as an operator would,
+     * because that directory prevents the next repair.
      */
     boolean takeRepairEvidence() {
         RepairEvidence evidence = RepairEvidence.in(directory);

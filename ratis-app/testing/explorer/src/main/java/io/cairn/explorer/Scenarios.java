@@ -57,8 +57,8 @@ final class Scenarios {
     private Scenarios() {}
 
     /**
-     * Returns the fault on a leader, a follower and a learner. Enumerated scenarios pick the last voter, which is a
-     * follower unless a step makes it the leader.
+     * Returns three scenario parts, which inject the fault into a leader, a follower and a learner. Enumerated
+     * scenarios pick the last voter, which is a follower unless a step makes it the leader.
      */
     private static Stream<Part> inEachRole(GrayFailure fault) {
         String name = Step.word(fault) + "-on-";

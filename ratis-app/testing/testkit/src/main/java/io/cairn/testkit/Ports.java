@@ -15,8 +15,8 @@ import java.util.concurrent.ThreadLocalRandom;
  */
 public final class Ports {
     /**
-     * The highest number of forks in any module. A module with fewer forks may still get any of these numbers, since
-     * Surefire hands them out for the whole build.
+     * The highest number of forks in any module. Surefire numbers the forks across the whole build, so even a module
+     * with fewer forks may get any fork number up to this limit.
      */
     private static final int FORKS = System.getProperty("cairn.fork") == null ? 1 : 4;
 

@@ -40,8 +40,8 @@ final class ReplicationChecks {
             evidence.watches().stream()
                     .filter(w -> w.coversAllKeys() && w.opened().peer().equals(peer))
                     .forEach(w -> received.addAll(EventLogBuilder.revisions(w).keySet()));
-            // Earlier gaps were reported as compacted, which the watch and compaction checks verify. This only checks
-            // that the watches reached the end.
+            // Check only the revisions after the last compaction. A watch may skip compacted revisions, and the watch
+            // and compaction checks verify those gaps.
             long from = evidence.compacted() + 1;
             for (long revision : evidence.log().between(from, evidence.log().last())) {
                 if (!received.contains(revision)) {

@@ -102,7 +102,8 @@ final class Operator {
                 MemberOperations.promote(context, spare.isEmpty() ? addLearner() : spare.remove(0));
             }
         }
-        // A peer that is removed before it has found its invitation would exit as if it were misconfigured.
+        // Kill the peers that are still joining. A peer that is removed before it has found itself in the member list
+        // would exit as if it were misconfigured.
         spare.stream().filter(peer -> !peer.ready()).forEach(PeerUnderTest::kill);
         leaving.addAll(spare);
         leaving.forEach(peer -> MemberOperations.remove(context, peer));

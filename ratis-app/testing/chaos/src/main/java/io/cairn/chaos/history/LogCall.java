@@ -72,7 +72,8 @@ public sealed interface LogCall extends HistoryEntry {
     /**
      * The outcome of an append, as its client saw it.
      *
-     * @param position the position of the first record, the log's next position after WRONG_POSITION, and 0 otherwise
+     * @param position the position of the first record if the append succeeded, the log's next position if it failed
+     *     with WRONG_POSITION, and 0 otherwise
      * @param error the kind of error, a colon and its message. It is empty if the append succeeded or only its guard
      *     failed.
      */

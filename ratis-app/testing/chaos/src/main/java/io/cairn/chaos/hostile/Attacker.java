@@ -63,7 +63,10 @@ public final class Attacker implements AutoCloseable {
         }
     }
 
-    /** Starts calls that send these requests and never read. Without requests, they stay unfinished. */
+    /**
+     * Starts calls that send these requests and never read a response. If the list is empty, the peer keeps waiting for
+     * each call's request.
+     */
     <Q> void stall(int calls, MethodDescriptor<Q, ?> method, List<Q> requests) {
         for (int i = 0; i < calls; i++) {
             ClientCall<Q, ?> call = start(method, () -> {});

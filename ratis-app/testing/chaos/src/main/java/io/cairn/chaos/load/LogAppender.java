@@ -45,8 +45,8 @@ final class LogAppender implements Actor {
                         .join();
             }
             case AT_POSITION -> {
-                // Position 1 is wrong unless the log is empty. The error reports the next position, which is right
-                // unless another writer appends first.
+                // An append at position 1 fails unless the log is empty, and its error reports the next position. An
+                // append at that position succeeds unless another writer appends first.
                 long next = at(log, 1).position();
                 if (next > 0) {
                     at(log, next);

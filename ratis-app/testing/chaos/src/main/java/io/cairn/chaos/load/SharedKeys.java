@@ -42,7 +42,7 @@ final class SharedKeys {
         return ByteString.copyFrom(end);
     }
 
-    /** Returns the first key of a generation. */
+    /** Returns the first key of a generation, which is a set of keys that are in use at the same time. */
     ByteString generationBegin(Random random) {
         return key(generation(random), 0);
     }

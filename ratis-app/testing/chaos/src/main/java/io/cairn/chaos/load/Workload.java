@@ -124,8 +124,9 @@ public final class Workload implements AutoCloseable {
     }
 
     /**
-     * Adds the watchers. The first watcher moves between peers and sees every event. Each peer also gets a steady and a
-     * restarting watcher, and one more restarting watcher covers a joining peer.
+     * Adds the watchers. The first watcher moves between peers and sees every event. Each peer also gets a steady
+     * watcher, which resumes where it left off, and a restarting watcher (see {@link Watcher}). One more restarting
+     * watcher covers a joining peer.
      */
     private void addWatchers() {
         addWatcher(new Watcher.Kind(-1, false));

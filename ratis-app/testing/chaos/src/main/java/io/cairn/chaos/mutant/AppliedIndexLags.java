@@ -5,9 +5,10 @@ import java.util.List;
 import net.bytebuddy.asm.Advice;
 
 /**
- * Makes the persisted applied position lag. The deduplication table lags with it, or nothing would be applied twice.
- * The revision does not, because rows of future revisions are harmless. The class is public because the instrumented
- * code calls it. It is used by the peer's apply thread.
+ * Makes the persisted applied position (term and index) lag behind the data, so that a restarted peer applies entries
+ * twice. The deduplication table must lag too, or the peer would skip those entries as duplicates. The revision does
+ * not lag, because rows of future revisions are harmless. The class is public because the instrumented code calls it.
+ * It is used by the peer's apply thread.
  */
 public final class AppliedIndexLags {
     /** The position is written once per this many entries. */

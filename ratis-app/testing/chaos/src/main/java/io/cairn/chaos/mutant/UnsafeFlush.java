@@ -5,9 +5,9 @@ import java.util.List;
 import net.bytebuddy.asm.Advice;
 
 /**
- * Enables Ratis's unsafe flush, which the settings never do. A fast disk has so little unsynced data at a power cut
- * that few runs would lose a write, so this also makes background fsyncs rare. The class is public because the
- * instrumented code calls it. It is used by a single log thread.
+ * Enables Ratis's unsafe flush, which acknowledges entries before they are synced. No Cairn setting enables it. A fast
+ * disk has so little unsynced data at a power cut that few runs would lose a write, so this also makes background
+ * fsyncs rare. The class is public because the instrumented code calls it. It is used by a single log thread.
  */
 public final class UnsafeFlush {
     private static final long EVERY_NANOS = 500_000_000;

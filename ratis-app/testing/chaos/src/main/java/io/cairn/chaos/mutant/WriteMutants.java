@@ -36,7 +36,7 @@ final class WriteMutants {
         }
     }
 
-    /** Opening a state discards its record of the batches already applied. */
+    /** A peer forgets which batches it has applied whenever it opens its store or installs a snapshot. */
     static final class DedupeTableNotSaved {
         static final Mutant MUTANT = new Mutant(
                 "dedupe-table-not-in-snapshot",
@@ -117,8 +117,8 @@ final class WriteMutants {
         private ImpatientProposers() {}
 
         /**
-         * Resends so often that any Raft log index from which a state may start is likely to lie between two copies of
-         * a batch.
+         * Resends very often. A peer that restarts or installs a snapshot is then likely to resume at a Raft log index
+         * between two copies of the same batch.
          */
         @Advice.OnMethodExit
         static void exit(@Advice.Return(readOnly = false) boolean needed) {
