@@ -67,7 +67,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     public static void main(String[] args) {
         shortenNameCache();
         silenceLogging();
-        // The console has its own streams. What a state machine prints during a replay must not mix with the result.
+        // Keep what a state machine prints during a replay out of the command's output. The console is unaffected,
+        // because it does not use System.out.
         System.setOut(System.err);
         int exitCode = run(Console.ofProcess(), args);
         System.exit(exitCode);

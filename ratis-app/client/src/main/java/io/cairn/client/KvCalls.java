@@ -123,7 +123,7 @@ final class KvCalls {
         return sessions.new Series();
     }
 
-    /** Sends the next write of a series. */
+    /** Sends the next write of a {@link SessionPool.Series}, whose writes must not be reordered. */
     <Q, A> CompletableFuture<A> write(
             MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline due) {
         leader.written();

@@ -6,7 +6,8 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 
 /**
- * Calls an application's listener as a callback, one call at a time, and requests the next events when it has returned.
+ * Calls an application's listener on the callback executor, one call at a time. Requests the next events only after the
+ * listener has returned.
  */
 final class WatchCallbacks implements WatchListener {
     private final Watch watch;

@@ -16,8 +16,8 @@ import java.util.zip.CRC32C;
  * {@link CommittedEntries}. Names sort by the last index, so a listing can begin at the file that contains a given
  * entry.
  *
- * @param revision the store's revision after the last entry; an earlier revision if the file was written in the middle
- *     of a backlog
+ * @param revision the store's revision after the last entry; an earlier revision if the file was written while the
+ *     backup schedule was catching up on a backlog
  * @param time the store's time at the same entry as {@code revision}
  * @param crc32c the CRC-32C of the content
  */

@@ -40,8 +40,9 @@ final class BenchRecorder {
     }
 
     /**
-     * Records a response, unless it arrived during the warm-up or after the run. With a fixed rate, the time at which
-     * the request was due is used instead, because otherwise the slowest requests would be omitted.
+     * Records a response, unless it arrived during the warm-up or after the run. With a fixed rate, a response counts
+     * if its request was due during the measurement, however late the response arrives. Otherwise the slowest requests
+     * would be omitted.
      */
     void record(Status status, long sinceNanos) {
         long now = System.nanoTime();

@@ -267,8 +267,8 @@ public final class Peers {
     }
 
     /**
-     * Converts a member to a peer, preferring a client URL with the client's scheme. A client with TLS keeps the {@code
-     * http://} prefix, because it would use TLS for an endpoint without a scheme.
+     * Converts a member to a peer, preferring a client URL with the client's scheme. The {@code http://} prefix is
+     * removed unless the client uses TLS, because such a client would use TLS for an endpoint without a scheme.
      */
     private static Peer peer(Member member, boolean tls) {
         String url = member.clientUrls().stream()

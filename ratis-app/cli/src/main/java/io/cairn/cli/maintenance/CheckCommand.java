@@ -41,8 +41,8 @@ public final class CheckCommand extends ClientCommand {
     private static final Duration PROGRESS_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * How long to wait while no status of the check is available. It is longer than the repair of a peer, because that
-     * peer may be the only endpoint.
+     * How long to wait while no status of the check is available. It is longer than a peer takes to repair itself,
+     * because the check may trigger a repair on the only peer that this command can reach.
      */
     private static final Duration STATUS_TIMEOUT = Duration.ofMinutes(1);
 

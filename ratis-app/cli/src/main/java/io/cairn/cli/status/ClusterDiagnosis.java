@@ -45,7 +45,8 @@ record ClusterDiagnosis(
     /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
     static ClusterDiagnosis of(CairnClient client) {
         ClusterDiagnosis first = collect(client);
-        // The request for the member list also opens the connections, so it is the one most likely to time out.
+        // Try again if members were missed. The request for the member list also opens the connections, so it may have
+        // timed out even though the later requests succeeded.
         return first.uncheckedMembers().isEmpty() ? first : collect(client);
     }
 

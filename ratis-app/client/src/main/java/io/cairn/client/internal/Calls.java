@@ -18,8 +18,9 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends requests, either to any endpoint that works or to a given one. Maps the response itself, so that callers get a
- * future whose cancellation cancels the call.
+ * Sends requests, either to any endpoint that works or to a given one. The methods take a function that converts the
+ * response. If a caller converted it with {@code thenApply} instead, cancelling the resulting future would not cancel
+ * the call.
  */
 public record Calls(Connections connections, Duration requestTimeout, Duration connectTimeout, AsyncCalls application) {
     public Calls(Connections connections, Duration requestTimeout, Duration connectTimeout) {

@@ -179,7 +179,8 @@ public final class Errors {
 
     /**
      * Returns whether a request exceeded the server's message size limit. Go and Java servers word this error
-     * differently. A limit of 2147483647 is the client's own.
+     * differently. An error that names the limit 2147483647 does not count, because that is the client's own limit for
+     * responses.
      */
     private static boolean exceedsMessageLimit(String text) {
         return text.contains("larger than max") || text.matches(".*exceeds maximum size (?!2147483647\\b).*");

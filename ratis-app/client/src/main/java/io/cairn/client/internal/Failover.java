@@ -144,7 +144,8 @@ public final class Failover<Q, A> {
         long left = Math.max(1, deadlineNanos - System.nanoTime());
         long most = untried == 1 ? left : left / 3 * 2;
         return switch (effect) {
-            // A query that never returns must time out on its peer, or retries would occupy a thread on every peer.
+            // A state machine query gets most of the time, so that an endless query times out on its peer. Otherwise
+            // the client would retry it, and it would occupy a thread on every peer.
             case NONE -> method.equals(MachineGrpc.getQueryMethod()) ? most : left / untried;
             // A retry also goes through the Raft log, so on a slow cluster it is no faster than the first attempt.
             case ONCE -> most;

@@ -5,7 +5,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
-/** The future of a call. It and its derived futures track whether an abandoned call may have written anything. */
+/**
+ * The future of a call. This future and those derived from it record whether the call is a write, because a write that
+ * its caller abandons may still be applied.
+ */
 public final class PendingCall<T> extends CompletableFuture<T> {
     private final boolean write;
 
@@ -20,7 +23,7 @@ public final class PendingCall<T> extends CompletableFuture<T> {
                 || call instanceof CallbackFuture<?, ?> started && !started.isWrite();
     }
 
-    /** Chains a step that is cancelled with this call. {@code then} gets its response or unwrapped failure. */
+    /** Passes the step's response or unwrapped failure to {@code then}. Cancelling this call cancels the step. */
     public <S> void after(CompletableFuture<S> step, BiConsumer<S, @Nullable Throwable> then) {
         whenComplete((response, failure) -> {
             if (isCancelled()) {

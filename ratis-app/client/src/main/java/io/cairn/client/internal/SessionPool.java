@@ -74,7 +74,7 @@ public final class SessionPool {
         return session == null ? open(deadline) : CompletableFuture.completedFuture(session);
     }
 
-    /** Opens a new session, which will be the last to expire. */
+    /** Opens a new session instead of borrowing an idle one, which may have expired. */
     public CompletableFuture<Session> open(Deadline deadline) {
         return Calls.mapped(
                 calls.anywhere(

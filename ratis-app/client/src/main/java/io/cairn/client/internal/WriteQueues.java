@@ -303,7 +303,7 @@ final class WriteQueues<W, R> {
                     && failure instanceof CairnException known
                     && known.kind() == Kind.TOO_LARGE
                     && known.applied() == Applied.NO) {
-                // A write that is too large even alone ends up in its own batch.
+                // Retry in smaller batches. A write that is itself too large eventually fails in a batch of its own.
                 putBack(batch, bytes(batch) / 2);
             } else {
                 batch.forEach(write -> write.result.completeExceptionally(failure));

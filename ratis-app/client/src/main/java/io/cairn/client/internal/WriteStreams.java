@@ -27,8 +27,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class WriteStreams implements ClientInterceptor {
     /**
-     * Marks a call that may use a stream. The callback runs if the call joins an open stream, because no stream tracer
-     * then reports that the request was sent.
+     * Marks a call that may use a stream. The option's value is a callback that runs if the call joins an open stream.
+     * It reports that the request was sent, which gRPC's stream tracer does only for a new stream.
      */
     static final CallOptions.Key<Runnable> ON_JOIN = CallOptions.Key.create("on-join");
 
