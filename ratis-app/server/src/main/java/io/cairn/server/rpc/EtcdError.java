@@ -85,7 +85,8 @@ public enum EtcdError {
     STOPPED("there is no connection available", Code.UNAVAILABLE),
     TIMED_OUT(Code.UNAVAILABLE, "request timed out"),
     /**
-     * etcd's Go client retries even writes on this error, so never return it for a write that may be in the Raft log.
+     * A write timed out before it was sent. Clients may retry it, so never return this error for a write that may be in
+     * the Raft log.
      */
     NOT_SENT("context deadline exceeded", Code.DEADLINE_EXCEEDED),
     OUTCOME_LOST(Code.UNAVAILABLE, "request timed out, possibly due to previous leader failure"),

@@ -22,7 +22,7 @@ import java.util.stream.IntStream;
  * on the scenario's thread.
  */
 final class Interpreter {
-    /** The number of writes in a {@code write} step. This is ten times what a few other steps add to the Raft log. */
+    /** The number of writes in a {@code write} step. Other steps add only a few entries to the Raft log. */
     private static final int WRITES = 60;
 
     /**

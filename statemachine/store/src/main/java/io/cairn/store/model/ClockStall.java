@@ -19,8 +19,8 @@ import java.time.Instant;
 public record ClockStall(
         long stoppedMillis, long earliestMillis, long latestMillis, long firstRevision, long lastRevision) {
     /**
-     * How far the clocks may be behind before a stall is recorded. The cluster time is sampled with a timeout of one
-     * second, so a new leader's time may be behind by less than this tolerance.
+     * How far the clocks may be behind before a stall is recorded. A clock sample can be up to one second old when it
+     * arrives, so a new leader's time can be that far behind even if all clocks are correct.
      */
     public static final Duration TOLERANCE = Duration.ofSeconds(2);
 
