@@ -21,7 +21,9 @@ class LockTimeoutIT {
     private static final class TimingOut extends LeaseGrpc.LeaseImplBase {
         @Override
         public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> response) {
-            response.onError(Status.UNAVAILABLE.withDescription("etcdserver: request timed out").asRuntimeException());
+            response.onError(Status.UNAVAILABLE
+                    .withDescription("etcdserver: request timed out")
+                    .asRuntimeException());
         }
     }
 
@@ -29,7 +31,9 @@ class LockTimeoutIT {
     @Timeout(60)
     void shouldGiveUpIfTheOutcomeOfEveryGrantIsUnknown() throws IOException {
         try (FakeServer peer = FakeServer.responding(new TimingOut());
-                CairnClient client = CairnClient.builder(List.of(peer.endpoint())).requestTimeout(Duration.ofSeconds(60)).build()) {
+                CairnClient client = CairnClient.builder(List.of(peer.endpoint()))
+                        .requestTimeout(Duration.ofSeconds(60))
+                        .build()) {
             Locks locks = Locks.of(client);
             CairnException failure = assertThrows(CairnException.class, () -> locks.tryAcquire("door", Duration.ZERO));
             assertEquals(Kind.TIMEOUT, failure.kind());

@@ -39,7 +39,15 @@ record RecordedCall(
     /** Returns a call that has read nothing yet. */
     static RecordedCall of(String method, Bytes argument, Instant time, String user, int version, long memoryLimit) {
         return new RecordedCall(
-                method, text(argument), time, user, version, memoryLimit, new TreeMap<>(), new TreeMap<>(), new TreeMap<>());
+                method,
+                text(argument),
+                time,
+                user,
+                version,
+                memoryLimit,
+                new TreeMap<>(),
+                new TreeMap<>(),
+                new TreeMap<>());
     }
 
     static String text(Bytes bytes) {

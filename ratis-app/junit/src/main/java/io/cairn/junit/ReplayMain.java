@@ -72,7 +72,8 @@ final class ReplayMain {
         } catch (IOException | ClassNotFoundException | RuntimeException | LinkageError e) {
             return "could not be created: " + e;
         }
-        RecordedCall unused = RecordedCall.of(call.method(), Bytes.EMPTY, call.time(), call.user(), call.version(), call.memoryLimit());
+        RecordedCall unused = RecordedCall.of(
+                call.method(), Bytes.EMPTY, call.time(), call.user(), call.version(), call.memoryLimit());
         RecordingTransaction recording = new RecordingTransaction(new ReplayTransaction(call), unused);
         try {
             return recording.effect(call.invoke(machine, recording));

@@ -99,8 +99,13 @@ final class TracedMachine implements StateMachine {
     }
 
     private Bytes trace(String method, Bytes argument, Transaction transaction) {
-        RecordedCall call =
-                RecordedCall.of(method, argument, transaction.time(), transaction.user(), transaction.version(), transaction.memoryLimit());
+        RecordedCall call = RecordedCall.of(
+                method,
+                argument,
+                transaction.time(),
+                transaction.user(),
+                transaction.version(),
+                transaction.memoryLimit());
         RecordingTransaction recording = new RecordingTransaction(transaction, call);
         try {
             Bytes result = call.invoke(machine, recording);
