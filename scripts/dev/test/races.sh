@@ -45,6 +45,14 @@ prepare_fray() {
   touch "$FRAY/prepared"
 }
 
+# unshare_executor CLASS FIELD: writes a copy of a scheduler's source in which this static executor is an instance field.
+# Fray terminates all threads after each race. A shared executor would hand the next race's tasks to those threads.
+unshare_executor() {
+  local source=$CAIRN_HOME/ratis-app/common/src/main/java/io/cairn/common/concurrent/$1.java
+  sed -E "s/static (final [A-Za-z]+ $2 =)/\\1/" "$source" >"$work/$1.java"
+  ! cmp -s "$source" "$work/$1.java" || die "$1 has no static field $2"
+}
+
 jdk=$(find_jdk)
 require_maven
 build_if_needed
@@ -54,8 +62,10 @@ work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
 class_path="$work/classes:$CAIRN_DIST/lib/*:$FRAY/lib/*"
 tests=$CAIRN_HOME/ratis-app/consensus/src/test/java
+unshare_executor PooledScheduler POOL
+unshare_executor TimerScheduler TIMER
 "$jdk/bin/javac" -proc:none -d "$work/classes" -cp "$class_path" \
-  -sourcepath "$tests:$CAIRN_HOME/ratis-app/testing/testkit/src/main/java" "$SOURCES"/*.java
+  -sourcepath "$tests:$CAIRN_HOME/ratis-app/testing/testkit/src/main/java" "$SOURCES"/*.java "$work"/*.java
 
 for ((seed = first; seed < first + count; seed += RACES_PER_JVM)); do
   left=$((first + count - seed))
