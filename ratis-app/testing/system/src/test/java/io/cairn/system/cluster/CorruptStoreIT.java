@@ -3,6 +3,7 @@ package io.cairn.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.CreateSnapshotRequest;
@@ -39,6 +40,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("storage")
 class CorruptStoreIT {
+    private static final int TORN_MANIFEST_ATTEMPTS = 10;
+
     /** A record of the MANIFEST begins with a checksum of four bytes and a little-endian length of two. */
     private static final int LENGTH_HIGH_BYTE = 5;
 
@@ -99,7 +102,19 @@ class CorruptStoreIT {
     /** RocksDB treats a record that extends past the end of the file as a torn write, and opens an earlier state. */
     @Test
     void shouldKeepTheDataOfAnOnlyMemberWhoseManifestLooksTorn() throws IOException {
-        PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
+        // A background flush can trigger a compaction that deletes the tables of the earlier state. The peer then finds
+        // the corruption in another way. Every attempt must keep the data, and one must open the earlier state.
+        for (int attempt = 0; attempt < TORN_MANIFEST_ATTEMPTS; attempt++) {
+            if (assertKeptWithATornManifest(directory.resolve("attempt" + attempt)).contains("the store is intact")) {
+                return;
+            }
+        }
+        fail("RocksDB never opened an earlier state");
+    }
+
+    /** Returns what the peer logged about the repair. */
+    private String assertKeptWithATornManifest(Path parent) throws IOException {
+        PeerProcess peer = clusters.of(1, parent).start().awaitLeader();
         snapshotUntilCompacted(peer);
         long nextRecord = Files.size(manifest(peer));
         putAndSnapshot(peer, "before");
@@ -107,8 +122,8 @@ class CorruptStoreIT {
 
         String logged = assertKeptThroughSnapshotsAndAKill(peer);
 
-        assertTrue(logged.contains("the store is intact"), logged);
         assertTrue(logged.contains("restoring the snapshot"), logged);
+        return logged;
     }
 
     /** The open store continues to work, but no snapshot would ever succeed again. */
