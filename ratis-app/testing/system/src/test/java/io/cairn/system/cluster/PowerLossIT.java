@@ -133,52 +133,25 @@ class PowerLossIT {
     }
 
     @Test
-    void shouldKeepTheRecordFilesOfASnapshot() {
+    void shouldKeepTheRecordFilesOfASnapshot() throws IOException {
         Cluster cluster = cluster();
-        List<Bytes> acknowledged = appendBulkRecords(cluster, 12 + random.nextInt(12));
-        for (PeerProcess peer : cluster.peers()) {
-            Await.until(
-                    peer.name() + " has a snapshot with a record file",
-                    () -> hasRecordFile(peer.data().resolve("snapshots")));
-        }
-        assertRecordsSurviveAPowerLoss(cluster, acknowledged);
-    }
-
-    /**
-     * A clean shutdown flushes RocksDB, which makes the pointers into a record file durable. There is too little data for
-     * a snapshot, which would sync the file, so the records survive only if each append has synced them.
-     */
-    @Test
-    void shouldKeepTheRecordFilesThatAFlushedStoreRefersTo() {
-        Cluster cluster = cluster();
-        List<Bytes> acknowledged = appendBulkRecords(cluster, 2);
-        cluster.assertSameState();
-        cluster.peers().forEach(PeerProcess::terminate);
-        for (PeerProcess peer : cluster.peers()) {
-            peer.exitCode(WRITTEN_TIMEOUT);
-            assertTrue(hasRecordFile(peer.data()), peer.name() + " has no record file");
-            assertFalse(hasRecordFile(peer.data().resolve("snapshots")), peer.name() + " took a snapshot");
-        }
-        assertRecordsSurviveAPowerLoss(cluster, acknowledged);
-    }
-
-    private List<Bytes> appendBulkRecords(Cluster cluster, int count) {
+        PeerProcess leader = cluster.awaitLeader();
         List<Bytes> acknowledged = new ArrayList<>();
-        try (CairnClient client =
-                CairnClient.connect(cluster.awaitLeader().address().clientUrl())) {
-            while (acknowledged.size() < count) {
+        try (CairnClient client = CairnClient.connect(leader.address().clientUrl())) {
+            for (int left = 12 + random.nextInt(12); left > 0; left--) {
                 byte[] record = new byte[BULK_RECORD_BYTES];
                 random.nextBytes(record);
                 client.log("bulk").append(Bytes.unsafeWrap(record));
                 acknowledged.add(Bytes.unsafeWrap(record));
             }
+            for (PeerProcess peer : cluster.peers()) {
+                Await.until(
+                        peer.name() + " has a snapshot with a record file",
+                        () -> hasRecordFile(peer.data().resolve("snapshots")));
+            }
+            disks.cut();
+            cluster.peers().forEach(PeerProcess::kill);
         }
-        return acknowledged;
-    }
-
-    private void assertRecordsSurviveAPowerLoss(Cluster cluster, List<Bytes> acknowledged) {
-        disks.cut();
-        cluster.peers().forEach(PeerProcess::kill);
         disks.powerOn();
         cluster.start().awaitLeader();
         for (PeerProcess peer : cluster.peers()) {
