@@ -17,8 +17,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The load of "bench.sh embedded", which is the same for all libraries. Threads submit commands to the leader of three
- * peers in this JVM, and each waits for its result. For each measurement, it reads "CALLERS SECONDS" from standard
- * input and prints a line of results.
+ * peers in this JVM, and each waits for its result. For each measurement, this class reads "CALLERS SECONDS" from
+ * standard input and prints a line of results.
  */
 final class CommandLoad {
     private static final int COMMAND_BYTES = 256;

@@ -7,7 +7,7 @@ public interface DiskHeadroom {
 
     /**
      * Returns whether the store is known to have space to grow. After startup on a nearly full disk, neither this nor
-     * {@link #rejectsWrites} is true until the leader has decided.
+     * {@link #rejectsWrites} is true until the leader has decided whether the cluster needs this peer for a majority.
      */
     boolean isSufficient();
 

@@ -18,7 +18,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Monitors free disk space. Logs level changes and triggers Raft log purges; {@link DiskPressure} handles the other
- * reactions. Releases the reserve as a last resort, and rebuilds it when there is space.
+ * reactions. Also manages the reserve, which is a file that sets disk space aside for the Raft log. Releases the
+ * reserve as a last resort, and rebuilds it when there is space.
  */
 public final class DiskWatch implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(DiskWatch.class);
@@ -41,8 +42,8 @@ public final class DiskWatch implements AutoCloseable {
     private static final Duration REBUILD_BACKOFF = Duration.ofSeconds(10);
 
     /**
-     * The number of polls (half a second) to wait for the writer that is filling the disk to use up the remaining
-     * space.
+     * The maximum number of polls (half a second) by which the release of the reserve is delayed while another writer
+     * is still filling the disk. See {@link #isReserveNeeded}.
      */
     private static final int WAIT_POLLS = 10;
 

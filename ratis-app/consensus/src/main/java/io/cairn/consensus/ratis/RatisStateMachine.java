@@ -193,8 +193,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Records a truncation of the Raft log. Ratis counts from 0, so the first index that it deletes is the last one
-     * that stays in Cairn's numbering.
+     * Records a truncation of the Raft log. Ratis numbers entries from 0, and Cairn numbers them from 1. The argument
+     * is Ratis' index of the first deleted entry, which equals Cairn's index of the last remaining entry.
      */
     @Override
     public CompletableFuture<Void> truncate(long index) {
@@ -319,8 +319,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Returns the division. It is looked up in the server, because a sole voter may be elected before {@link RatisLog}
-     * is open.
+     * Returns the division, which is Ratis' object for this peer's membership in the Raft group. It is looked up in the
+     * server, because a sole voter may be elected before {@link RatisLog} is open.
      */
     private Division division() {
         return JavaUtils.callAsUnchecked(() -> getServer().join().getDivision(getGroupId()));

@@ -9,9 +9,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads that serve clients. A response is built on the loop that read its request, and the proposer and calls to
- * other peers share one of the loops. That saves thread switches, and the responses of a batch leave in one system call
- * per connection.
+ * The threads that serve clients. A response is built on the loop that read its request. One of the loops also runs the
+ * proposer, which batches writes, and handles the calls to other peers. Sharing the loops saves thread switches, and
+ * the responses of a batch leave in one system call per connection.
  */
 public final class EventLoops implements AutoCloseable {
     private static final FastThreadLocal<Executor> CURRENT = new FastThreadLocal<>();

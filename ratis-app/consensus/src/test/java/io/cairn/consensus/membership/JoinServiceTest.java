@@ -298,7 +298,7 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n2", Step.CLAIM)));
     }
 
-    /** The member was removed after its peer had been admitted, so no other peer would recognize it. */
+    /** The invitation from {@code member add} was withdrawn after the peer had entered the Raft configuration. */
     @Test
     void shouldRemoveAListenerWhoseInvitationWasWithdrawn() {
         raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
@@ -405,7 +405,10 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n4", NEW, "h:4", Step.VOTE)));
     }
 
-    /** A peer was started on an empty directory under the leader's own name; the leader does not respond to itself. */
+    /**
+     * A peer was started on an empty directory under the leader's own name. The leader receives no heartbeat responses
+     * from itself, but must still count itself as alive.
+     */
     @Test
     void shouldNotSwapItselfOut() {
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n1", NEW, "h:9", Step.LISTEN)));

@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Hashes of what the state machine returned and wrote in the latest entries. This class also remembers the entry in
  * which another member's hash was found to differ. The apply thread records an entry's hash before the store has the
- * entry's running checksum. Thread-safe.
+ * entry's running checksum, so the hash is available by the time members compare that checksum. Thread-safe.
  */
 public final class ResultHashes {
     /**

@@ -52,7 +52,10 @@ final class CallCounts extends ServerStreamTracer.Factory {
         return new Call(method);
     }
 
-    /** Session methods are counted under their etcd names, so that dashboards see every put. */
+    /**
+     * Registers a method. The exactly-once writes of {@link SessionService} are counted under the names of the
+     * equivalent etcd methods, so that dashboards see every put.
+     */
     private void add(ServerMethodDefinition<?, ?> method) {
         String full = method.getMethodDescriptor().getFullMethodName();
         if (!WriteStreamHandlers.isWriteStream(full)) {

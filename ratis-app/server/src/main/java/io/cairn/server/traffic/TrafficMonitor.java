@@ -21,7 +21,7 @@ public final class TrafficMonitor {
         return authors;
     }
 
-    /** Returns whether any recording is active. Reads two fields. */
+    /** Returns whether any recording is active. The check is cheap, because it only reads two fields. */
     public boolean isRecorded() {
         return tables.isActive() || logs.isActive();
     }

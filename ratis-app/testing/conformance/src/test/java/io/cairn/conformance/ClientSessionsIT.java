@@ -28,7 +28,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** Locks and elections of Cairn's own client, alongside jetcd (which queues on the server) and on a real etcd too. */
+/**
+ * Tests the locks and elections of Cairn's client against both Cairn and etcd. The client must share its queues with
+ * jetcd, which uses the server's Lock and Election services.
+ */
 @Tag("slow")
 class ClientSessionsIT {
     private static final long LEASE_SECONDS = 600;

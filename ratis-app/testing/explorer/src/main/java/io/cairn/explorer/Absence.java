@@ -49,8 +49,8 @@ enum Absence {
     }
 
     /**
-     * Makes the peer the leader and isolates it. A leader has several entries in flight only if its links were slow
-     * from the beginning of its term.
+     * Makes the peer the leader and isolates it. The isolated leader should have several entries in flight. That
+     * requires slow links from the beginning of its term, so this method delays the links first.
      */
     private static void isolate(ScenarioBuilder draft, String peer) {
         draft.requireMajority();

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecentCursor implements State.Cursor {
     /**
-     * The maximum number of changes since the revision for which this cursor pays off. With more changes, a
+     * The maximum number of changes between the requested revision and the current revision. With more changes, a
      * {@link HistoricalCursor} is faster for a page of 500 keys.
      */
     static final int CHANGES_MAX = 2048;

@@ -12,7 +12,8 @@ final class Spans {
     static final Spans NONE = new Spans(List.of(), 0);
 
     /**
-     * The heap limit for one instance: about 2,000 spans with keys of 50 bytes, a list that is copied in microseconds.
+     * The heap limit for one instance. It allows about 2,000 spans with keys of 50 bytes. Copying a list of that size
+     * takes microseconds.
      */
     static final long BYTES_MAX = 512 << 10;
 

@@ -23,8 +23,9 @@
  * <p>Ratis rejects a candidate that is not a voter in the receiver's configuration, and never votes as a learner. A
  * peer that has missed a membership change could then keep a live majority from electing a leader. {@code VoteDecision}
  * therefore decides every vote as Raft specifies. For the same reason, a learner may campaign as soon as it has the
- * entry that begins its promotion ({@code VoterRole}). Ratis does not let a leaving voter campaign, so such a voter
- * never gets a longer Raft log than a majority of the new voters ({@code LeavingVoters}).
+ * entry that begins its promotion ({@code VoterRole}). Ratis does not let a voter campaign while it is being removed.
+ * If that voter had the longest Raft log, it would also deny its vote to every other candidate. The leader therefore
+ * sends it only the entries that a majority of the new voters has ({@code LeavingVoters}).
  *
  * <h2>A change of term cancels a snapshot transfer</h2>
  *

@@ -184,7 +184,7 @@ class BackupIT {
         Files.move(restored, old.data());
     }
 
-    /** A restored cluster's log starts after its state, so a peer must not replay it onto an empty store. */
+    /** A restored cluster's Raft log does not contain the restored data, so a wiped peer must fetch a snapshot. */
     private static void assertRejoinsAfterWipe(Cluster cluster, PeerProcess peer) {
         peer.kill();
         peer.wipe();

@@ -15,7 +15,10 @@ import java.util.concurrent.atomic.AtomicReference;
 
 /** Membership change requests. */
 final class MemberRequests {
-    /** Returned before anything is changed: a newly started peer or newly elected leader may not be known yet. */
+    /**
+     * The errors that are safe to retry, because the cluster returns them before it changes anything. They can occur
+     * briefly after a peer has started or a leader was elected.
+     */
     private static final Set<String> NOT_YET = Set.of(
             "etcdserver: unhealthy cluster", "etcdserver: re-configuration failed due to not enough started members");
 
