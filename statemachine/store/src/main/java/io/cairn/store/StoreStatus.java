@@ -10,7 +10,10 @@ import io.cairn.store.model.TokenKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The values of one published state that are kept in memory, so that reading them needs no {@link View}. Immutable. */
+/**
+ * The status of the store as of one applied entry. These values are kept in memory, so reading them needs no {@link
+ * View}. Immutable.
+ */
 public sealed interface StoreStatus permits PublishedState {
     /** Returns the ID of the last applied entry, whether or not that entry changed anything. */
     EntryId lastEntry();

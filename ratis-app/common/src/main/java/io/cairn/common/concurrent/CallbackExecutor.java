@@ -24,7 +24,10 @@ import org.jspecify.annotations.Nullable;
 public final class CallbackExecutor implements Executor {
     private static final Logger LOG = System.getLogger(CallbackExecutor.class.getName());
 
-    /** The time after which a waiting callback is considered blocked. A short call to the cluster takes much less. */
+    /**
+     * The time after which a callback that has started is considered blocked, if its thread is in a waiting state. A
+     * short call to the cluster takes much less.
+     */
     private static final Duration BLOCKED_AFTER = Duration.ofMillis(50);
 
     /**

@@ -5,7 +5,10 @@ import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
 import java.util.List;
 
-/** Changes cluster metadata: invitations, addresses, alarms, backups, checks. Never affects keys or the revision. */
+/**
+ * Changes cluster metadata: invitations, addresses, alarms, backups, checks. Never affects keys or the revision. An
+ * invitation is the record that {@code member add} creates, which allows a new peer to join.
+ */
 public sealed interface ClusterCommand extends Command {
     /**
      * Invites a peer. Rejected if the ID or a URL is in use, or if the learner limit is reached.

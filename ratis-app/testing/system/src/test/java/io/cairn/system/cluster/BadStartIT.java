@@ -164,7 +164,7 @@ class BadStartIT {
 
     /** A torn tail left by a power loss is truncated; entries that were once complete are not. */
     @Test
-    @Tag("slow") // On each push: OpenedStateTest, RaftLogReaderTest
+    @Tag("slow") // Faster tests of the same safeguard: OpenedStateTest, RaftLogReaderTest
     void shouldTruncateATornTailAndRefuseADamagedLog() throws IOException {
         stopOne();
         Path log = logFile();
@@ -206,7 +206,7 @@ class BadStartIT {
     }
 
     @Test
-    @Tag("slow") // On each push: OpenedStateTest
+    @Tag("slow") // Faster tests of the same safeguard: OpenedStateTest
     void shouldStartWhenTheNewestSnapshotIsMissingOrDamaged() throws IOException {
         stopOne();
         Path newest = newestSnapshot();
@@ -224,7 +224,7 @@ class BadStartIT {
 
     /** With the store and all snapshots gone and the log purged, there is nothing to recover from. */
     @Test
-    @Tag("slow") // On each push: OpenedStateTest
+    @Tag("slow") // Faster tests of the same safeguard: OpenedStateTest
     void shouldRefuseAPurgedLogWithoutStoreOrSnapshot() {
         cluster = CLUSTERS.of(3, directory.resolve("purging"), "--snapshot-raft-log-bytes=1MiB")
                 .start();
