@@ -23,8 +23,9 @@ public interface RaftState {
     long commit();
 
     /**
-     * Returns the last index that a follower may have committed before this leader, or 0 if there is none. That index
-     * may never be committed if the term ends. Call on the leader.
+     * Returns the last index that a follower may have committed early, without waiting for this leader to commit it, or
+     * 0 if there is none. This is an upper bound, so that entry may never be committed if the term ends. Call on the
+     * leader.
      */
     long earlyCommit();
 

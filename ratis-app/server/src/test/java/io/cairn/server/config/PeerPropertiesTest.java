@@ -47,7 +47,8 @@ final class PeerPropertiesTest {
     @Test
     void shouldMeanTheDefaultsWhenEveryLineIsUncommented() throws Exception {
         String text = Files.readString(ROOT.resolve("conf/peer.properties"));
-        // An explicit metrics port has no fallback, even if it equals the default.
+        // Leave listen-metrics-urls commented out. Setting it, even to its default, disables the fallback that applies
+        // when the default port is in use.
         Path file = Files.writeString(
                 directory.resolve("all.properties"),
                 text.replaceAll("(?m)^#(?!listen-metrics-urls)(?=[a-z][a-z-]*=)", ""));

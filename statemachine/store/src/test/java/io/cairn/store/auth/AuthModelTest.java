@@ -90,7 +90,8 @@ class AuthModelTest {
     private static AuthCommand command(Random random) {
         String name = NAMES[random.nextInt(NAMES.length)];
         String role = NAMES[random.nextInt(NAMES.length)];
-        // One range per key: given several, etcd replaces only the first, which the explicit tests cover.
+        // Each start key always gets the same range end. If several permissions share a start key, a grant in etcd can
+        // replace only the first of them. Other tests cover that case.
         int keys = random.nextInt(ENDS.length);
         Bytes key = Bytes.utf8("k" + keys);
         Bytes end = Bytes.utf8(ENDS[keys]);
