@@ -396,7 +396,7 @@ class LogClusterIT {
     }
 
     @Test
-    @Tag("slow") // On each push: shouldAppendOnceAndInOrderWhileTheLeaderIsKilled
+    @Tag("slow") // Covered in the push tier by shouldAppendOnceAndInOrderWhileTheLeaderIsKilled
     void shouldAppendOnceAndInOrderThroughManyKills() throws Exception {
         appendThroughKills("many kills", 12);
     }
@@ -464,7 +464,7 @@ class LogClusterIT {
     }
 
     @Test
-    @Tag("slow") // On each push: LogServiceIT.shouldEndTheCallOnAPeerThatIsCutOff
+    @Tag("slow") // Covered in the push tier by LogServiceIT.shouldEndTheCallOnAPeerThatIsCutOff
     void shouldFollowAnotherPeerIfOneIsCutOffOrFrozen() throws Exception {
         for (Consumer<String> fault : List.<Consumer<String>>of(cluster::isolate, cluster::pause)) {
             try (CairnClient reader = CairnClient.builder(cluster.endpoints()).build();

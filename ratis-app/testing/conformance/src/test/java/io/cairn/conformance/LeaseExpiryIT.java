@@ -42,7 +42,7 @@ class LeaseExpiryIT {
             RangeRequest.newBuilder().setKey(Keys.ZERO).setRangeEnd(Keys.ZERO).build();
 
     @Test
-    @Tag("slow") // On each push: LeaseTest
+    @Tag("slow") // Covered in the push tier by LeaseTest
     void shouldExpireTheSameKeysAsEtcd(@TempDir Path directory) {
         SeededRandom random = new SeededRandom(SeededRandom.seed("LeaseExpiryIT"));
         try (EtcdMember etcd = new EtcdMember(directory);

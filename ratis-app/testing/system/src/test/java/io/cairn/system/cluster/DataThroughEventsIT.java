@@ -51,7 +51,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /**
  * Tests that each kind of data survives each event in the table of docs/internals/reliability.md, on three real peers.
  */
-@Tag("slow") // On each push: RestoredLogsTest, CursorRulesTest, UserDataTest, LogServiceIT
+@Tag("slow") // Covered in the push tier by RestoredLogsTest, CursorRulesTest, UserDataTest, LogServiceIT
 @Tag("storage")
 class DataThroughEventsIT {
     private static final int QUOTA_BYTES = 8 << 20;

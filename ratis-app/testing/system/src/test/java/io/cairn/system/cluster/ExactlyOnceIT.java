@@ -45,7 +45,7 @@ class ExactlyOnceIT {
     private final Semaphore allowed = new Semaphore(0);
 
     @Test
-    @Tag("slow") // On each push: SessionWritesIT
+    @Tag("slow") // Covered in the push tier by SessionWritesIT
     void shouldCountExactlyThroughAKill() throws Exception {
         count(1_000, 1);
     }

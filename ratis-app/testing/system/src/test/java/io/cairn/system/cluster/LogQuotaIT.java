@@ -85,7 +85,7 @@ class LogQuotaIT {
 
     @Test
     @Tag("root")
-    @Tag("slow") // On each push: ReclaimRuleTest
+    @Tag("slow") // Covered in the push tier by ReclaimRuleTest
     void shouldAcceptWritesAgainAfterATrimOnAFullDisk() throws IOException {
         Cluster cluster = clusters.of(
                 1,

@@ -35,7 +35,7 @@ class NoSpaceIT {
     private PeerProcess peer;
 
     @Test
-    @Tag("slow") // On each push: FullRaftLogIT
+    @Tag("slow") // Covered in the push tier by FullRaftLogIT
     void shouldRejectWritesAtTheLogLimitUntilTheLogShrinks() throws IOException {
         peer = clusters.of(1, directory, "--raft-log-max-bytes=64MiB", "--snapshot-raft-log-bytes=16MiB")
                 .start()

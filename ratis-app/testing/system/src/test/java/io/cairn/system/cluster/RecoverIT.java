@@ -43,7 +43,7 @@ class RecoverIT {
     private Cluster cluster;
 
     @Test
-    @Tag("slow") // On each push: RecoveryTest
+    @Tag("slow") // Covered in the push tier by RecoveryTest
     void shouldRecoverANewClusterFromTheSurvivingDirectory() throws Exception {
         cluster = clusters.of(3, directory, "--election-timeout=500ms").start();
         PeerProcess behind = cluster.others(cluster.awaitLeader()).get(0);

@@ -81,7 +81,7 @@ class RestartIT {
 
     /** The followers are not notified, but the OS closes a killed process's connections and port. */
     @Test
-    @Tag("slow") // On each push: LeaderExitDetectorIT
+    @Tag("slow") // Covered in the push tier by LeaderExitDetectorIT
     void shouldNotWaitForAnElectionTimeoutWhenTheLeaderIsKilled() {
         Duration timeout = Duration.ofSeconds(10);
         Cluster cluster = clusters.of(3, directory, "--election-timeout=" + timeout.toSeconds() + "s")

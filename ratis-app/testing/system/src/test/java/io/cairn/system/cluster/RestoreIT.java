@@ -122,7 +122,7 @@ class RestoreIT {
     }
 
     @Test
-    @Tag("slow") // On each push: RestoredInitialMembersTest
+    @Tag("slow") // Covered in the push tier by RestoredInitialMembersTest
     void shouldBootstrapNothingWithoutAMajorityAndNotJoinAnEarlierRestore() throws Exception {
         Cluster cluster = clusters.of(3, folder);
         restore(cluster, backup, cluster.peer(2));
@@ -158,7 +158,7 @@ class RestoreIT {
 
     /** The initial members crash repeatedly, both before and after the bootstrap takes effect. */
     @Test
-    @Tag("slow") // On each push: RestoreBackupTest
+    @Tag("slow") // Covered in the push tier by RestoreBackupTest
     void shouldBootstrapTheClusterThroughCrashes() throws Exception {
         Cluster cluster = clusters.of(2, folder);
         restore(cluster, backup, cluster.peer(1), cluster.peer(2));

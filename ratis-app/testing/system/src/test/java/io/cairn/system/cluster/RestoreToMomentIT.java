@@ -112,7 +112,7 @@ class RestoreToMomentIT {
     }
 
     @Test
-    @Tag("slow") // On each push: RestorePlannerTest, ArchiveReplayTest
+    @Tag("slow") // Covered in the push tier by RestorePlannerTest, ArchiveReplayTest
     void shouldRestoreTheWholeStateAndRefuseWhatItCannot() throws Exception {
         start(1);
         load.round();
@@ -164,7 +164,7 @@ class RestoreToMomentIT {
     }
 
     @Test
-    @Tag("slow") // On each push: SegmentReaderTest, ArchiverTest
+    @Tag("slow") // Covered in the push tier by SegmentReaderTest, ArchiverTest
     void shouldArchiveWhatWasWrittenBeforeRestartsButNothingOfAPeerThatWasSetBack() throws Exception {
         start(1);
         PeerProcess peer = cluster.peer(1);
@@ -202,7 +202,7 @@ class RestoreToMomentIT {
     }
 
     @Test
-    @Tag("slow") // On each push: RestoreIT, RestorePlannerTest
+    @Tag("slow") // Covered in the push tier by RestoreIT, RestorePlannerTest
     void shouldBootstrapOneClusterWhileTheLogGrowsAndRestoreThatAgain() throws Exception {
         start(3);
         long moment = load.round();

@@ -25,7 +25,7 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers whose wall clocks libfaketime moves by a year. */
-@Tag("slow") // On each push: ClusterClockTest
+@Tag("slow") // Covered in the push tier by ClusterClockTest
 class WrongClockIT {
     private static final Duration YEAR = Duration.ofDays(365);
 
