@@ -105,7 +105,8 @@ class CorruptStoreIT {
         // A background flush can trigger a compaction that deletes the tables of the earlier state. The peer then finds
         // the corruption in another way. Every attempt must keep the data, and one must open the earlier state.
         for (int attempt = 0; attempt < TORN_MANIFEST_ATTEMPTS; attempt++) {
-            if (assertKeptWithATornManifest(directory.resolve("attempt" + attempt)).contains("the store is intact")) {
+            if (assertKeptWithATornManifest(directory.resolve("attempt" + attempt))
+                    .contains("the store is intact")) {
                 return;
             }
         }
