@@ -164,7 +164,7 @@ class BadStartIT {
 
     /** A torn tail left by a power loss is truncated; entries that were once complete are not. */
     @Test
-    @Tag("slow") // Faster tests of the same safeguard: OpenedStateTest, RaftLogReaderTest
+    @Tag("slow") // Covered in the push tier by OpenedStateTest, RaftLogReaderTest
     void shouldTruncateATornTailAndRefuseADamagedLog() throws IOException {
         stopOne();
         Path log = logFile();
@@ -206,7 +206,7 @@ class BadStartIT {
     }
 
     @Test
-    @Tag("slow") // Faster tests of the same safeguard: OpenedStateTest
+    @Tag("slow") // Covered in the push tier by OpenedStateTest
     void shouldStartWhenTheNewestSnapshotIsMissingOrDamaged() throws IOException {
         stopOne();
         Path newest = newestSnapshot();
@@ -224,7 +224,7 @@ class BadStartIT {
 
     /** With the store and all snapshots gone and the log purged, there is nothing to recover from. */
     @Test
-    @Tag("slow") // Faster tests of the same safeguard: OpenedStateTest
+    @Tag("slow") // Covered in the push tier by OpenedStateTest
     void shouldRefuseAPurgedLogWithoutStoreOrSnapshot() {
         cluster = CLUSTERS.of(3, directory.resolve("purging"), "--snapshot-raft-log-bytes=1MiB")
                 .start();
