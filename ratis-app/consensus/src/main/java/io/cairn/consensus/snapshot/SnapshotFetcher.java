@@ -173,6 +173,7 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         }
 
         /** Returns a copy of the call that fails on cancellation, so that a silent source does not delay the next fetch. */
+        @SuppressWarnings("CollectionUndefinedEquality") // Calls are compared by identity.
         <T> CompletableFuture<T> cancellable(CompletableFuture<T> call) {
             CompletableFuture<T> copy = call.copy();
             pendingCalls.add(copy);
