@@ -3,13 +3,13 @@ package io.cairn.system.cluster;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
-import static org.junit.jupiter.api.Assertions.fail;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.CreateSnapshotRequest;
-import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.api.etcd.RangeRequest;
+import io.cairn.store.Store;
 import io.cairn.store.offline.Inspection;
+import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -40,8 +40,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("slow")
 @Tag("storage")
 class CorruptStoreIT {
-    private static final int TORN_MANIFEST_ATTEMPTS = 10;
-
     /** A record of the MANIFEST begins with a checksum of four bytes and a little-endian length of two. */
     private static final int LENGTH_HIGH_BYTE = 5;
 
@@ -102,29 +100,14 @@ class CorruptStoreIT {
     /** RocksDB treats a record that extends past the end of the file as a torn write, and opens an earlier state. */
     @Test
     void shouldKeepTheDataOfAnOnlyMemberWhoseManifestLooksTorn() throws IOException {
-        // A background flush can trigger a compaction that deletes the tables of the earlier state. The peer then finds
-        // the corruption in another way. Every attempt must keep the data, and one must open the earlier state.
-        for (int attempt = 0; attempt < TORN_MANIFEST_ATTEMPTS; attempt++) {
-            if (assertKeptWithATornManifest(directory.resolve("attempt" + attempt))
-                    .contains("the store is intact")) {
-                return;
-            }
-        }
-        fail("RocksDB never opened an earlier state");
-    }
-
-    /** Returns what the peer logged about the repair. */
-    private String assertKeptWithATornManifest(Path parent) throws IOException {
-        PeerProcess peer = clusters.of(1, parent).start().awaitLeader();
-        snapshotUntilCompacted(peer);
-        long nextRecord = Files.size(manifest(peer));
+        PeerProcess peer = clusters.of(1, directory).start().awaitLeader();
         putAndSnapshot(peer, "before");
-        flip(manifest(peer), nextRecord + LENGTH_HIGH_BYTE, 0x40);
+        flip(manifest(peer), firstFlushOffset() + LENGTH_HIGH_BYTE, 0x40);
 
         String logged = assertKeptThroughSnapshotsAndAKill(peer);
 
+        assertTrue(logged.contains("the store is intact"), logged);
         assertTrue(logged.contains("restoring the snapshot"), logged);
-        return logged;
     }
 
     /** The open store continues to work, but no snapshot would ever succeed again. */
@@ -185,29 +168,24 @@ class CorruptStoreIT {
         return logged;
     }
 
-    /** An earlier state of the store opens only while its tables exist. Right after a compaction, they survive the next two flushes. */
-    private static void snapshotUntilCompacted(PeerProcess peer) throws IOException {
-        snapshot(peer);
-        List<Path> tables = Directories.files(manifest(peer).getParent()).stream()
-                .filter(file -> file.toString().endsWith(".sst"))
-                .toList();
-        Await.until("a compaction has replaced the first tables", () -> {
-            if (tables.stream().noneMatch(Files::exists)) {
-                return true;
-            }
-            // Deleting a missing key changes only the metadata, which is the only column family with tables so far.
-            peer.client()
-                    .kv()
-                    .deleteRange(DeleteRangeRequest.newBuilder()
-                            .setKey(ByteString.copyFromUtf8("missing"))
-                            .build());
-            snapshot(peer);
-            return false;
-        });
+    /**
+     * Returns the offset of the first flush in a MANIFEST. The state before that flush has no tables, so no compaction
+     * can prevent RocksDB from opening it.
+     */
+    private long firstFlushOffset() throws IOException {
+        Path empty = directory.resolve("empty");
+        try (Store store = Store.open(empty, StoreOptions.DEFAULTS)) {
+            store.skipLastFlush();
+            return Files.size(manifest(empty));
+        }
     }
 
     private static Path manifest(PeerProcess peer) throws IOException {
-        Path live = Inspection.live(peer.data().resolve("store"));
+        return manifest(peer.data().resolve("store"));
+    }
+
+    private static Path manifest(Path store) throws IOException {
+        Path live = Inspection.live(store);
         return live.resolve(Files.readString(live.resolve("CURRENT")).strip());
     }
 
