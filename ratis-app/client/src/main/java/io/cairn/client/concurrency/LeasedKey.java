@@ -162,7 +162,7 @@ final class LeasedKey implements AutoCloseable {
         watch = deletion.watch();
         deletion.seen().whenComplete((deleted, failure) -> {
             if (failure instanceof CairnException why && why.kind() == Kind.COMPACTED) {
-                pollAgain();
+                checkExists();
             } else if (failure instanceof CairnException why) {
                 lose(why);
             } else {
@@ -175,7 +175,7 @@ final class LeasedKey implements AutoCloseable {
     }
 
     /** Reads the key to check that it still exists, after the watched history was compacted. */
-    private void pollAgain() {
+    private void checkExists() {
         if (!isAlive()) {
             return;
         }
@@ -183,13 +183,21 @@ final class LeasedKey implements AutoCloseable {
             if (failure == null) {
                 found(found);
             } else if (Calls.cause(failure) instanceof CairnException why) {
-                // The lease's TTL bounds these retries.
-                Runnable next = why.isTransient() ? this::pollAgain : () -> lose(why);
-                next.run();
+                readFailed(why);
             } else {
                 lose(Errors.closed(Calls.cause(failure)));
             }
         });
+    }
+
+    private void readFailed(CairnException why) {
+        if (why.isTransient()) {
+            // An overloaded client fails a read immediately, so a retry on this thread would overflow the stack.
+            CompletableFuture.delayedExecutor(PAUSE.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
+                    .execute(this::checkExists);
+        } else {
+            lose(why);
+        }
     }
 
     private void found(GetResult found) {
