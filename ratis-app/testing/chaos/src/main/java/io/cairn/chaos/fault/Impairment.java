@@ -138,8 +138,16 @@ sealed interface Impairment
         }
     }
 
-    /** The link to the other peers has less bandwidth than the cluster's write rate. Client traffic is not limited. */
+    /**
+     * The link to the other peers has less bandwidth than the cluster's write rate. Client traffic is not limited. The
+     * leader must retain the entries that the victim lacks, or this impairment turns into an {@link EndlessTransfer}.
+     */
     record ThinLink(int kilobitsPerSecond) implements Impairment {
+        @Override
+        public Set<Need> needs() {
+            return Set.of(Need.LONG_RAFT_LOG);
+        }
+
         @Override
         public Set<Network.Capability> capabilities() {
             return Set.of(Network.Capability.SLOW);
@@ -159,9 +167,14 @@ sealed interface Impairment
 
     /**
      * The link to the other peers silently drops large packets, as with a wrong MTU. Heartbeats get through, but most
-     * entries do not.
+     * entries do not. As with a {@link ThinLink}, the leader must retain the entries that the victim lacks.
      */
     record SmallFrames(int bytesMax) implements Impairment {
+        @Override
+        public Set<Need> needs() {
+            return Set.of(Need.LONG_RAFT_LOG);
+        }
+
         @Override
         public Set<Network.Capability> capabilities() {
             return Set.of(Network.Capability.FILTER);

@@ -1,6 +1,7 @@
 package io.cairn.chaos.run;
 
 import io.cairn.chaos.cluster.ClusterUnderTest;
+import io.cairn.chaos.fault.Fault;
 import java.io.IOException;
 import java.nio.file.Path;
 
@@ -51,6 +52,8 @@ final class Testbed implements AutoCloseable {
         return !over
                 && !corrupted
                 && runs < RUNS_MAX
+                // Other faults must meet frequent snapshots, which a cluster with a long Raft log does not take.
+                && first.faults().stream().noneMatch(Fault::needsLongRaftLog)
                 && plan.peers() == cluster.peers().size()
                 && plan.faults().stream().allMatch(fault -> fault.canInject(cluster));
     }

@@ -42,6 +42,15 @@ class PlanTest {
         }
     }
 
+    /** With the low thresholds of other runs, the victim needs a snapshot before the leader notices that it lags. */
+    @Test
+    void shouldRetainTheRaftLogForAVictimWithABadLink() {
+        for (String kind : List.of("lasting-thin-link", "lasting-small-frames")) {
+            List<String> flags = Plan.of(0, List.of(kind), ALL, ANY_SIZE, false).flags();
+            assertTrue(flags.stream().noneMatch(flag -> flag.startsWith("--snapshot-")), kind + " " + flags);
+        }
+    }
+
     private static String firstKind(long seed) {
         return Plan.of(seed, Faults.names(), ALL, ANY_SIZE, false).kinds().get(0);
     }
