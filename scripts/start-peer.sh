@@ -140,6 +140,8 @@ run_supervised() {
     [[ -z $stopping ]] || exit "$code"
     backoff=$((backoff == 0 ? BACKOFF_MIN_SECONDS : backoff * 2))
     ((backoff <= BACKOFF_MAX_SECONDS)) || backoff=$BACKOFF_MAX_SECONDS
+    # An upgrade may have replaced the jars, in which case the class archive still holds the old classes.
+    java_command
   done
 }
 

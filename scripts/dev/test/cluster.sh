@@ -78,8 +78,30 @@ archive_ends_with_its_jars() {
   rm -r "$archive" "$jars"
 }
 
+# A script takes the place of java. It prints its flags, and on its first run it outdates the archive and fails.
+supervisor_checks_the_archive_again() {
+  local home=$CAIRN_DATA/installation starts
+  mkdir -p "$home"/{bin,lib}
+  cp -r "$SCRIPTS" "$home"
+  touch "$home/lib/cairn-server-1.jar"
+  touch -d '1 minute' "$home/cairn-peer-25.aot"
+  say 'JAVA_VERSION="25"' >"$home/release"
+  cat >"$home/bin/java" <<'JAVA'
+#!/bin/sh
+echo "$*"
+touch -d '1 minute ago' "$JAVA_HOME/cairn-peer-25.aot"
+! mkdir "$JAVA_HOME/failed-once"
+JAVA
+  chmod +x "$home/bin/java"
+  mapfile -t starts < <(JAVA_HOME=$home "$home/scripts/start-peer.sh" --supervise 2>/dev/null)
+  [[ ${starts[0]} == *AOTCache=* ]] || die "the first start should use the archive"
+  [[ ${starts[1]} != *AOTCache=* ]] || die "a restart must not use an archive that is older than a jar"
+  rm -r "$home"
+}
+
 step "a class archive is not used after its jars change"
 archive_ends_with_its_jars
+supervisor_checks_the_archive_again
 
 step "invalid arguments give a one-line error"
 expect_failure "unknown flag" '^cairn: unknown flag: --nam; did you mean --name\?$' "$SCRIPTS/start-peer.sh" --nam=x
