@@ -21,7 +21,10 @@ import org.pastalab.fray.core.command.SystemTimeDelegateType;
 import org.pastalab.fray.core.randomness.ControlledRandom;
 import org.pastalab.fray.core.randomness.ControlledRandomProvider;
 
-/** Runs one {@link Race} for each seed under Fray: {@code Races DIRECTORY FIRST_SEED COUNT}. Fails if any breaks a rule. */
+/**
+ * Runs one {@link Race} for each seed under Fray, a concurrency testing tool that controls thread scheduling. Fails if
+ * any race reports a violation. Usage: {@code Races DIRECTORY FIRST_SEED COUNT}.
+ */
 public final class Races {
     /** The step of Fray's clock per clock read and per operation. It is too small to trigger a timeout. */
     private static final long NANOS_PER_OPERATION = 4000;

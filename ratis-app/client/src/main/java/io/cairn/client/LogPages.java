@@ -9,7 +9,7 @@ import java.util.Spliterators;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
 
-/** Iterates over records up to the end as of the first read. Holds one page in memory. */
+/** Iterates over the records that existed when the first page was read. Holds one page in memory. */
 final class LogPages implements Iterator<LogRecord> {
     private final LogSource source;
     private final long end;

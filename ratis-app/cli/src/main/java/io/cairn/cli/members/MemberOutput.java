@@ -45,7 +45,7 @@ final class MemberOutput {
     /**
      * Returns the value of {@code --initial-cluster} for a new peer.
      *
-     * @param name the name of the new member, which the list does not have yet
+     * @param name the name of the new member, whose entry in the list may not have a name yet
      */
     static String initialCluster(MemberList list, long id, String name) {
         return list.members().stream()

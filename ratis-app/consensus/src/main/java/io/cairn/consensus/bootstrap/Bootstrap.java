@@ -164,8 +164,8 @@ public final class Bootstrap {
                 return response.getFoundersList();
             }
         }
-        // A peer that has a cluster but is still catching up cannot be an initial member. It will report that cluster
-        // later.
+        // A responder with a cluster ID already belongs to a cluster, so it cannot be an initial member. It is still
+        // catching up, and will report its cluster as started later.
         boolean allNew =
                 responses.values().stream().allMatch(response -> response.getClusterId() == 0 && !isRestored(response));
         if (!coordinator().equals(options.name()) || !round.silent().isEmpty() || !allNew) {

@@ -31,10 +31,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches a snapshot when the leader has purged entries that this peer needs, or expects a snapshot to be faster. Uses
- * a follower's snapshot if the leader agrees to retain the Raft log after it, otherwise the leader's. Files are fsynced
- * and verified in a separate directory before Ratis is notified. An interrupted transfer resumes from any available
- * peer, and data in local snapshots is reused.
+ * Fetches a snapshot when the leader has purged entries that this peer needs, or expects a snapshot to be faster.
+ * Prefers a follower's snapshot, provided that the leader agrees to retain the entries that follow that snapshot.
+ * Otherwise fetches the leader's snapshot. Files are fsynced and verified in a separate directory before Ratis is
+ * notified. An interrupted transfer resumes from any available peer, and data in local snapshots is reused.
  */
 public final class SnapshotFetcher implements Installs, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(SnapshotFetcher.class);
@@ -261,7 +261,10 @@ public final class SnapshotFetcher implements Installs, AutoCloseable {
         return null;
     }
 
-    /** Briefly retries a source that has started sending, because other sources can reuse little of its data. */
+    /**
+     * Briefly retries a source that has started sending. The snapshots of different peers have few files in common, so
+     * switching to another source would waste most of the data received so far.
+     */
     private @Nullable EntryId fetchFrom(long source, Request request) throws IOException {
         Attempt attempt = new Attempt(source, request);
         while (true) {

@@ -94,7 +94,10 @@ class RivalCandidateIT {
         }
     }
 
-    /** Ratis grants the vote only after its own election has finished, so the candidate must stop retrying. */
+    /**
+     * The rival requests a vote in a later term. Ratis grants that vote only after the candidate's own election has
+     * finished, so the candidate must stop retrying its own vote requests.
+     */
     @Test
     void shouldEndItsElectionWhenALaterOneHasBegun() throws Exception {
         Ahead rival = new Ahead();

@@ -16,7 +16,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Mimics Ratis' segment names, sizes and purge rule: whole closed segments up to the reported position. */
+/**
+ * Mimics Ratis' segment names, sizes and purge rule. A purge deletes only whole, closed segments, up to the purge limit
+ * of {@link ApplyProgress}.
+ */
 final class RaftLogOnDisk implements PurgeableRaftLog {
     private static final long CLUSTER = 9;
 

@@ -65,8 +65,9 @@ public final class Spools {
     }
 
     /**
-     * Returns whether the memory budget is almost overdrawn. Small responses that clients do not read would then soon
-     * cause the connections of other clients to be closed.
+     * Returns whether memory usage exceeds 1.5 times the budget. At twice the budget, the peer begins to close
+     * connections. Even small responses must therefore move to disk now, or the unread responses of one client could
+     * cause other clients to be disconnected.
      */
     boolean isNearlyOverdrawn() {
         return memory.used() > memory.limit() + memory.limit() / 2;

@@ -38,7 +38,10 @@ final class MethodRules {
         PUBLIC,
         /** Anyone may call the method, but a token must be valid if present. */
         OPTIONAL_TOKEN,
-        /** The handler checks, because the permission depends on the request or because validation comes first. */
+        /**
+         * The method's handler checks the permission. Either the permission depends on the request, or the request must
+         * be validated before it is authorized.
+         */
         HANDLER,
         /** An authenticated user. The handler may require more. */
         USER,

@@ -294,7 +294,10 @@ class AuthorizationIT {
         assertEquals(1, run.server.peer.changes.size());
     }
 
-    /** Membership changes are immediate and bypass the log, so a lagging peer must not decide from stale state. */
+    /**
+     * Permission for a membership change is checked only when the request arrives, and not when an entry is applied. A
+     * lagging peer must therefore not check it against stale state.
+     */
     @Test
     void shouldAuthorizeMemberChangesLinearizably() {
         enable();

@@ -49,7 +49,7 @@ class KeepAliveIT {
         return servers.names();
     }
 
-    /** Sends all keep-alives, half-closes the stream, and collects responses until the server closes it. */
+    /** Sends all keep-alives, waits for one response to each, and then half-closes the stream. */
     private static List<LeaseKeepAliveResponse> keepAlive(ComparedServer endpoint, List<Long> leases) throws Exception {
         List<LeaseKeepAliveResponse> responses = new ArrayList<>();
         CompletableFuture<List<LeaseKeepAliveResponse>> end = new CompletableFuture<>();

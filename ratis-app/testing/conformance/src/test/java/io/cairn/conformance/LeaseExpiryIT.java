@@ -35,7 +35,10 @@ class LeaseExpiryIT {
     private static final int TTL_MIN_SECONDS = 3;
     private static final int TTL_SPREAD_SECONDS = 4;
 
-    /** TTL as a multiple of the earlier writes' duration: no lease may expire during writes, even on a slow host. */
+    /**
+     * The test times a first round of writes, and makes each TTL at least this many times as long. No lease then
+     * expires during the second round, even on a slow host.
+     */
     private static final int TTL_FACTOR = 4;
 
     private static final RangeRequest ALL =

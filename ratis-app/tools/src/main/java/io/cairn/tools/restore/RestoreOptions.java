@@ -9,7 +9,7 @@ import java.util.Optional;
  * @param at the point in time to restore. If it is empty, a location of backups is restored to its latest state, and a
  *     single backup is restored without replaying the archive
  * @param checkHash false to accept a snapshot file without its SHA-256, or a replay whose result differs from the
- *     peer's
+ *     revision or checksum that the archive recorded
  */
 public record RestoreOptions(Optional<PointInTime> at, ReplayMachine machine, boolean checkHash) {
     public static final RestoreOptions DEFAULTS = new RestoreOptions(Optional.empty(), ReplayMachine.NONE, true);

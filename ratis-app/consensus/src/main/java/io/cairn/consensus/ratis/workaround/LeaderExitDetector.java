@@ -28,7 +28,10 @@ public final class LeaderExitDetector {
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(10);
 
-    /** The divisor of the election timeout that gives the delay before a refused connection is tried again. */
+    /**
+     * After a refused connection, the detector waits for the election timeout divided by this value, and then connects
+     * again.
+     */
     private static final int RECHECK_DIVISOR = 10;
 
     private final Followed followed;

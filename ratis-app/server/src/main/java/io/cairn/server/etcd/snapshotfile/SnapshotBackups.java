@@ -18,7 +18,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Backups of the live state: a single file built from a view, or a snapshot that is pinned while it is read. */
+/**
+ * Provides backups of the live store in two forms. {@link #open} builds an etcd snapshot file from a read-only
+ * {@link View} of the store. {@link #pinFiles} takes a snapshot and pins its files, so that they are not deleted while
+ * they are read.
+ */
 public final class SnapshotBackups implements BackupSource {
     /**
      * The maximum number of attempts to pin a snapshot. Several attempts may be needed, because a concurrent snapshot

@@ -15,7 +15,10 @@ import java.util.regex.Pattern;
 
 /** The kinds of files in a data directory. */
 enum DataFileKind {
-    /** These files are all corrupted together, because each is either never read or verified against a manifest. */
+    /**
+     * The files that a peer never reads, and those that it verifies against a manifest. {@link #flip} corrupts all
+     * files of this kind, but only one file of any other kind.
+     */
     UNREAD(
             "lock",
             "raft/.*/in_use\\.lock",
