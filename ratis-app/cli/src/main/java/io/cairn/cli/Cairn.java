@@ -67,8 +67,8 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     public static void main(String[] args) {
         shortenNameCache();
         silenceLogging();
-        // Keep what a state machine prints during a replay out of the command's output. The console is unaffected,
-        // because it does not use System.out.
+        // A state machine may print to System.out during a replay. Keep that text out of the command's output. The
+        // console is unaffected, because it does not use System.out.
         System.setOut(System.err);
         int exitCode = run(Console.ofProcess(), args);
         System.exit(exitCode);
@@ -225,7 +225,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     static final class BooleanFlags {
         private static final Pattern WITH_VALUE = Pattern.compile("(--[a-z-]+)=(true|false)");
 
-        /** The flags that are on by default, so that leaving them out would not turn them off. */
+        /** The flags that are on by default. Omitting such a flag would not turn it off, so it must be negated. */
         private static final Set<String> ON_BY_DEFAULT = Set.of("--mark-compacted", "--interactive");
 
         private BooleanFlags() {}

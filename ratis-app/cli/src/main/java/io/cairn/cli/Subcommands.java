@@ -47,8 +47,8 @@ import java.util.regex.Pattern;
 import picocli.CommandLine.Command;
 
 /**
- * The top-level commands of {@code cairn}. Building picocli's model of all commands takes longer than most commands
- * run, so only the model of the invoked command is built.
+ * The top-level commands of {@code cairn}. Building picocli's model of all commands takes longer than running most
+ * commands, so only the model of the invoked command is built.
  */
 public final class Subcommands {
     /** The classes of all top-level commands. */

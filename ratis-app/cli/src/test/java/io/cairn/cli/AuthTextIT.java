@@ -101,7 +101,7 @@ class AuthTextIT {
         }
     }
 
-    /** The steps remove everything they create, so both tools start from the same state. */
+    /** Runs one step with etcdctl. The steps remove everything they create, so both tools start from the same state. */
     private static CommandLineRun etcdctl(String step, String format) {
         try {
             return etcd.etcdctl("secret\n", words(step, format));

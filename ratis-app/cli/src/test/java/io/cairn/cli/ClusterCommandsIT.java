@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Commands that etcdctl does not have, against real gRPC servers. Field names are those of docs/reference/cli.md. */
+/**
+ * Uses real gRPC servers to test the commands that etcdctl does not have. Field names are those of
+ * docs/reference/cli.md.
+ */
 class ClusterCommandsIT {
     private FakeCairn cluster;
 
@@ -90,7 +93,7 @@ class ClusterCommandsIT {
         assertTrue(at(0, "doctor").out().contains("n1 has a clock that is 5m0s behind the cluster's time"));
     }
 
-    /** The JSON output keeps Ratis' term, because its values are stable. */
+    /** Ratis calls a learner a "listener". The JSON output keeps that word, because JSON values must remain stable. */
     @Test
     void shouldCallALearnerALearnerInTheTable() {
         cluster.thirdHasRole(Role.LISTENER);
@@ -393,7 +396,7 @@ class ClusterCommandsIT {
         assertEquals(128, at(0, "leader", "transfer").exitCode());
     }
 
-    /** n3 has reported the highest commit index. */
+    /** n3 has reported the highest commit index, but its disk is full, so leadership must go to n1. */
     @Test
     void shouldTransferLeadershipAwayToAVoterThatIsInSync() {
         cluster.describeThird(Follower.State.NO_SPACE, PeerStatusResponse.getDefaultInstance());

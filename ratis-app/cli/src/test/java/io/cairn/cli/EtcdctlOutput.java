@@ -6,7 +6,7 @@ import java.util.regex.Pattern;
 /** Normalizes the parts of etcdctl and cairn output that vary between runs or are formatted differently. */
 final class EtcdctlOutput {
     private static final Pattern ID = Pattern.compile("\"(cluster_id|member_id|ID|id|leader)\":(\\d+)");
-    /** The two tools run one after the other, so only timings may differ. */
+    /** Matches a duration. The two tools run separately, so the durations that they print differ. */
     private static final Pattern TOOK = Pattern.compile("[0-9.]+(ns|µs|ms|s)\\b");
 
     private EtcdctlOutput() {}

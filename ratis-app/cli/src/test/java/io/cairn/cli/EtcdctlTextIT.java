@@ -27,7 +27,10 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 @RequiresEtcd
 class EtcdctlTextIT {
-    /** How long to let a watch print past events. Slow hosts fall back to the longer durations. */
+    /**
+     * How long to let a watch print past events. If the output is incomplete, as on a slow host, the test retries with
+     * the next duration.
+     */
     private static final List<Duration> WATCHED_FOR =
             List.of(Duration.ofSeconds(2), Duration.ofSeconds(8), Duration.ofSeconds(30));
 
@@ -221,7 +224,8 @@ class EtcdctlTextIT {
             CommandLineRun theirs = etcd.etcdctl("", add);
             String theirId = newId();
             CommandLineRun theyRemove = etcd.etcdctl("", "member", "remove", theirId, "-w", format);
-            // etcd derives the same id from the same URL within one second, and never reuses an id.
+            // Use a new URL. Within one second, etcd would derive the same member ID from the same URL, and it does not
+            // allow an ID to be reused.
             add[4] = "--peer-urls=http://127.0.0.1:" + port++;
             CommandLineRun ours = cairn("", add);
             assertEquals(0, ours.exitCode(), ours.err());
@@ -248,7 +252,9 @@ class EtcdctlTextIT {
         return unstarted.substring(0, unstarted.indexOf(','));
     }
 
-    /** Ignores order, since the new member's position depends on its random id. */
+    /**
+     * Splits the output into sorted parts, because the new member's position in the output depends on its random ID.
+     */
     private static List<String> parts(String out) {
         return Stream.of(hexIds(out)
                         .replaceAll("http://127.0.0.1:\\d\\b", "URL")
@@ -287,7 +293,7 @@ class EtcdctlTextIT {
         compare(etcd.etcdctl("", "defrag"), cairn("", "defrag"));
     }
 
-    /** Ids, revisions and remaining time differ between runs. */
+    /** Masks the IDs, revisions and remaining time, which differ between runs. */
     private static String withoutLease(String out) {
         return hexIds(out)
                 .replaceAll("\\b[0-9a-f]{10,16}\\b", "LEASE")

@@ -88,7 +88,7 @@ final class FakeCairn implements AutoCloseable {
 
     volatile Checks checks = Checks.getDefaultInstance();
 
-    /** Merged into every status. */
+    /** Additional fields that are merged into every status response. */
     volatile PeerStatusResponse extraStatus = PeerStatusResponse.getDefaultInstance();
 
     private volatile Follower.State thirdState = Follower.State.IN_SYNC;
@@ -111,7 +111,7 @@ final class FakeCairn implements AutoCloseable {
         this.revisions = revisions;
         this.hashes = hashes;
         for (int i = 0; i < revisions.length; i++) {
-            // Not an ephemeral port: once this peer is stopped, a test in another fork could respond there.
+            // Avoid an ephemeral port, because a test in another JVM could bind it after this peer is stopped.
             Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", Ports.free()))
                     .addService(new Admin(i))
                     .addService(new Cluster(i))
@@ -127,7 +127,7 @@ final class FakeCairn implements AutoCloseable {
         return endpoints;
     }
 
-    /** Peer names, in request order. */
+    /** Returns the names of the peers that received a snapshot request, in request order. */
     List<String> snapshotsTaken() {
         return snapshotsTaken;
     }
@@ -150,13 +150,16 @@ final class FakeCairn implements AutoCloseable {
                 .build();
     }
 
-    /** Simulates a schedule that archives the Raft log, and reads it from the first peer. */
+    /** Simulates a backup schedule that reads the Raft log from n1 and archives it. */
     void noteArchive(Duration age) {
         backups = backups.toBuilder().setContinuous(true).build();
         archiveAge = age;
     }
 
-    /** The first peers run a build of cluster version 6; the others, and the cluster, are at version 5. */
+    /**
+     * Makes the given number of peers, starting with n1, support cluster version 6. The other peers support only
+     * version 5, which remains the active version.
+     */
     void upgrade(int peers) {
         upgraded = peers;
     }
@@ -166,7 +169,7 @@ final class FakeCairn implements AutoCloseable {
         skewMillis = ahead.toMillis();
     }
 
-    /** n3 has been cut off since before backups were scheduled. */
+    /** Simulates that n3 was partitioned before backups were scheduled, so it does not know the schedule. */
     void stall() {
         stalled = true;
     }
@@ -181,7 +184,7 @@ final class FakeCairn implements AutoCloseable {
         thirdStatus = status;
     }
 
-    /** n3 is still catching up, so that only the other members reach it. */
+    /** Closes the client port of n3, as if n3 were still catching up. Only the other members can then reach it. */
     void closeClientPortOfThird() {
         thirdClientPortClosed = true;
         stop(2);
@@ -205,7 +208,7 @@ final class FakeCairn implements AutoCloseable {
         emptyMemberLists.set(Integer.MAX_VALUE);
     }
 
-    /** The next request for the member list yields no members, as one that times out does. */
+    /** Makes the next request for the member list return no members, which has the same effect as a timeout. */
     void missOneMemberList() {
         emptyMemberLists.set(1);
     }
@@ -386,7 +389,7 @@ final class FakeCairn implements AutoCloseable {
             response(reply, standings.build());
         }
 
-        /** Plans the removal of a voter, and rejects it while the last peer is stopped. */
+        /** Plans the removal of a voter, and rejects the removal while the last peer is stopped. */
         @Override
         public void planMemberChange(PlanMemberChangeRequest request, StreamObserver<PlanMemberChangeResponse> reply) {
             if (!request.hasRemove()) {

@@ -19,11 +19,11 @@ import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** How {@code cairn lock} handles termination. Uses real processes, because it needs real signals. */
+/** Tests how {@code cairn lock} handles termination. Uses real processes, because it needs real signals. */
 class LockCommandIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
 
-    /** Takes a while to clean up, as commands do. */
+    /** A shell command that takes one second to clean up after SIGTERM. */
     private static final String CLEANS_UP =
             "trap 'sleep 1; touch ended; exit 0' TERM; touch started; while [ -e started ]; do sleep 0.1; done";
 

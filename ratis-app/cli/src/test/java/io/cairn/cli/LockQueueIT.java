@@ -24,7 +24,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks and elections against one real etcd, alongside etcdctl: output and queue order. */
+/** Runs locks and elections through both cairn and etcdctl on one real etcd, and checks the output and queue order. */
 @RequiresEtcd
 class LockQueueIT {
     private static final Duration TIMEOUT = Duration.ofSeconds(60);

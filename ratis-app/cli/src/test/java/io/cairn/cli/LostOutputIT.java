@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Output failures: a full disk or a closed pipe. */
+/** Tests commands whose output cannot be written, as with a full disk or a closed pipe. */
 class LostOutputIT {
     private static final long TIMEOUT_SECONDS = 60;
     private static final String LOST = "Error: cannot write to standard output\n";

@@ -40,7 +40,7 @@ class MigrateIT {
     /** The default of --max-request-bytes. */
     private static final int REQUEST_BYTES = 1536 << 10;
 
-    /** More than the operation limit of a transaction. */
+    /** A number of keys that exceeds the operation limit of a transaction. */
     private static final int MANY = 300;
 
     /** Longer than any delay of a write or a lease renewal on a busy host. */
@@ -163,12 +163,12 @@ class MigrateIT {
         } finally {
             keeper.close();
         }
-        // The lease expires on the target only because it is no longer renewed on the source.
+        // The migration has finished and the keeper is closed, so the lease must now expire in both clusters.
         Await.until("the lease ends", () -> source.kv().get("alive").isEmpty());
         Await.until("the copy's ends too", () -> target.kv().get("alive").isEmpty());
     }
 
-    /** Each of these fits the limit only without the conditions that migrate adds. */
+    /** Each large write fits the request size limit, but would exceed it with the conditions that migrate adds. */
     @Test
     void shouldCopyRequestsAsLargeAsTheLimit() {
         String longKey = "k".repeat(REQUEST_BYTES / 2);
@@ -236,7 +236,10 @@ class MigrateIT {
         assertTrue(migrate().err().contains("was imported without the flags"));
     }
 
-    /** It would otherwise report a success, and clients would move to an empty cluster. */
+    /**
+     * A migration from the old cluster to itself must fail. If it reported success, clients would move to a new cluster
+     * that is still empty.
+     */
     @Test
     void shouldNotTakeTheOldClusterForTheNewOne() {
         CommandLineRun refused =

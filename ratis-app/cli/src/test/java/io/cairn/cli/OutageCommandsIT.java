@@ -93,8 +93,8 @@ class OutageCommandsIT {
     }
 
     /**
-     * The endpoint serves all other requests, so the command would succeed if it treated that peer as the whole
-     * cluster.
+     * The endpoint provides no member list but serves all other requests, so the command would succeed if it treated
+     * that peer as the whole cluster.
      */
     @ParameterizedTest
     @ValueSource(strings = {"hash", "snapshot list --cluster", "status"})

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** Up-front validation, and the messages for later failures. */
+/** Tests the argument validation of {@code cairn recover}, and its messages for failures that occur later. */
 class RecoverCommandTest {
     @ParameterizedTest
     @CsvSource(

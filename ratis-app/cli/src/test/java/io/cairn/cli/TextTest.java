@@ -95,7 +95,7 @@ class TextTest {
         return GoQuoted.read(text, 0).value();
     }
 
-    /** Long enough to overflow the stack if parsing recursed per character. */
+    /** The values are long enough to overflow the stack if the parser recursed for each character. */
     @ParameterizedTest
     @ValueSource(strings = {"\"%s\"", "'%s'", "%s"})
     void shouldReadOperationsWithLongValues(String quoted) {

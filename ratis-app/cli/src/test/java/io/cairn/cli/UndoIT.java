@@ -41,10 +41,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** diff, undo and revert against a real etcd. RevertIT runs them against Cairn, with times and backups. */
+/** Tests diff, undo and revert against a real etcd. RevertIT runs them against Cairn, with times and backups. */
 @RequiresEtcd
 class UndoIT {
-    /** Fewer operations than the command puts into one transaction, which forces it to split its transactions. */
+    /**
+     * etcd's limit on the operations per transaction. It is lower than the number that the command sends, which forces
+     * the command to split its transactions.
+     */
     private static final int TXN_OPS = 64;
 
     private static final int REQUEST_BYTES = 100_000;

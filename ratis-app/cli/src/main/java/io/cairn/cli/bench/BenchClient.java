@@ -8,8 +8,8 @@ import java.util.function.Supplier;
 
 /**
  * One closed-loop client, which sends the next request when the previous request completes. Runs in the callbacks of
- * its connection, without a thread of its own. With a fixed rate, latency counts from when the request was due, so that
- * a stall is not hidden.
+ * its connection, without a thread of its own. With a fixed rate, latency is measured from the time at which the
+ * request was due, so that a stall is not hidden.
  */
 final class BenchClient {
     private final Supplier<CompletableFuture<?>> operation;

@@ -39,7 +39,8 @@ record BenchPlan(
         @Nullable SslContext tls,
         @Nullable UserPassword credentials) {
     /**
-     * The maximum number of connections by default. More connections would cost the load generator more than they gain.
+     * The upper limit for the default number of connections. More connections would add overhead in the load generator
+     * for little gain.
      */
     static final int DEFAULT_CONNS_MAX = 16;
 

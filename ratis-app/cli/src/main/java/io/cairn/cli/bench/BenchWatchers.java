@@ -59,8 +59,8 @@ final class BenchWatchers {
     }
 
     /**
-     * Counts one arrival at a revision. The writer and each watch call this once. The future completes when all of them
-     * have arrived, so it never completes if a watch has been closed.
+     * Records that the writer or one watch has seen a revision. Each of them calls this method once per revision. The
+     * future completes when all of them have done so, and never completes if a watch has been closed.
      */
     CompletableFuture<Void> arrive(long revision) {
         Delivery delivery = deliveries.computeIfAbsent(revision, first -> new Delivery());

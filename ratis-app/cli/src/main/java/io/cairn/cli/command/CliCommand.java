@@ -17,8 +17,8 @@ import picocli.CommandLine.Spec;
 /** A command with the global options. Extend {@link ClientCommand} instead if it talks to a cluster. */
 public abstract class CliCommand implements Callable<Integer> {
     /**
-     * The start of a custom synopsis. Commands need one if they check the number of their arguments themselves, which
-     * lets them fail with etcdctl's error messages.
+     * The start of a custom synopsis. A command needs a custom synopsis if it validates its own argument count in order
+     * to fail with etcdctl's error messages.
      */
     public static final String SYNOPSIS = "${COMMAND-FULL-NAME} [OPTIONS] ";
 
@@ -95,7 +95,7 @@ public abstract class CliCommand implements Callable<Integer> {
         }
     }
 
-    /** Prints rows of a command that etcdctl does not have, with aligned columns as the simple format. */
+    /** Prints rows for a command that etcdctl does not have. In the simple format, the columns are aligned. */
     protected final void printColumns(Table table) {
         if (globals().format() == Format.TABLE) {
             table.printWithBorders(console());

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  * @param password the password; null to take it from {@code user} or prompt for it
  * @param authorities CA file; empty for none
  * @param certificate client certificate file; empty for none
- * @param key private key file; empty if and only if the certificate is
+ * @param key private key file; empty if and only if {@code certificate} is empty
  * @param insecureSkipVerify whether to use TLS without verifying the server
  */
 public record ClusterAccess(
@@ -37,7 +37,8 @@ public record ClusterAccess(
     }
 
     CairnClient connect(Duration commandTimeout, Duration dialTimeout) {
-        // Use no session: one session per run would double the Raft entries and evict applications' sessions.
+        // Do not use a session to deduplicate writes. Opening one for each CLI invocation would double the number of
+        // Raft log entries, and evict the sessions of applications.
         return connect(commandTimeout, dialTimeout, false);
     }
 

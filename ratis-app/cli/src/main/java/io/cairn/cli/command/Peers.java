@@ -107,8 +107,8 @@ public final class Peers {
 
     /**
      * Finds the endpoint of a member. The listed client URL may be outdated, because a member cannot publish a new URL
-     * without a majority. If the member does not respond at its listed URL, this method returns an endpoint at which it
-     * has responded.
+     * without a majority. If the member does not respond at its listed URL, this method returns another endpoint at
+     * which the member has responded.
      */
     private static CompletableFuture<Peer> locate(CairnClient client, Peer listed, Map<String, MemberList> lists) {
         List<String> responded = lists.entrySet().stream()

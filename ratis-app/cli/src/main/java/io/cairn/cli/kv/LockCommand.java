@@ -135,7 +135,7 @@ public final class LockCommand extends LockHoldingCommand {
             }
         }
 
-        /** Stops the command and its descendants and waits for them. It cannot be started afterwards. */
+        /** Stops the command and its descendants and waits for them. The command cannot be started afterwards. */
         synchronized void stop() {
             stopped = true;
             Process running = process;

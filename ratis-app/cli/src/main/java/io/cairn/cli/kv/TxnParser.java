@@ -16,8 +16,8 @@ import picocli.CommandLine;
 /** Parses transactions in the syntax of etcdctl. */
 public final class TxnParser {
     /**
-     * Matches one word. The quantifiers are possessive, because backtracking would use stack for each character of a
-     * value.
+     * Matches one word. The quantifiers are possessive, because backtracking would use a stack frame for each character
+     * of a value.
      */
     private static final Pattern WORD = Pattern.compile("\"(?:[^\"\\\\]|\\\\.)*+\"|'[^']*+'|[^'\"\\s]\\S*+");
 

@@ -19,7 +19,10 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Sends one batch at a time and stops at the first failure, so that the log gets a prefix of the input. */
+/**
+ * Appends records to a log. Sends one batch at a time and stops at the first failure, so that no record is appended
+ * unless all earlier records of the input were.
+ */
 @Command(
         name = "append",
         description = {

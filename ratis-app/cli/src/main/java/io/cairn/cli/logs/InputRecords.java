@@ -15,8 +15,8 @@ final class InputRecords {
     static final int RECORD_BYTES_MAX = 10 << 20;
 
     /**
-     * The read size, which is also the size of a batch: large enough to amortize the round trip, and small enough for
-     * the peers to accept even if all lines are empty.
+     * The number of bytes per read. The lines of one read form one batch. A batch is large enough to amortize the round
+     * trip, and small enough for the peers to accept even if every byte is a line feed and thus a record.
      */
     private static final int READ_BYTES = 32 << 10;
 

@@ -46,7 +46,7 @@ final class StartOptions {
         return Stream.of(from, after, since, last).filter(Objects::nonNull).count();
     }
 
-    /** @throws CliException if the options do not name one start */
+    /** @throws CliException if the options conflict or have invalid values */
     Start value() {
         if (count() > 1 || skipsRemoved && after == null && since == null) {
             throw CliException.badArguments(

@@ -1,6 +1,6 @@
 /**
- * The commands that submit commands and queries to the cluster's state machine, and that manage it. Start with
- * {@code SubmitCommand} for the former and {@code MachineCommand} for the latter.
+ * The CLI commands that use and manage the cluster's state machine. Start with {@code SubmitCommand} for sending
+ * requests, and with {@code MachineCommand} for administration.
  */
 @NullMarked
 package io.cairn.cli.machine;

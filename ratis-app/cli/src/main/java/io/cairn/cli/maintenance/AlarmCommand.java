@@ -15,7 +15,10 @@ import picocli.CommandLine.Command;
         description = "Lists and disarms alarms",
         subcommands = {AlarmCommand.ListAlarms.class, AlarmCommand.Disarm.class})
 public final class AlarmCommand extends CommandGroup {
-    /** Explains the CORRUPT alarm, which either the running checksum or a full check may have raised. */
+    /**
+     * Explains the CORRUPT alarm. The cluster raises it when the members' running checksums or their hashes in a full
+     * check differ.
+     */
     public static final String CORRUPT_PROBLEM =
             "the members' data has diverged and no majority agreed on it. Writes are rejected, and no"
                     + " data was deleted";

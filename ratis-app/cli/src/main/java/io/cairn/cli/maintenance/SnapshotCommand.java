@@ -164,7 +164,7 @@ public final class SnapshotCommand extends CommandGroup {
         }
     }
 
-    /** A command of etcd's tools that has a different name in Cairn. It fails with a pointer to that name. */
+    /** A command of etcd's tools that has a different name in Cairn. It fails and prints the Cairn command to use. */
     abstract static class RenamedCommand extends CliCommand {
         private final String advice;
 

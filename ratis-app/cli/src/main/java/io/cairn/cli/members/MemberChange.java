@@ -16,7 +16,7 @@ abstract class MemberChange extends MembershipChange {
 
     /**
      * @param verb the name of the command, as in "remove"
-     * @param done what has happened to the member, as in "removed from" the cluster
+     * @param done the words for the success message, such as "removed from" in "Member X removed from cluster Y"
      */
     MemberChange(String verb, String done) {
         this.verb = verb;

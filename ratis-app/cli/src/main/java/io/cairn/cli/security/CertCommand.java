@@ -42,7 +42,10 @@ public final class CertCommand extends CommandGroup {
     /** The common name of peer certificates, for {@code --peer-cert-allowed-cn}. Not used for clients. */
     private static final String PEER_NAME = "cairn-peer";
 
-    /** A certificate with one of these names would overwrite the CA or the revocation list. */
+    /**
+     * The reserved certificate names. A certificate with one of these names would overwrite the CA or the revocation
+     * list.
+     */
     private static final Set<String> RESERVED_NAMES = Set.of("ca", "crl");
 
     private static final FileAttribute<?> OWNER_ONLY =

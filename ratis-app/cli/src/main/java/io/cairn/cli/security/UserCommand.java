@@ -57,7 +57,7 @@ public final class UserCommand extends CommandGroup {
             return first;
         }
 
-        /** Reads byte by byte, so that the rest of the input is left alone. */
+        /** Reads one line without buffering, so that no later input is consumed. */
         private String readLine() {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
             try {

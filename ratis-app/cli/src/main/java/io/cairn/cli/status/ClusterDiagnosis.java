@@ -42,7 +42,7 @@ record ClusterDiagnosis(
         Map<Long, Set<String>> clusters,
         Connectivity connectivity,
         SpareAdvice spares) {
-    /** @throws CliException if a reachable member rejects the request: it is not Cairn, or requires a login */
+    /** @throws CliException if a reachable member rejects the request because it is not Cairn or requires a login */
     static ClusterDiagnosis of(CairnClient client) {
         ClusterDiagnosis first = collect(client);
         // Try again if members were missed. The request for the member list also opens the connections, so it may have
@@ -167,7 +167,8 @@ record ClusterDiagnosis(
                 .forEach(findings::add);
         findings.addAll(overdue());
         versions(findings);
-        // Report this only if there is no other finding, which would be the more likely cause.
+        // Report the failed alarm query only if there is no other finding, because another problem has probably caused
+        // the failure.
         if (findings.isEmpty() && !alarms.isSuccess()) {
             findings.add(new Finding(
                     "",
@@ -425,7 +426,8 @@ record ClusterDiagnosis(
                     "complete the rolling upgrade, so that all members run the same version"));
             return;
         }
-        // A member that lags may not have applied the upgrade yet.
+        // Report this only if all members still show the old version, because a lagging member may not have applied the
+        // finalization yet.
         List<PeerStatus> all = reportedStatuses();
         if (all.size() == peers.size()
                 && hasLeader()

@@ -17,8 +17,8 @@ import java.util.stream.Collectors;
 /**
  * Describes which members can reach each other's peer ports.
  *
- * @param probes the probe results, by the member that probed; omits members that do not respond or whose version is too
- *     old to probe
+ * @param probes the results of each member's calls to all peer ports, keyed by the calling member. Omits members that
+ *     do not respond or whose version is too old to probe
  */
 record Connectivity(Map<Peer, Probes> probes) {
     static Connectivity of(CairnClient client, List<Peer> running) {

@@ -26,7 +26,7 @@ record DirectoryDiagnosis(RecoveryReport report) {
      */
     private static final long FREE_BYTES_MIN = 512L << 20;
 
-    /** Phases in which a directory does not count towards a majority yet. */
+    /** The phases of a peer that is still joining, and does not count towards a majority yet. */
     private static final Set<String> JOINING = Set.of("joining", "listed");
 
     static DirectoryDiagnosis of(Console console, List<Path> paths) throws IOException {

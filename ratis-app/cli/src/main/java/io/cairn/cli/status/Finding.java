@@ -8,12 +8,12 @@ import java.time.temporal.ChronoUnit;
  * A problem that needs an operator's attention.
  *
  * @param member the member's name; empty for a cluster-wide problem
- * @param rule names the cause, for scripts; empty for a problem that has no such name
+ * @param rule an identifier of the cause, which scripts can match; empty if the problem has none
  * @param problem what is wrong, phrased to follow the member's name
  * @param advice what to do
  */
 record Finding(String member, String rule, String problem, String advice) {
-    /** The rule for a member whose link to other members is cut, or too poor for it to keep up. */
+    /** The rule for a member whose link to other members is down, or so poor that the member cannot keep up. */
     static final String NETWORK = "network";
 
     Finding(String member, String problem, String advice) {

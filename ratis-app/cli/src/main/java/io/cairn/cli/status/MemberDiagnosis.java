@@ -17,7 +17,9 @@ import java.util.stream.Stream;
  * @param status the status that the member reported, directly or through another member, or empty if there is none
  */
 record MemberDiagnosis(String member, Replication state, Optional<PeerStatus> status) {
-    /** The leader's finding about a symptom, which this diagnosis replaces. */
+    /**
+     * The rule with which the leader reports that a member is out of sync. This diagnosis reports the cause instead.
+     */
     private static final String SYMPTOM = "member_out_of_sync";
 
     private static final String DISK_LOW = "disk_low";

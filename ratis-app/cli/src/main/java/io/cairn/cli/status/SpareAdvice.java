@@ -12,7 +12,10 @@ import java.util.Optional;
 record SpareAdvice(List<Member> members) {
     static final SpareAdvice NONE = new SpareAdvice(List.of());
 
-    /** Fetches the member list. If the list is unavailable, which is the bigger problem, the result gives no advice. */
+    /**
+     * Fetches the member list. If the list is unavailable, there is a more urgent problem, so the result gives no
+     * advice about spares.
+     */
     static SpareAdvice of(CairnClient client) {
         try {
             return new SpareAdvice(client.members().list().members());

@@ -5,7 +5,10 @@ import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
 
-/** Go string literals, in double quotes with escapes or in back quotes without. etcdctl uses them in transactions. */
+/**
+ * Parses and formats Go string literals, which etcdctl uses in transactions. A literal in double quotes may contain
+ * escape sequences, and a literal in back quotes is raw.
+ */
 public final class GoQuoted {
     private static final int HEX = 16;
     private static final int OCTAL = 8;

@@ -65,7 +65,7 @@ public final class Table {
         console.line(border(widths, "└┴┘"));
     }
 
-    /** Prints left-aligned columns, easy to read and to cut. */
+    /** Prints left-aligned columns without borders, which are easy to read and to parse in scripts. */
     public void printColumns(Console console) {
         int[] widths = widths();
         console.line(columns(headings, widths));

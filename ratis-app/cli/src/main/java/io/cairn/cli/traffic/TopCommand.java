@@ -169,8 +169,8 @@ public final class TopCommand extends ClientCommand {
     }
 
     /**
-     * A row of {@code cairn top}. Requests, errors and bytes are rates per second. Counts could not be summed, because
-     * each peer measures over a different period.
+     * A row of {@code cairn top}. Requests, errors and bytes are rates per second. Each peer measures over a different
+     * period, so only the peers' rates can be summed, and not their counts.
      *
      * @param timed the number of requests whose latencies are summed in {@code total}
      */

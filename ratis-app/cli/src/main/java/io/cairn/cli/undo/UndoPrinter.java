@@ -52,8 +52,8 @@ final class UndoPrinter implements UndoListener {
     }
 
     /**
-     * Prints the result for a key. Except in a dry run, keys that were restored or already reverted are only counted:
-     * they lose no data, and thousands of them would hide the other keys.
+     * Prints the result for a key. Except in a dry run, keys that were restored or already reverted are only counted.
+     * No data is lost for such keys, and printing thousands of them would hide the results that matter.
      */
     @Override
     public void reverted(Bytes key, RevertResult result) {

@@ -9,7 +9,10 @@ import org.HdrHistogram.Histogram;
 import org.junit.jupiter.api.Test;
 
 class BenchRecorderTest {
-    /** These names are stable. They are computed, so the saved list of JSON fields does not have them. */
+    /**
+     * The names of the percentile fields must remain stable. They are computed at run time, so the saved list of stable
+     * JSON fields does not cover them.
+     */
     @Test
     void shouldNameThePercentilesInJson() {
         Duration second = Duration.ofSeconds(1);

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
-/** The findings derived from a report. scripts/dev/test/secure.sh covers real directories. */
+/** Tests the findings that are derived from a recovery report. scripts/dev/test/secure.sh covers real directories. */
 class DirectoryDiagnosisTest {
     private static Finding finding(String phase, boolean raftLogLost, List<String> problems, long freeBytes) {
         DirectoryReport directory = new DirectoryReport(

@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Cases that need no cluster. scripts/dev/test/secure.sh runs the commands against one. */
+/** Tests the cases that need no cluster. scripts/dev/test/secure.sh runs the commands against a real cluster. */
 class TrafficCommandsTest {
     private static final Bytes NAME = Bytes.utf8("a");
 
