@@ -106,7 +106,7 @@ public final class CursorConsumer implements AutoCloseable {
     private volatile @Nullable Cursor current;
     private volatile Runnable ended = () -> {};
 
-    // The remaining fields are confined to the thread.
+    // This field and the following fields are used only by the consumer's thread.
     private long failingSequence;
     private int attempts;
     private int outages;
@@ -215,7 +215,8 @@ public final class CursorConsumer implements AutoCloseable {
     private void processEach(Cursor cursor, List<LogRecord> records) {
         for (int i = 0; i < records.size(); i++) {
             LogRecord record = records.get(i);
-            // A record without operations needs no commit of its own, unless a batch that ended with it has failed.
+            // A record without operations needs no commit of its own, except for the last record. If the commit of the
+            // whole batch has failed, the cursor rejects later commits until that record is committed.
             process(cursor, record, i == records.size() - 1);
             if (isStopping()) {
                 return;
@@ -301,8 +302,8 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     /**
-     * Returns whether to commit even without operations. A standby sees only commits, so it would otherwise take over
-     * from a slow handler.
+     * Returns whether to commit even without operations. A standby detects progress only through commits, so it would
+     * take over if a slow handler went too long without one.
      */
     private boolean isCommitDue() {
         return System.nanoTime() - committedNanos >= options.takeoverTimeout.toNanos() / POLLS_PER_TAKEOVER;

@@ -22,7 +22,8 @@ import java.util.stream.IntStream;
  *
  * @param record the original record, which can be passed to the handler again
  * @param error the last failure, as one line of text
- * @param hasValue false if the value was omitted because it did not fit into one request together with the line
+ * @param hasValue false if the value was omitted because it did not fit into one request together with the line of text
+ *     that precedes it
  */
 @Preview
 public record DeadLetter(LogRecord record, String error, boolean hasValue) {

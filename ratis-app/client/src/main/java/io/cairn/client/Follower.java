@@ -40,8 +40,8 @@ public sealed interface Follower extends AutoCloseable permits LogSubscriber, Cu
     Optional<LogRecord> poll(Duration timeout) throws InterruptedException;
 
     /**
-     * Returns whether a peer that reaches a quorum is serving this subscriber. The answer may be a few seconds old. Use
-     * this method to distinguish an idle log from an outage.
+     * Returns whether this subscriber is connected to a peer that can reach a quorum. The answer may be a few seconds
+     * old. Use this method to distinguish an idle log from an outage.
      */
     boolean isConnected();
 

@@ -128,7 +128,8 @@ public final class LeaseKeeper implements AutoCloseable {
 
     private void done(long requestedAt, @Nullable Throwable failure) {
         if (failure == null) {
-            // The server restarted the TTL after this instant, so this errs on the safe side.
+            // The server restarted the TTL after the request was sent, so counting from the request never overestimates
+            // the remaining time.
             renewedAt = requestedAt;
         } else if (failure instanceof TimeoutException) {
             lose(late(failure));

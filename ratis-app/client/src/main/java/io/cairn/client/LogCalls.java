@@ -83,7 +83,7 @@ final class LogCalls implements AutoCloseable {
         return new LogSubscriber(subscribers.subscribe(request, cursor, acquired.getEpoch()), source.text());
     }
 
-    /** Starts a consumer, which is closed with the client at the latest. */
+    /** Starts a consumer. Closing the client also closes the consumer. */
     CursorConsumer start(CursorConsumer consumer) {
         consumers.add(consumer);
         consumer.start(() -> consumers.remove(consumer));

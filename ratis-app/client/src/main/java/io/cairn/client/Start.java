@@ -82,7 +82,10 @@ public final class Start {
         return new Start(ReadRequest.newBuilder().setLast(nonNegative(records)));
     }
 
-    /** See {@code ReadRequest} in {@code log.proto}. */
+    /**
+     * Starts after the sequence number {@code after}. Trims and deletions up to the sequence number {@code checked} do
+     * not fail the read. See {@code ReadRequest} in {@code log.proto}.
+     */
     static Start resume(long after, long checked) {
         return new Start(ReadRequest.newBuilder().setAfter(after).setChecked(checked));
     }

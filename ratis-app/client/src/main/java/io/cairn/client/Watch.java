@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * A handle to a running watch, which {@link Watches#start} returns. Close the handle to cancel the watch. Thread-safe.
  */
 public final class Watch implements AutoCloseable {
-    /** The retry delay, which is short compared with an election and long compared with connecting. */
+    /** The retry delay. It is much shorter than an election, and much longer than opening a connection. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
     /**

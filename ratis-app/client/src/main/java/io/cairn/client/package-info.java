@@ -11,9 +11,9 @@
  * <h2>A standby consumer watches the cursor</h2>
  *
  * <p>Consumers that share a cursor do not use a lock to decide which of them is active. A lock would need a lease and a
- * key, and a full quota rejects both at the very time when a consumer is needed to free space. A standby consumer
- * instead takes over the cursor when records have waited for too long without a commit. An unnecessary takeover is
- * harmless, because it raises the cursor's epoch, which fences the previous consumer.
+ * key, and the cluster rejects both while its quota is full, which is exactly when a consumer is needed to free space.
+ * A standby consumer instead takes over the cursor when records have waited for too long without a commit. An
+ * unnecessary takeover is harmless, because it raises the cursor's epoch, which fences the previous consumer.
  */
 @NullMarked
 package io.cairn.client;

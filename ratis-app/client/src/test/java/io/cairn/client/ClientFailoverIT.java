@@ -27,10 +27,13 @@ class ClientFailoverIT {
     /** Timeout for calls that succeed or fail immediately; generous enough for a slow host. */
     private static final Duration LONG_TIMEOUT = Duration.ofSeconds(120);
 
-    /** Expires well before the call's deadline, which would also cancel the call. */
+    /**
+     * How long the test waits for a call to arrive or be cancelled. The wait ends well before the call's deadline,
+     * because the deadline would also cancel the call and hide a bug.
+     */
     private static final Duration BEFORE_DEADLINE = LONG_TIMEOUT.dividedBy(2);
 
-    /** Timeout for calls that get no response. The request must arrive within half of it. */
+    /** Timeout for calls that get no response. The request must reach the server within half of this time. */
     private static final Duration IN_VAIN = Duration.ofSeconds(6);
 
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(2);
@@ -64,7 +67,10 @@ class ClientFailoverIT {
         }
     }
 
-    /** The kernel accepts connections for a process that is frozen, and then nothing responds. The CLI writes without sessions. */
+    /**
+     * The kernel accepts connections for a frozen process, but nothing responds on them. The test writes without
+     * sessions, as the CLI does.
+     */
     @Test
     void shouldWriteThroughAnotherEndpointWhenOneIsFrozen() throws IOException {
         try (ServerSocketChannel frozen = ServerSocketChannel.open().bind(new InetSocketAddress("127.0.0.1", 0));

@@ -133,7 +133,7 @@ class ClientWatchIT {
         }
     }
 
-    /** A put acts as a barrier: it shares the connection, so its response follows everything sent before it. */
+    /** A put acts as a barrier. It shares the watch's connection, so its response arrives after all earlier events. */
     @Test
     void shouldRequestNoMoreThanItsReaderConsumes() throws Exception {
         try (FakeServer peer = FakeServer.responding(new Watched());

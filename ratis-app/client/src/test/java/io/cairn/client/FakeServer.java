@@ -50,7 +50,7 @@ final class FakeServer extends KVGrpc.KVImplBase implements AutoCloseable {
         return new FakeServer(0, null, true);
     }
 
-    /** A responding server on the port of a stopped one. */
+    /** Starts a responding server on the port of a stopped server. */
     static FakeServer after(FakeServer gone) throws IOException {
         return new FakeServer(gone.port, null, false);
     }

@@ -26,12 +26,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests lease renewal over real gRPC connections. */
 class LeaseKeeperIT {
-    /** Longer than a stall on a loaded host. */
+    /** The TTL, which is longer than a stall on a loaded host. */
     private static final long TTL_SECONDS = 5;
 
     private static final long TIMEOUT_SECONDS = 60;
 
-    /** Renewals are a third of the TTL apart, so the fourth comes when the lease would have expired. */
+    /** Renewals are a third of the TTL apart, so the fourth renewal comes after the initial TTL has elapsed. */
     private static final int RENEWALS = 4;
 
     private final AtomicInteger renewals = new AtomicInteger();
@@ -144,7 +144,10 @@ class LeaseKeeperIT {
         return CompletableFuture.failedFuture(new CairnException(Kind.UNAVAILABLE, Applied.NO, "down", null));
     }
 
-    /** Each renewal takes 5 s to fail. After the second, 6 s of the 48 s remain, which is less than a third. */
+    /**
+     * Each renewal takes 5 s to fail. After the second failure, 6 s of the 48 s TTL remain, which is less than the
+     * usual pause of 16 s.
+     */
     @Test
     void shouldCheckAgainNoLaterThanTheExpiry() {
         Virtual time = new Virtual();

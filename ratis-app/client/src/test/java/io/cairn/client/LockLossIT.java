@@ -59,7 +59,10 @@ class LockLossIT {
         }
     }
 
-    /** Starts reads until the client rejects one. Returns the newest first, so that cancelling them sends no more. */
+    /**
+     * Starts reads until the client rejects one. Returns the newest read first, so that cancelling the reads in that
+     * order does not cause a queued read to be sent.
+     */
     private static List<CompletableFuture<?>> fillReadQueue(CairnClient client) {
         List<CompletableFuture<?>> reads = new ArrayList<>();
         do {

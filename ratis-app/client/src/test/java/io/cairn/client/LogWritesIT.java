@@ -152,7 +152,7 @@ class LogWritesIT {
         return assertThrows(CairnException.class, () -> append(responses));
     }
 
-    /** In another session, the late copy of the failed append could be applied after the next one. */
+    /** If the next append used another session, a delayed request of the failed append could be applied after it. */
     @Test
     void shouldKeepTheSessionOfAnAppendInDoubtForTheNextAppend() {
         assertEquals(Applied.UNKNOWN, failed(UNKNOWN).applied());

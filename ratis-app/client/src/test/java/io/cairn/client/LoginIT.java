@@ -103,7 +103,9 @@ class LoginIT {
         }
     }
 
-    /** After a failover, the new peer may consider the token expired because it never saw it used. */
+    /**
+     * After a failover, the new peer may consider the token expired because that peer has never seen the token in use.
+     */
     @Test
     void shouldLogInAgainForAWatch() throws Exception {
         CompletableFuture<String> told = new CompletableFuture<>();

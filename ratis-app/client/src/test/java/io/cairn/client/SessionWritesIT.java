@@ -29,7 +29,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** What the client sends after each possible response to a session write. */
+/** Tests what the client sends after each possible response to a session write. */
 class SessionWritesIT {
     private static final Status BROKEN = Status.UNAVAILABLE.withDescription("gone");
     private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");

@@ -40,7 +40,8 @@ public final class ByteSize {
             unit++;
         }
         double value = Math.floor(bytes / scale * FIRST_TWO_DIGITS + 0.5) / FIRST_TWO_DIGITS;
-        // Ties are rounded to even, like etcdctl does: 20480 B is printed as 20 kB.
+        // As in etcdctl, round to one decimal and then round ties to even. For example, 20480 B becomes 20.5 kB and is
+        // printed as 20 kB.
         return value < FIRST_TWO_DIGITS
                 ? String.format(Locale.ROOT, "%.1f %s", value, UNITS[unit])
                 : (long) Math.rint(value) + " " + UNITS[unit];

@@ -12,9 +12,9 @@ import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
 
 /**
- * A file of the archive, as its name describes it; see docs/reference/backup-format.md. Its content is one
- * {@link CommittedEntries}. Names sort by the last index, so a listing can begin at the file that contains a given
- * entry.
+ * A file of the Raft log archive that a continuous backup writes. All fields except the cluster ID are encoded in the
+ * file's name (see docs/reference/backup-format.md). Its content is one {@link CommittedEntries}. Names sort by the
+ * last index, so a listing can begin at the file that contains a given entry.
  *
  * @param revision the store's revision after the last entry; an earlier revision if the file was written while the
  *     backup schedule was catching up on a backlog

@@ -33,7 +33,8 @@ final class PemFile {
     private static final byte[] VERSION_0 = {0x02, 0x01, 0x00};
 
     /**
-     * In DER, this bit marks a length that is given in further bytes; the other bits give the number of those bytes.
+     * The high bit of the first length byte in DER. If it is set, the other bits give the number of bytes that follow
+     * and hold the length.
      */
     private static final int LONG_LENGTH = 0x80;
 

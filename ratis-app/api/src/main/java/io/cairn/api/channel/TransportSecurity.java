@@ -9,8 +9,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Decides which connections of a client use TLS, from the user's settings alone, and is the only source of channels to
- * peers. A URL that a server has returned can raise the security of a connection, but never lower it. Thread-safe.
+ * Decides which connections of a client use TLS, based only on the user's settings. This class builds all of the
+ * client's channels to peers. A URL that a server has returned can raise the security of a connection, but never lower
+ * it. Thread-safe.
  */
 public final class TransportSecurity {
     private final @Nullable SslContext configured;
@@ -60,7 +61,7 @@ public final class TransportSecurity {
     /**
      * Returns a builder for a channel to the endpoint.
      *
-     * @throws IllegalArgumentException unless this {@linkplain #allows allows} the endpoint
+     * @throws IllegalArgumentException if the endpoint is not {@linkplain #allows allowed}
      */
     public NettyChannelBuilder channel(Endpoint endpoint) {
         if (!allows(endpoint)) {

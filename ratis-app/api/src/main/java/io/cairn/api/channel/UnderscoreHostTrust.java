@@ -15,8 +15,8 @@ import javax.net.ssl.X509ExtendedTrustManager;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Verifies servers as the JDK does, but does its own matching of host names that contain an underscore: the JDK finds
- * no certificate valid for such a name, whereas etcd's clients do.
+ * Verifies servers as the JDK does, but does its own matching of host names that contain an underscore. The JDK rejects
+ * every certificate for such a name, whereas etcd's clients accept a certificate that matches.
  */
 final class UnderscoreHostTrust extends X509ExtendedTrustManager {
     /** The type of a subject alternative name, as numbered in RFC 5280, section 4.2.1.6. */

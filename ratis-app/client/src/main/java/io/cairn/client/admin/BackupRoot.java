@@ -38,8 +38,8 @@ record BackupRoot(Path path) {
     }
 
     /**
-     * The directory of an unfinished backup. It is deleted on close and on process exit, unless it was published
-     * before.
+     * The directory of an unfinished backup. It is deleted on close and on process exit, unless the backup was
+     * completed and renamed.
      */
     static final class Partial implements AutoCloseable {
         private final Path partialDir;

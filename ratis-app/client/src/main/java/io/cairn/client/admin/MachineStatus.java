@@ -86,7 +86,7 @@ public record MachineStatus(
      * @param copy an identifier of the member's data, which is set only while the members' data differs. Members with
      *     the same data have the same identifier.
      * @param stall the call that is blocking the member's writes
-     * @param difference the first entry for which another member had a different result
+     * @param difference the first Raft log entry for which another member had a different result
      */
     public record Member(
             long id, String name, boolean responds, String file, String copy, String stall, String difference) {}

@@ -54,8 +54,9 @@ import java.util.stream.Collectors;
  * @param clockSkew how far the peer's clock is ahead of the cluster's time. The value is negative if the clock is
  *     behind, and zero if the skew is unknown.
  * @param checks the status of the full checks of the members' data, or empty while the peer's store is closed
- * @param repairAge the time since the peer repaired its store. The peer keeps evidence of a repair, which prevents it
- *     from repairing itself again. The value is present only while that evidence blocks another repair.
+ * @param repairAge the time since the peer repaired its store. A peer repairs itself at most once per day, unless an
+ *     operator removes its {@code evidence} directory. The value is present only while this limit prevents another
+ *     repair.
  * @param findings the health rules that the peer violates
  * @param abstentions the cluster-wide health rules that the peer cannot evaluate. A peer that is not ready may not yet
  *     know the schedule that such a rule checks, for example the backup schedule.

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class ReusableFiles {
     /**
      * The maximum number of files to offer for reuse, because the list must fit in one message. The limit costs little,
-     * because few files of older backups are still in use.
+     * because it omits only files of the oldest backups, most of which the peer no longer has.
      */
     private static final int MAX_FILES = 50_000;
 

@@ -101,8 +101,8 @@ final class ContenderQueue {
     private boolean awaitTurn(LeasedKey own, long began, Duration timeout) throws InterruptedException {
         GetOptions previous =
                 GetOptions.DEFAULTS.descending(SortBy.CREATE_REVISION).limit(1).createdBetween(0, own.revision() - 1);
-        // Check our key and read its predecessor atomically, because having no predecessor means nothing if our own key
-        // is gone.
+        // Check our key and read its predecessor atomically, because we hold the lock only if our key exists at a time
+        // when it has no predecessor.
         Txn check = Txn.when(own.exists()).then(Op.get(all(), previous));
         while (true) {
             TxnResult seen = own.retry(() -> client.kv().async().commit(check));

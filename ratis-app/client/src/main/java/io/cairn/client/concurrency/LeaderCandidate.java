@@ -44,7 +44,7 @@ public final class LeaderCandidate implements AutoCloseable {
             term = Optional.of(elected);
             try {
                 listener.elected(elected);
-                // The listener may have swallowed the interrupt.
+                // Check again, because the listener may have swallowed the interrupt from close().
                 if (!thread.isClosed()) {
                     elected.lock().ended().get();
                 }

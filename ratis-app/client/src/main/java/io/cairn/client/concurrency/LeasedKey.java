@@ -35,7 +35,10 @@ final class LeasedKey implements AutoCloseable {
     /** The retry delay, which is short compared with an election and long compared with a call. */
     private static final Duration PAUSE = Duration.ofMillis(100);
 
-    /** Enough attempts to get past a failover. After that, the caller's timeout decides whether to start again. */
+    /**
+     * The maximum number of attempts to grant a lease, which is enough to outlast a failover. After that, the caller's
+     * timeout decides whether to start again.
+     */
     private static final int GRANT_ATTEMPTS = 3;
 
     private final CairnClient client;

@@ -62,7 +62,8 @@ final class ListenerThread<T> implements AutoCloseable {
     private void run() {
         try {
             Optional<T> next = next();
-            // Deliver even if closed in the meantime, because the result may need to be released.
+            // Deliver the result even if this thread has just been closed, because the result may be a leadership that
+            // the receiver must release.
             while (next.isPresent()) {
                 receiver.accept(next.get());
                 next = next();

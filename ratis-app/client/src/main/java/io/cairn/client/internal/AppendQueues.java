@@ -33,7 +33,7 @@ public final class AppendQueues {
      */
     private static final int REQUESTS_MAX = 60;
 
-    /** The errors with which a single append can make its whole batch fail. */
+    /** The errors that a single append can cause, and that then fail its whole batch. */
     private static final Set<Kind> PER_APPEND_FAILURES =
             EnumSet.of(Kind.WRONG_POSITION, Kind.REJECTED, Kind.INVALID_REQUEST);
 
@@ -185,8 +185,8 @@ public final class AppendQueues {
 
         /**
          * Returns whether an append of this failed batch might succeed if it were sent alone, because it repeats an
-         * earlier append. A full store or a suspended state machine still responds to an append whose idempotency key
-         * it already knows.
+         * earlier append. The cluster returns the original result for a known idempotency key even while its store is
+         * full or its state machine is suspended.
          */
         private boolean mayAcceptDuplicate(CairnException failure) {
             return (failure.kind() == Kind.NO_SPACE || failure.kind() == Kind.FAILED_PRECONDITION)
@@ -194,9 +194,8 @@ public final class AppendQueues {
         }
 
         /**
-         * Returns how many appends at the start of the batch fail with WRONG_POSITION. The first append always counts.
-         * Each following append counts if it has no idempotency key and expects a position other than {@code next}.
-         * Counting stops at the first append that does not count.
+         * Returns how many appends at the start of the batch fail with WRONG_POSITION. These are the first append and
+         * all directly following appends that have no idempotency key and expect a position other than {@code next}.
          */
         private int countWrongPositions(long next) {
             return 1

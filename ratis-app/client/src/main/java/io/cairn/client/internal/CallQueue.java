@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Applies backpressure to a client's calls. A bounded number of calls are in flight, a bounded number wait in order,
- * and further calls are rejected. The queue needs no timer, because all calls have the same timeout, so the calls ahead
- * of a waiting call complete before its deadline. Thread-safe.
+ * and further calls are rejected. The queue needs no timer to expire waiting calls. All calls have the same timeout, so
+ * a waiting call gets its turn before its own deadline. Thread-safe.
  */
 public final class CallQueue {
     /**
@@ -30,9 +30,9 @@ public final class CallQueue {
     static final int WAITING_MAX = 65_536;
 
     /**
-     * The divisor that gives the minimum time that a call must have left to be sent. For example, with a timeout of 7
-     * s, a call with less than 0.7 s left is not sent. Failing as "not applied" is better than timing out with an
-     * unknown outcome.
+     * A call is sent only if its remaining time is at least the timeout divided by this value. For example, with a
+     * timeout of 7 s, a call with less than 0.7 s left is not sent. Failing as "not applied" is better than timing out
+     * with an unknown outcome.
      */
     private static final int MIN_TIME_LEFT_DIVISOR = 10;
 

@@ -135,7 +135,7 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
         });
     }
 
-    /** Blocks until the call completes, which its deadline guarantees. */
+    /** Blocks until the call completes. The wait is bounded, because every call has a deadline. */
     public static <T> T await(CompletableFuture<T> call) {
         try {
             return get(call);

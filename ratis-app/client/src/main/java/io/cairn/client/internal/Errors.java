@@ -22,7 +22,7 @@ public final class Errors {
     private static final String MACHINE_FAILED_PREFIX = "cairn: the state machine failed: ";
     private static final String APPLIED_TEXT = "cairn: the write was applied, but its answer was lost";
 
-    /** The kinds of errors by message, for the messages whose status code is ambiguous or not always right. */
+    /** Maps error messages to kinds, for errors whose status code is ambiguous or sometimes wrong. */
     private static final Map<String, Kind> BY_TEXT = Map.ofEntries(
             entry("etcdserver: mvcc: required revision has been compacted", Kind.COMPACTED),
             entry("etcdserver: mvcc: required revision is a future revision", Kind.FUTURE_REVISION),
@@ -50,7 +50,7 @@ public final class Errors {
             // This error has the code CANCELLED although the server closed the call, for example during shutdown.
             entry("RST_STREAM closed stream. HTTP/2 error code: CANCEL", Kind.UNAVAILABLE));
 
-    /** The errors of {@code log.proto}, by their text before the semicolon. */
+    /** Maps the errors of {@code log.proto} to kinds. The key is the part of the message before the semicolon. */
     private static final Map<String, Kind> BY_BEGINNING = Map.of(
             "cairn: wrong position", Kind.WRONG_POSITION,
             "cairn: trimmed", Kind.TRIMMED,

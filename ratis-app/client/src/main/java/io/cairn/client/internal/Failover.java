@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One call that fails over between endpoints until it succeeds or its deadline passes. A write is retried only if the
- * last attempt certainly changed nothing, or if the cluster recognizes duplicates of it, so it is never applied twice.
+ * last attempt certainly changed nothing, or if the cluster recognizes duplicates of the write. A write is therefore
+ * never applied twice.
  */
 public final class Failover<Q, A> {
     /**
@@ -33,8 +34,8 @@ public final class Failover<Q, A> {
     private static final Duration LAST_ATTEMPT = Duration.ofMillis(500);
 
     /**
-     * The divisor that limits {@link #LAST_ATTEMPT} for short timeouts. For example, with a request timeout of 1 s, an
-     * attempt needs only 250 ms.
+     * {@link #LAST_ATTEMPT} is capped at the request timeout divided by this value. For example, with a request timeout
+     * of 1 s, an attempt needs only 250 ms.
      */
     private static final int LAST_ATTEMPT_DIVISOR = 4;
 
@@ -147,7 +148,8 @@ public final class Failover<Q, A> {
             // A state machine query gets most of the time, so that an endless query times out on its peer. Otherwise
             // the client would retry it, and it would occupy a thread on every peer.
             case NONE -> method.equals(MachineGrpc.getQueryMethod()) ? most : left / untried;
-            // A retry also goes through the Raft log, so on a slow cluster it is no faster than the first attempt.
+            // The attempt gets most of the time. A retry also goes through the Raft log, so on a slow cluster it would
+            // be no faster.
             case ONCE -> most;
             case EACH_TIME -> left;
         };

@@ -37,8 +37,8 @@ public final class FollowStream implements AutoCloseable {
     private static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
     /**
-     * The maximum delay of a heartbeat, and therefore the time by which a hung peer can delay records. It is longer
-     * than an election.
+     * The longest time that a heartbeat may be overdue before the stream fails over. It limits how long a hung peer can
+     * delay records, and is longer than an election.
      */
     private static final Duration GRACE_MAX = Duration.ofSeconds(5);
 

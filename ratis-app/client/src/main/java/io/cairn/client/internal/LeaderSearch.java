@@ -8,8 +8,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 
 /**
- * Moves a client that keeps appending or submitting to the leader's endpoint, which saves each write two network hops
- * and a copy. The search runs in parallel with the writes, so an endpoint that hangs does not delay them. Thread-safe.
+ * Switches a client to the leader's endpoint if the client keeps appending records or submitting commands. This saves
+ * each write two network hops and one copy of its data. The search runs in parallel with the writes, so an endpoint
+ * that hangs does not delay them. Thread-safe.
  */
 public final class LeaderSearch {
     /** The number of writes before a search. With fewer, connecting to the other peers is not worth the cost. */

@@ -41,7 +41,7 @@ public final class Login implements ClientInterceptor {
     private final Duration timeout;
     private final AtomicReference<@Nullable String> token = new AtomicReference<>();
 
-    /** Logins in progress, by the peer's authority. */
+    /** The logins in progress, keyed by the peer's {@code host:port}. */
     private final Map<String, CompletableFuture<String>> pending = new ConcurrentHashMap<>();
 
     public Login(String user, String password, Duration timeout) {
@@ -52,13 +52,14 @@ public final class Login implements ClientInterceptor {
         this.timeout = timeout;
     }
 
-    /** Returns whether the call may succeed with a new token. If so, it was not applied. */
+    /** Returns whether the call may succeed with a new token. If so, the failed call was not applied. */
     static boolean isLoggedOut(Status status) {
         return status.getDescription() != null && isLoggedOut(status.getDescription());
     }
 
     /**
-     * Returns whether a watch may succeed with a new token, given its cancel reason, which ends with the error message.
+     * Returns whether a cancelled watch may succeed with a new token. The cancel reason ends with the server's error
+     * message.
      */
     static boolean isLoggedOut(String reason) {
         return LOGGED_OUT.stream().anyMatch(reason::endsWith);

@@ -1,7 +1,8 @@
 package io.cairn.client.internal;
 
 /**
- * Carries the server's explanation of an error whose text must match etcd's. It is the cause of the call's exception.
+ * Carries the server's explanation of an error whose text must match etcd's. It is attached to the call's exception as
+ * the cause.
  */
 public final class RejectionDetail extends RuntimeException {
     private static final long serialVersionUID = 1L;

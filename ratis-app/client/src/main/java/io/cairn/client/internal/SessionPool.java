@@ -12,11 +12,14 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Pools the sessions of a client that have no write in flight. {@link CallQueue} bounds their number. Thread-safe. */
+/**
+ * Pools a client's idle sessions. A session lets the cluster deduplicate retries, and carries one write at a time.
+ * {@link CallQueue} bounds the number of sessions. Thread-safe.
+ */
 public final class SessionPool {
     /**
-     * How often to probe a cluster without sessions, which may gain them in a rolling upgrade. etcd never supports
-     * sessions, but the probe is cheap.
+     * How often to probe a cluster that does not support sessions, because a rolling upgrade may add that support. etcd
+     * never supports sessions, but the probe is cheap.
      */
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(10);
 

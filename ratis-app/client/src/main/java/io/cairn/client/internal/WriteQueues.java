@@ -48,7 +48,7 @@ final class WriteQueues<W, R> {
     /**
      * The maximum number of idle queues that are tracked as in doubt, which means that their last batch may still be
      * applied. It equals the cluster's session limit. A bound is needed because an application may write to each log
-     * only once, so that no later write resolves the doubt.
+     * only once, and without a later write, the log's queue would be tracked forever.
      */
     private static final int IN_DOUBT_MAX = 16_384;
 
@@ -92,8 +92,8 @@ final class WriteQueues<W, R> {
     private long queuedBytes;
 
     /**
-     * The current batch size limit. When the cluster rejects a batch as too large, it drops to half of that batch's
-     * size.
+     * The current batch size limit. When the cluster rejects a batch as too large, the limit drops to half of that
+     * batch's size.
      */
     private long batchBytes = BATCH_BYTES_MAX;
 
@@ -153,13 +153,17 @@ final class WriteQueues<W, R> {
         private final SessionPool.Series series;
         private final Deque<Write<W, R>> waiting = new ArrayDeque<>();
 
-        /** The number of writes that the callers of the last batch are still expected to send by {@code returnBy}. */
+        /**
+         * The number of new writes that are still expected by {@code returnBy}. The queue expects one for each write of
+         * the last batch.
+         */
         private int awaited;
 
         private Deadline returnBy = Deadline.after(Duration.ZERO);
 
         /**
-         * Whether all expected writes arrived in time, as they do from a caller that keeps a fixed number in flight.
+         * Whether all expected writes arrived in time, as they do from a caller that keeps a fixed number of writes in
+         * flight.
          */
         private boolean returned;
 

@@ -33,12 +33,15 @@ final class WriteStreams implements ClientInterceptor {
     static final CallOptions.Key<Runnable> ON_JOIN = CallOptions.Key.create("on-join");
 
     /**
-     * The largest request that is sent on a stream. Peers always have memory for this size. A larger request needs its
-     * own call, which can wait for memory.
+     * The largest request that is sent on a stream. A peer can always buffer a request of this size. A larger request
+     * needs its own call, which the peer can delay until memory is available.
      */
     static final int REQUEST_BYTES_MAX = 1 << 10;
 
-    /** How long a stream accepts writes. It is short, so that a peer that stops need not wait for idle streams. */
+    /**
+     * The executor that retires a stream at the end of its lifetime. The lifetime is short, so that a stopping peer
+     * need not wait long for idle streams.
+     */
     private static final Executor AFTER_LIFETIME = Delays.after(100, TimeUnit.MILLISECONDS);
 
     /**
@@ -130,7 +133,7 @@ final class WriteStreams implements ClientInterceptor {
         private final io.grpc.Deadline deadline;
         private final ClientCall<Q, A> call;
 
-        /** The session, with the sequence number of the write that runs or comes next. */
+        /** The session, with the sequence number of the write in flight, or of the next write if the stream is idle. */
         private Session session;
 
         private @Nullable Write<Q, A> running;

@@ -4,10 +4,10 @@
  * <h2>A client sends few, large batches to the leader</h2>
  *
  * <p>On three peers, the fixed CPU cost of one Raft log entry equals the cost of about 100 KiB of records. A client's
- * batch therefore has up to 1 MiB, and a client that keeps a fixed number of appends in flight gets up to 2 ms to
- * refill the batch ({@code WriteQueues}). A client that keeps appending or submitting looks up the leader every five
- * seconds, in parallel with its writes ({@code LeaderSearch}). It has only one request in flight per log, which
- * preserves the order of its appends during a failover.
+ * batch therefore has up to 1 MiB, and the client waits up to 2 ms for an application with a fixed number of appends in
+ * flight to fill the next batch ({@code WriteQueues}). A client that keeps appending or submitting looks up the leader
+ * every five seconds, in parallel with its writes ({@code LeaderSearch}). It has only one request in flight per log,
+ * which preserves the order of its appends during a failover.
  *
  * <h2>Small writes share a stream</h2>
  *
@@ -17,7 +17,8 @@
  *
  * <p>The peer turns each request into a unary call that passes all interceptors, so tokens, permissions, metrics and
  * traces work as for any other call. An error closes the stream with the status that the call would have had. A larger
- * request is still a separate call, because only a call can wait for memory on the peer.
+ * request is still a separate call, because the peer can delay a call until memory is available, but cannot delay a
+ * request on a stream.
  */
 @NullMarked
 package io.cairn.client.internal;

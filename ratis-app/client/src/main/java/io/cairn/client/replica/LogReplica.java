@@ -163,8 +163,8 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     }
 
     /**
-     * Applies commands until the replica is closed or the log no longer continues from the state. The latter happens if
-     * the log was trimmed or deleted, or the cluster was restored or could not be reached.
+     * Applies commands until the replica is closed or the log cannot be read from the state's position. The latter
+     * happens if the log was trimmed or deleted, or the cluster was restored or could not be reached.
      */
     private void follow() throws InterruptedException {
         try (Follower records = commands.follow(Start.position(local.position() + 1))) {

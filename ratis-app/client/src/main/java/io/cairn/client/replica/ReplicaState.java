@@ -33,7 +33,7 @@ final class ReplicaState<S extends MemoryState> {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition changed = lock.newCondition();
 
-    /** For each submit in progress, oldest first, the position of the state when it began. */
+    /** The position of the state at the start of each submit that is in progress, oldest first. */
     private final Queue<Long> submits = new ArrayDeque<>();
 
     /**
@@ -81,7 +81,10 @@ final class ReplicaState<S extends MemoryState> {
         return next;
     }
 
-    /** Appends this state's name and version unless the log has them, and waits until they are applied. */
+    /**
+     * Records this state's name and version in the log, unless they are already active, and waits until this replica
+     * has applied that record.
+     */
     void announce(ToLongFunction<Bytes> append) {
         checkCaller();
         StateAt<S> now = current;
@@ -195,7 +198,7 @@ final class ReplicaState<S extends MemoryState> {
         return stopReason.get();
     }
 
-    /** After {@link #stop}, fails the calls that wait. */
+    /** Wakes the waiting calls, so that they fail after {@link #stop}. */
     void wake() {
         change(() -> {});
     }

@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * A point-in-time view of a log that holds at most one snapshot: the pieces of a {@link SavedState}, followed by its
- * seal.
+ * A point-in-time view of a log that holds at most one snapshot. A snapshot consists of the pieces of a
+ * {@link SavedState}, followed by a {@link Seal} record that marks it as complete.
  *
  * @param written when the log's last record was appended
  * @param seal the snapshot's seal, which is empty unless the log's last record is a seal

@@ -19,7 +19,7 @@ import java.util.stream.Stream;
 /**
  * Stores the snapshots of the state that is built from a log of commands. The snapshots are kept in two logs, which are
  * overwritten alternately. The newest intact snapshot is never overwritten, and commands are trimmed only up to the
- * older snapshot. A writer may therefore crash at any point, and the next writer removes whatever it left behind.
+ * older snapshot. A writer may therefore crash at any point, and the next writer removes the incomplete snapshot.
  * Thread-safe.
  */
 final class SnapshotPair<S extends MemoryState> {

@@ -11,8 +11,8 @@ import java.util.Optional;
  * Decides when a snapshot is due, so that a snapshot costs no more to write than the commands that it replaces.
  *
  * @param bytesMin the minimum total size of the commands between two snapshots, however small the state is
- * @param quiet the minimum time since the last write to a snapshot log. A replica may lag this long without having to
- *     reload its state, and a writer may pause this long before another writer takes over.
+ * @param quiet the minimum time between the last write to a snapshot log and the next snapshot. A replica may lag this
+ *     long without having to reload its state, and a writer may pause this long before another writer takes over.
  */
 record SnapshotRule(long bytesMin, Duration quiet) {
     /**

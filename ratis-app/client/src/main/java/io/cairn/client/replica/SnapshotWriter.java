@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     private static final Logger LOG = System.getLogger(LogReplica.class.getName());
 
-    /** The maximum number of checks for a due snapshot per quiet period of the rule. */
+    /** How many times the writer checks whether a snapshot is due within one {@link SnapshotRule#quiet} period. */
     private static final int CHECKS = 10;
 
     /**

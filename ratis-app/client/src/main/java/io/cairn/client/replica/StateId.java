@@ -54,7 +54,8 @@ record StateId(String name, int version) {
     }
 
     /**
-     * @throws CairnException FAILED_PRECONDITION if a state with this id must not apply the log, or load its snapshots
+     * @throws CairnException FAILED_PRECONDITION if a state with this id is incompatible with the log's commands and
+     *     snapshots
      */
     void requireReads(StateId active, String log) {
         if (!active.equals(NONE) && (!name.equals(active.name) || version < active.version)) {

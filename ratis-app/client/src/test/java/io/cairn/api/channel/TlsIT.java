@@ -112,7 +112,7 @@ class TlsIT {
         return generator.generateKeyPair();
     }
 
-    /** PKCS#1 for RSA, SEC 1 for EC. */
+    /** Encodes the key in the traditional PEM format, which is PKCS#1 for RSA and SEC 1 for EC. */
     private static String traditional(PrivateKey key) throws IOException {
         StringWriter text = new StringWriter();
         try (JcaPEMWriter writer = new JcaPEMWriter(text)) {
@@ -134,7 +134,7 @@ class TlsIT {
         Files.writeString(directory.resolve("client.key"), Pem.text(client.key()));
     }
 
-    /** Starts a server that fails every range with the subject of the caller's certificate. */
+    /** Starts a server that fails every range request. The error message is the subject of the caller's certificate. */
     private int serve(Authority authority) throws IOException {
         Issued own = authority.issue(Profile.ofPeer("peer", List.of("127.0.0.1", "shop_etcd", "*.shop"), VALID));
         Server server = NettyServerBuilder.forAddress(new InetSocketAddress("127.0.0.1", 0))

@@ -209,7 +209,7 @@ class BackupWriterIT {
         assertEquals(1, save(headNaming("x"), proof()).files());
     }
 
-    /** The rest of the file must not be written through a link into the earlier backup. */
+    /** If the truncated file were hard-linked, writing its missing bytes would also modify the earlier backup. */
     @Test
     void shouldNotLinkAFileThatWasTruncatedSince() throws Exception {
         FileSum table = file("000007.sst", "good");

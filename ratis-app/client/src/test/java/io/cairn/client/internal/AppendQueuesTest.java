@@ -294,7 +294,8 @@ class AppendQueuesTest {
     }
 
     /**
-     * The caller appends again only after the callbacks. Unless the queue waits, batches of 1 and 7 alternate forever.
+     * The caller appends again only after the callbacks have returned. Unless the queue waits for these appends, it
+     * alternates forever between batches of 1 and 7 appends.
      */
     @Test
     void shouldJoinTheGroupsOfACallerThatKeepsAFixedNumberInFlight() {
