@@ -17,7 +17,8 @@ import java.util.stream.Stream;
 
 /**
  * The file operations on which safety after a power loss depends. A new name, whether created or renamed, is durable
- * only once its directory is synced. Callers do that themselves, since one sync often covers several changes.
+ * only once its directory is synced. Callers sync the directory themselves, since one sync often covers several
+ * changes.
  */
 public final class DurableFiles {
     private DurableFiles() {}

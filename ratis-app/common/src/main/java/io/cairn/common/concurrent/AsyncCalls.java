@@ -9,8 +9,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Tracks the asynchronous calls of one client or embedded peer. Runs their callbacks off the threads that serve the
- * calls, and waits for them at shutdown. Thread-safe.
+ * Tracks the asynchronous calls of one client or embedded peer. Keeps their callbacks off the threads that serve the
+ * calls. At shutdown, waits for pending writes and callbacks. Thread-safe.
  */
 public final class AsyncCalls {
     private final CallbackExecutor callbacks;

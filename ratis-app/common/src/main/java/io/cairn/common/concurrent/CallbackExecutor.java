@@ -18,8 +18,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Runs an application's callbacks, so that they cannot block a network thread or the apply thread. Short callbacks run
  * one at a time and in order. If a callback blocks, a new thread continues with the next one. Limiting the number of
- * threads could cause a deadlock, so only their creation is limited, to ten per second. The executor does not need to
- * be closed, because idle threads terminate. Thread-safe.
+ * threads could cause a deadlock, so the executor limits only how fast it creates them (ten per second). The executor
+ * does not need to be closed, because idle threads terminate. Thread-safe.
  */
 public final class CallbackExecutor implements Executor {
     private static final Logger LOG = System.getLogger(CallbackExecutor.class.getName());

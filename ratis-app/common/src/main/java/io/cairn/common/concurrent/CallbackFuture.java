@@ -32,7 +32,7 @@ public final class CallbackFuture<A, T> extends CompletableFuture<T> {
         this.write = write;
     }
 
-    /** Returns a future that delivers the outcome of an event other than a call on the callback executor. */
+    /** Wraps the future of an event that is not a call. The returned future completes on the callback executor. */
     public static <T> CompletableFuture<T> of(CompletableFuture<T> event, Executor callbacks) {
         return new CallbackFuture<>(event, Function.identity(), false).start(callbacks, () -> {});
     }

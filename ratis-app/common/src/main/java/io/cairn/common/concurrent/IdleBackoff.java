@@ -37,7 +37,7 @@ public final class IdleBackoff {
         }
     }
 
-    /** Returns a scheduler that passes its tasks to the given one, and closes it. */
+    /** Wraps a scheduler so that its periodic tasks back off. Closing the wrapper also closes the given scheduler. */
     public Scheduler applyTo(Scheduler scheduler) {
         return new Decorator(scheduler);
     }

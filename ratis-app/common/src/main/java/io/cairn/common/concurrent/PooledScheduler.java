@@ -18,8 +18,8 @@ public final class PooledScheduler extends TimerScheduler {
     private static final String IDLE_THREAD_NAME = "cairn-worker";
 
     /**
-     * How long an idle thread of the pool lives. It is longer than the time between two polls of an idle peer, which
-     * therefore keeps reusing one thread.
+     * How long an idle thread of the pool lives. It is longer than the time between two polls of an idle peer, so such
+     * a peer keeps reusing one thread.
      */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(2);
 
@@ -83,8 +83,8 @@ public final class PooledScheduler extends TimerScheduler {
     }
 
     /**
-     * Returns null when the thread goes back to the pool. An interrupt that was meant for one task never reaches the
-     * next.
+     * Returns the next task, or null if there is none and the thread must return to the pool. An interrupt that was
+     * meant for one task never reaches the next.
      */
     private synchronized @Nullable Runnable next() {
         Thread.interrupted();

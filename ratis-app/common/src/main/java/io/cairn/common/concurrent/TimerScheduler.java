@@ -77,7 +77,7 @@ public sealed class TimerScheduler implements Scheduler permits PooledScheduler 
         return closed;
     }
 
-    /** Logs an exception, which would otherwise end a schedule unnoticed. */
+    /** Runs the task and logs any exception. An uncaught exception would silently stop a periodic task. */
     static void runLogging(Runnable task) {
         try {
             task.run();

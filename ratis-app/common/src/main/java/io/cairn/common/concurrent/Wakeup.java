@@ -5,8 +5,8 @@ import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one thread sleep until there is work. {@link LockSupport#unpark} alone can lose wakeups: waiting for a lock
- * between the last check and the sleep consumes the permit, and the thread then sleeps with work pending.
+ * Lets one thread sleep until there is work. {@link LockSupport#unpark} alone can lose wakeups. If the thread waits for
+ * a lock after its last check for work, that wait consumes the permit. The thread then sleeps although work is pending.
  */
 public final class Wakeup {
     private final AtomicBoolean due = new AtomicBoolean();

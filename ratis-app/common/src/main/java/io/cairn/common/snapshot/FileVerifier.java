@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** Verifies and syncs {@link IncomingFiles} on other threads, each as soon as it is complete. Not thread-safe. */
 final class FileVerifier {
-    /** Where a complete file came from, which determines what is still unknown about it. */
+    /** Where a complete file came from, which determines the checks that it still needs. */
     enum Origin {
         /** The file was written without interruption, and has already matched its checksum. */
         STREAMED,

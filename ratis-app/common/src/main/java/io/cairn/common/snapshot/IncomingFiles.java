@@ -53,7 +53,7 @@ public final class IncomingFiles implements AutoCloseable {
     private static final class PartialFile {
         private final FileSum expected;
 
-        /** Whether all of the file passes through this object, so that it can be checksummed on the way. */
+        /** Whether this attempt writes the file from its first byte, and can therefore checksum it while writing. */
         private final boolean streamed;
 
         private long size;

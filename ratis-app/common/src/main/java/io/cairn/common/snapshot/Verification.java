@@ -58,8 +58,8 @@ public final class Verification {
     }
 
     /**
-     * @param verified the identities of files that were already verified, since snapshots share files. These files are
-     *     skipped, and this snapshot's files are added
+     * @param verified the identities of the files that are already verified. Snapshots share files, so this method
+     *     skips the files in the set, and adds each file that it verifies
      * @param throttle a callback that receives the size of each read
      */
     public static void everything(Path directory, Manifest manifest, Set<Object> verified, LongConsumer throttle)
@@ -152,7 +152,7 @@ public final class Verification {
         }
     }
 
-    /** Reads the whole file. */
+    /** Returns the checksum of the whole file. */
     public static int crc32c(Path file) throws IOException {
         return crc32c(file, bytes -> {});
     }

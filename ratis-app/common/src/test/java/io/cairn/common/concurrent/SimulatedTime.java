@@ -9,7 +9,9 @@ import java.util.function.LongSupplier;
 
 /** A manually advanced clock, with schedulers whose tasks run on the thread that advances it. Not thread-safe. */
 public final class SimulatedTime implements Clock {
-    /** Close to the overflow, so that code which compares times instead of subtracting them fails. */
+    /**
+     * The clock starts just before it overflows, which exposes code that compares times instead of subtracting them.
+     */
     private static final long ORIGIN_NANOS = Long.MAX_VALUE - TimeUnit.SECONDS.toNanos(1);
 
     private static final long ORIGIN_MILLIS = 1_800_000_000_000L;
@@ -73,7 +75,8 @@ public final class SimulatedTime implements Clock {
         private Future<?> timer = new Handle();
 
         /**
-         * Whether wakeups are ignored. They are before the loop starts, while a step is due, and after the loop stops.
+         * Whether wakeups are ignored. This is true before the loop starts, while a step is due, and after the loop
+         * stops.
          */
         private boolean awake = true;
 
@@ -107,7 +110,10 @@ public final class SimulatedTime implements Clock {
         }
     }
 
-    /** Cancelling a CompletableFuture would create an exception, which costs more than most tasks. */
+    /**
+     * A future that is cheap to cancel. Cancelling a CompletableFuture creates an exception, which takes longer than
+     * most tasks.
+     */
     private static final class Handle extends FutureTask<Void> {
         Handle() {
             super(() -> null);

@@ -33,7 +33,9 @@ class WakeupTest {
         assertJoins(sleeper);
     }
 
-    /** The permit can be consumed by a lock that the sleeper waits for between the wakeup and its next sleep. */
+    /**
+     * If the sleeper waits for a lock between the wakeup and its next sleep, that wait can consume its unpark permit.
+     */
     @Test
     void shouldNotBeLostWithThePermitOfTheThread() throws InterruptedException {
         CountDownLatch known = new CountDownLatch(1);
