@@ -31,7 +31,7 @@ final class RaftSettings {
 
     static RaftProperties properties(RatisServer.Options options) {
         RaftProperties p = new OneDirectoryProperties(options.directory());
-        // The directory is also set as a string, or a copy of these properties would fall back to a temporary
+        // The directory is also set as a string. Otherwise, a copy of these properties would fall back to a temporary
         // directory.
         RaftServerConfigKeys.setStorageDir(p, List.of(options.directory().toFile()));
         p.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftRpcType.class.getName());
@@ -68,7 +68,7 @@ final class RaftSettings {
         Log.setReadLockEnabled(p, false);
         Log.setPurgeUptoSnapshotIndex(p, true);
         Log.setPurgeGap(p, 1);
-        // Without its last entry, the Raft log could not show that it was purged rather than lost.
+        // Always keep one entry. If a purge emptied the Raft log, it would look as if its files had been lost.
         p.setLong(Log.PURGE_PRESERVATION_LOG_NUM_KEY, 1);
         Log.setCorruptionPolicy(p, Log.CorruptionPolicy.EXCEPTION);
         Log.setUnsafeFlushEnabled(p, false);

@@ -225,8 +225,8 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
 
     /**
      * Returns the host:port of a member, or null if it is unknown. The address of the current leader is known even if
-     * this peer's configuration is too old to contain it. A peer whose disk is full accepts no entries, but must still
-     * be able to report its full disk to a leader that has joined since.
+     * this peer's configuration is too old to contain it. This matters for a peer whose disk is full. Such a peer
+     * accepts no entries and so misses membership changes, but must still report its full disk to the leader.
      */
     public @Nullable String address(long member) {
         return configuration().address(member).orElseGet(() -> {

@@ -73,7 +73,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     /**
      * The interval at which the commit index and the synced index are made durable. After a power loss, the stored
-     * values can be this old until the peer reaches a majority.
+     * values can be out of date by this much, until the peer reaches a majority again.
      */
     private static final Duration COMMIT_SYNC_INTERVAL = Duration.ofSeconds(1);
 
@@ -164,8 +164,8 @@ final class RatisStateMachine extends BaseStateMachine {
     }
 
     /**
-     * Returns whether the entry has an auth command. Access that this peer has revoked must stay revoked, even after a
-     * power loss.
+     * Returns whether the entry has an auth command. The commit index is synced before such an entry is applied, so
+     * that revoked access stays revoked after a power loss.
      */
     private static boolean changesAccess(Entry entry) {
         for (Batch batch : entry.batches()) {
@@ -333,8 +333,8 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLogFailed(Throwable cause, LogEntryProto failed) {
-        // A close interrupts the idle log writer, which may dequeue an entry at the same time. Ratis drops such entries
-        // anyway.
+        // Closing the division interrupts the idle log writer. If the writer dequeues an entry at that time, the write
+        // fails. Ignore that failure, because Ratis drops queued entries on close anyway.
         if (!closing || !Thread.currentThread().isInterrupted()) {
             consumer.failed("write of the Raft log", cause);
         }

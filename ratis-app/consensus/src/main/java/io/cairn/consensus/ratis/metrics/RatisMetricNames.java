@@ -9,7 +9,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.metrics.MetricRegistryInfo;
 
-/** Ratis puts the ids of peer, group and follower into names; here they become labels. */
+/** Converts Ratis' metric names. The peer, group and follower ids that Ratis embeds in a name become labels. */
 final class RatisMetricNames {
     private static final Pattern FOLLOWER =
             Pattern.compile("follower_(?<id>.+)_(?<rest>next_index|match_index|rpc_response_time)");

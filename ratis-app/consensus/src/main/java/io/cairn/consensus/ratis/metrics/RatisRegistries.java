@@ -17,8 +17,8 @@ import org.apache.ratis.util.TimeDuration;
 
 /**
  * Backs Ratis' metric registries with plain Dropwizard ones; Ratis loads it as a service. The default implementation
- * uses shaded Dropwizard types that code outside Ratis cannot read. One instance per process, with reference counting
- * as Ratis expects. Thread-safe.
+ * uses shaded Dropwizard types that code outside Ratis cannot read. There is one instance per process. It counts the
+ * references to each registry, as Ratis expects. Thread-safe.
  */
 public final class RatisRegistries extends MetricRegistries {
     private record Counted(RatisRegistry registry, int references) {}

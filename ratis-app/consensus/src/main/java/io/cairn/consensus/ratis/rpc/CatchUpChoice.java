@@ -8,7 +8,7 @@ import java.util.function.BooleanSupplier;
 /**
  * Decides whether a follower that was down gets a snapshot although the Raft log still has all the entries that it
  * needs. This applies only to a follower that rejoins, or that is behind when a new leader is elected. A follower that
- * is merely slow has clients, and an install would disturb their pending writes and watches.
+ * is merely slow is excluded, because it serves clients and an install would disturb their pending writes and watches.
  *
  * <p>The estimates do not account for the link, the follower's free space or the state of the snapshot. The snapshot
  * therefore has a deadline, after which the leader falls back to sending the Raft log. The leader also sends the Raft

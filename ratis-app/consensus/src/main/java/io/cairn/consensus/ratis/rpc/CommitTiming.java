@@ -19,7 +19,7 @@ final class CommitTiming {
 
     /**
      * The interval at which a follower without readers receives the commit index. The follower then applies several
-     * entries in a row, which costs a fraction of waking up for each entry.
+     * entries in a row, which is much cheaper than waking up for each entry.
      */
     private static final Duration INTERVAL = Duration.ofMillis(20);
 

@@ -42,7 +42,8 @@ final class EarlyCommit {
         RaftLog raftLog = leader.getRaftLog();
         long durable = raftLog.getFlushIndex();
         LogEntryProto entry = durable > raftLog.getLastCommittedIndex() ? raftLog.get(durable) : null;
-        // Ratis activates a configuration after appending it, but before appending the next entry.
+        // Never offer a configuration entry, because Ratis may not have activated it yet. Ratis does so before it
+        // appends the next entry, so isMajority() sees every configuration that precedes an entry with commands.
         if (entry == null
                 || entry.getTerm() != term
                 || !entry.hasStateMachineLogEntry()
@@ -54,8 +55,8 @@ final class EarlyCommit {
     }
 
     /**
-     * Returns whether the leader and the follower are a majority of the only configuration that can apply to an
-     * uncommitted entry.
+     * Returns whether the leader and the follower together are a majority. Returns false during a membership change,
+     * when an uncommitted entry may need the majority of another configuration.
      */
     static boolean isMajority(Division leader, RaftPeerId follower) {
         RaftConfiguration configuration = leader.getRaftConf();

@@ -28,7 +28,7 @@ final class FollowerLag {
     /** The samples after {@link #baseline}. There are two for each election timeout, or a few more. */
     private final Deque<Sample> recent = new ArrayDeque<>();
 
-    /** The newest sample that is older than the permitted lag, or the first sample until there is one. */
+    /** The newest sample that is older than the permitted lag, or the first sample if none is that old yet. */
     private volatile Sample baseline;
 
     private final Duration electionTimeout;

@@ -75,7 +75,8 @@ final class FollowerProgress {
     private volatile long offered = RaftLog.INVALID_LOG_INDEX;
 
     /**
-     * Ratis creates appenders under the server's monitor, so the current term is the leader's.
+     * Records the leader's term. Ratis creates appenders under the server's monitor, so the term cannot change
+     * meanwhile.
      *
      * @param commitLimit the highest commit index that may currently be sent to the follower; thread-safe
      * @param unreadable receives the index of each entry that stays unreadable, for example because its segment is
@@ -179,7 +180,7 @@ final class FollowerProgress {
         return request(follower.getNextIndex(), List.of(), Math.min(offered, durable));
     }
 
-    /** Returns a request without entries, for a follower that has those before {@code next}. */
+    /** Returns a request without entries, for a follower that already has the entries before {@code next}. */
     AppendEntriesRequestProto empty(long next) {
         return request(next, List.of(), offered);
     }
@@ -230,7 +231,7 @@ final class FollowerProgress {
         long commit = limitedCommit();
         TermIndex previous = appender.getPrevious(next);
         if (previous != null) {
-            // The follower may commit only as far as this request verifies its log.
+            // The follower may commit only the entries that this request proves to match the leader's Raft log.
             request.setPreviousLog(previous.toProto())
                     .setLeaderCommit(Math.min(Math.max(commit, early), previous.getIndex() + entries.size()));
         }

@@ -11,11 +11,11 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
 
 /**
- * Saves a message and an fsync per small entry on a follower that the majority does not need. Once other followers have
- * acknowledged entries before this follower, it receives the next entries together, after a short delay. If another
- * follower stalls in the meantime, a write waits for that delay, and this follower then replaces the stalled one in the
- * majority. The idea comes from hedged requests (Dean and Barroso, The Tail at Scale). Indexes are in Ratis' numbering.
- * Thread-safe.
+ * Saves a message and an fsync per small entry on a follower that the majority does not need. If a majority
+ * acknowledges entries before this follower does, the leader waits briefly and then sends this follower the next
+ * entries in one request. If another follower stalls in the meantime, a write waits for that delay, and this follower
+ * then replaces the stalled one in the majority. The idea comes from hedged requests (Dean and Barroso, The Tail at
+ * Scale). Indexes are in Ratis' numbering. Thread-safe.
  *
  * @param matchIndex the match index of a follower of this leader
  */

@@ -12,9 +12,10 @@ import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
 
 /**
- * Keeps a voter that is being removed from getting the longest log. Ratis does not let it campaign during joint
- * consensus, and it would deny its vote to everyone else, so a majority could not elect a leader. It is therefore sent
- * only the entries that a majority of the new voters has. Indexes are in Ratis' numbering. Thread-safe.
+ * Keeps a voter that is being removed from getting the longest log. Ratis does not let that voter campaign during joint
+ * consensus. With the longest log, it would also deny its vote to every other candidate, which could prevent an
+ * election. The voter is therefore sent only the entries that a majority of the new voters has. Indexes are in Ratis'
+ * numbering. Thread-safe.
  *
  * @param matchIndex the match index of a follower of this leader
  */

@@ -64,7 +64,7 @@ public final class Replicator extends LogAppenderBase {
      */
     private static final int PINGS_MAX = 4;
 
-    /** The round trip to a follower that does not respond. */
+    /** The value that stands for the round-trip time of a follower that does not respond. */
     static final long UNKNOWN = -1;
 
     /** @param unreadable the index of the last entry that could not be read from the Raft log */
@@ -127,8 +127,8 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /**
-     * Returns whether the follower needs a snapshot. A new member starts from a snapshot even if the whole Raft log is
-     * left, which spares it the replay.
+     * Returns whether the follower needs a snapshot. A new member starts from a snapshot even if the leader still has
+     * the whole Raft log, so that the member need not replay every entry.
      */
     @Override
     public boolean shouldInstallSnapshot(boolean hasSnapshot) {
@@ -348,8 +348,8 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /**
-     * Sends the commit index. While entries are in flight, it is sent after them on the same connection, so that it can
-     * cover them. A heartbeat might arrive before them.
+     * Sends the commit index. If entries are in flight, the commit index follows them on the same connection, so that
+     * it can cover them. A heartbeat uses another connection, and might overtake the entries.
      */
     private void sendCommit() {
         if (isStreaming()) {
@@ -531,7 +531,7 @@ public final class Replicator extends LogAppenderBase {
         }
     }
 
-    /** Only Ratis' linearizable reads need this, and Cairn has its own. */
+    /** Returns 0. Only Ratis' linearizable reads need the call id, and Cairn does not use them. */
     @Override
     public long getCallId() {
         return 0;

@@ -5,7 +5,7 @@ import java.nio.file.Path;
 
 /**
  * Stores the commit index, so that a peer which restarts without a majority returns to the state that it had. Ratis
- * would only learn it from a leader.
+ * itself learns the commit index only from a leader.
  *
  * <p>A write survives a process crash immediately, and survives a power loss after the next {@link #sync}. Any earlier
  * value is safe, because committed entries stay committed. One thread writes, and any thread may sync.

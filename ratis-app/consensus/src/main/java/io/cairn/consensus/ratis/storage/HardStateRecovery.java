@@ -11,10 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Restores the term and vote before Ratis starts. The copy is written after Ratis' file and before any message reveals
- * its contents, so the copy wins if they differ. A newer value in Ratis' file was never sent, and an older value means
- * that data was lost. Only Raft log entries can have a later term than the copy. They come from a leader that has not
- * received a response yet, and this peer has cast no vote in that term.
+ * Restores the term and vote before Ratis starts. Cairn writes its checksummed copy ({@link HardStateFile}) after
+ * Ratis' file, and before it sends the term or the vote to another peer. The copy therefore takes precedence if the two
+ * files differ. A newer value in Ratis' file was never sent, and an older value means that data was lost. Only Raft log
+ * entries can have a later term than the copy. They come from a leader that has not received a response yet, and this
+ * peer has cast no vote in that term.
  */
 record HardStateRecovery(HardStateFile files, RaftLogFiles raftLog) {
     private static final Logger LOG = LoggerFactory.getLogger(HardStateRecovery.class);

@@ -9,7 +9,8 @@ import java.util.List;
 /**
  * Extends the open segment to its full size. Ratis writes zeros ahead of every entry that would pass the end of the
  * file, and so writes each byte twice. That pays off for small entries, whose fsync then has no blocks to allocate and
- * takes 60% as long. For large entries the segment is extended with a hole instead, which also reads as zeros.
+ * takes 60% as long. For large entries the segment is extended as a sparse file instead, whose hole also reads as
+ * zeros.
  */
 public record Preallocation(RaftLogFiles files, long segmentBytes) {
     /**

@@ -31,6 +31,9 @@ public interface PurgeableRaftLog {
     /** Makes the next entry begin a new segment, so that all earlier ones can be purged. */
     void closeSegment();
 
-    /** Makes Ratis query the reported position and purge the log up to it. Completes when the purge has started. */
+    /**
+     * Makes Ratis query the current purge limit and purge the Raft log up to that limit. Completes when the purge has
+     * started.
+     */
     CompletableFuture<?> purge(Duration timeout);
 }

@@ -89,7 +89,7 @@ public final class RaftLogDurability implements AutoCloseable {
 
     /**
      * Returns a future that runs the action when it is awaited. Ratis has no callback after an fsync or a truncation,
-     * but it does wait for a future there.
+     * but it waits for a future at both points.
      */
     private static CompletableFuture<Void> whenAwaited(Action action) {
         return new CompletableFuture<>() {

@@ -123,8 +123,8 @@ public record RaftLogFiles(Path directory) {
     }
 
     /**
-     * Completes a purge interrupted by a power loss. Ratis does not sync its deletions, so older files may return and
-     * leave a gap that prevents it from starting. Durable on return. Ratis must not be running.
+     * Completes a purge interrupted by a power loss. Ratis does not sync its deletions, so deleted files may reappear,
+     * with a gap after them that prevents Ratis from starting. Durable on return. Ratis must not be running.
      *
      * @param covered last index covered by this peer's state
      */
@@ -209,7 +209,7 @@ public record RaftLogFiles(Path directory) {
                 directory,
                 lastIncluded);
         recordSynced(0, 0);
-        // Newest first, so that a crash leaves no log that begins after the snapshot.
+        // Delete the newest segment first, so that a crash leaves no log that begins after the snapshot.
         for (Segment segment : segments) {
             Files.delete(file(segment));
         }

@@ -5,9 +5,9 @@ import java.nio.file.Path;
 
 /**
  * The index up to which the Raft log is known to be durable. It is written after each fsync of the Raft log and before
- * the entries are acknowledged, so it shows at the next startup which entries may have been acknowledged. A torn write
- * and a lost sector can leave the same bytes in a segment, and the commit index does not cover the newest acknowledged
- * entries.
+ * the entries are acknowledged, so it shows at the next startup which entries may have been acknowledged. Nothing else
+ * shows this. A torn write and a sector that was lost after its fsync can leave the same bytes in a segment, and the
+ * commit index does not cover the newest acknowledged entries.
  *
  * <p>The stored index is never too high. It is exact after a process crash, and after a power loss it is at least that
  * of the last {@link #sync}. Thread-safe.

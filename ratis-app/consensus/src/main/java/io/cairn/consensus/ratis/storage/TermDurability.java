@@ -25,7 +25,7 @@ public final class TermDurability {
     /**
      * The maximum number of polls, a millisecond apart, that wait for Ratis to write a term. Ratis raises the term in
      * memory and persists it within one fsync, which can take seconds on a busy disk. The limit counts polls rather
-     * than time, because Ratis cannot write while the host is paused either.
+     * than time, so that it does not expire while the host is paused and Ratis cannot write.
      */
     private static final int POLLS_MAX = 30_000;
 

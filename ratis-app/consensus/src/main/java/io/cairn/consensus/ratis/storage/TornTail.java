@@ -7,7 +7,8 @@ import java.util.Arrays;
  *
  * <p>A segment starts out as zeros, and a disk may store any subset of the sectors of a write that was not synced. The
  * first invalid entry of a torn write therefore reaches into a sector that is still blank, whatever follows it. A write
- * can also stop short, which leaves nothing but zeros from within the entry on. Any other invalid entry is corrupt.
+ * can also stop partway through the entry, so that the rest of the file contains only zeros. Any other invalid entry is
+ * corrupt.
  *
  * <p>A sector that was lost after its fsync looks the same. Only {@link SyncedIndexFile} distinguishes the two cases.
  */
@@ -72,8 +73,8 @@ final class TornTail {
     }
 
     /**
-     * Returns the first offset from which the rest of a sector is blank. Everything beyond the end of the file is
-     * blank.
+     * Returns the first offset at or after {@code begin} from which a sector contains only zeros. Everything beyond the
+     * end of the file is blank.
      */
     private int firstBlankSector(int begin) {
         int at = begin;

@@ -37,9 +37,10 @@
  *       bit rot next to a value that contains zeros would look like a torn write.
  * </ul>
  *
- * <p>A Raft log that ends below the synced index also prevents startup, unless it has an entry of a later term than the
- * file records, as it does after a rollback to version 1.0.0. After a kill or a clean stop, the synced index is exact,
- * so the loss of any acknowledged entry is detected. Two cases remain undecidable:
+ * <p>A Raft log that ends below the synced index also prevents startup, unless it has an entry of a later term than
+ * {@code SyncedIndexFile} records. That happens after a rollback to version 1.0.0, which does not update the file.
+ * After a kill or a clean stop, the synced index is exact, so the loss of any acknowledged entry is detected. Two cases
+ * remain undecidable:
  *
  * <ul>
  *   <li>After a power loss, the synced index can be about one second old. An entry that was acknowledged in that second

@@ -6,7 +6,8 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Consecutive appends of one leader that are written as one request and share its reply. Only the reply is thread-safe.
+ * Consecutive appends of one leader that are written as one request and share its reply. Not thread-safe, except for
+ * the reply's future.
  */
 final class CoalescedAppends {
     private final CompletableFuture<AppendEntriesReplyProto> reply = new CompletableFuture<>();

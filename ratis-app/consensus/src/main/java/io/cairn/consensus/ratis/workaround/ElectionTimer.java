@@ -8,8 +8,9 @@ import java.util.function.LongSupplier;
 
 /**
  * Decides when this peer campaigns, and how long it waits for votes. Ratis 3.3.0 takes up to four election timeouts to
- * notice a dead leader, and gives every election the same time, so that none succeeds if votes take longer to sync. Its
- * own timeouts are therefore set longer than all of this timer's waits (see {@link #ratisTimeout}).
+ * notice a dead leader. It also gives every election the same time limit, so no election succeeds if syncing a vote
+ * takes longer than that limit. Ratis' own timeouts are therefore set longer than all of this timer's waits (see
+ * {@link #ratisTimeout}).
  *
  * <p>The waits double with each term that ends without a leader. Counting terms makes the backoff the same on all
  * peers, and keeps it from growing during a partition, since a failed pre-vote begins no term. Thread-safe.
@@ -128,8 +129,8 @@ public final class ElectionTimer {
 
     /**
      * Records that this peer has rejected a pre-vote. If this peer is still starting, the rejection means that it has
-     * the more recent Raft log. The sender may also have been down during this peer's last campaign. This peer
-     * therefore campaigns immediately, unless an election has begun since its startup.
+     * the more recent Raft log. In addition, this peer's last campaign may have failed only because the sender was
+     * still down. This peer therefore campaigns immediately, unless an election has begun since its startup.
      */
     synchronized void refused() {
         if (starting && leaderTerm == term.getAsLong()) {
@@ -142,8 +143,9 @@ public final class ElectionTimer {
     }
 
     /**
-     * Returns a random wait, which is between 1.25 and 1.75 timeouts without backoff. Heartbeats reach followers up to
-     * half a timeout apart, and a follower that has heard from the leader within the last timeout rejects a pre-vote.
+     * Returns a random wait, which is between 1.25 and 1.75 timeouts without backoff. The wait exceeds one timeout
+     * because a follower rejects a pre-vote for one timeout after its last heartbeat, and heartbeats reach different
+     * followers up to half a timeout apart.
      */
     private long randomWait() {
         return timeoutNanos * 5 / 4 + random(0, timeoutNanos / 2 << doublings());
@@ -165,7 +167,8 @@ public final class ElectionTimer {
     /** Returns whether it is time to campaign. */
     synchronized boolean poll(Role role) {
         long now = clock.nanoTime();
-        // After a pause of this process, requests of the leader may be waiting to be read.
+        // After a pause of this process, the leader's requests may still be unread, so restart the timer instead of
+        // campaigning.
         boolean paused = heard && now - polledNanos > timeoutNanos / 2;
         polledNanos = now;
         leading = role == Role.LEADER;

@@ -47,8 +47,8 @@ public final class FailedApplyThread {
     }
 
     /**
-     * Waits for the apply thread to terminate. Ratis does not wait for a close that the apply thread has begun, during
-     * which the Raft log is still locked. Call after the close.
+     * Waits for the apply thread to terminate. If that thread began the close itself, Ratis does not wait for it, and
+     * the Raft log stays locked until the thread has finished. Call after the close.
      */
     public static void awaitEnd(Division division) throws IOException {
         try {

@@ -7,8 +7,9 @@ import java.util.Set;
 
 /**
  * The votes that this peer has received in its latest election. Ratis 3.3.0 counts votes and becomes the leader in two
- * steps, without a lock. If its thread stalls between them until this peer is a candidate again, it leads a term that
- * it has not won. Thread-safe.
+ * steps, without a lock. If the election thread stalls between these steps until this peer is a candidate in a later
+ * term, the peer becomes the leader of a term that it has not won. The votes recorded here detect that case.
+ * Thread-safe.
  */
 public final class GrantedVotes {
     private final Set<Long> voters = new HashSet<>();

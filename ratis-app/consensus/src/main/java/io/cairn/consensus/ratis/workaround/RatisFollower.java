@@ -103,7 +103,7 @@ public record RatisFollower(
 
     @Override
     public InstallSnapshotReplyProto install(InstallSnapshotRequestProto request) throws IOException {
-        // A heartbeat in the sender's name makes Ratis follow it.
+        // Pass Ratis a heartbeat on behalf of the sender, so that Ratis recognizes the sender as its leader.
         AppendEntriesRequestProto heartbeat = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(request.getServerRequest())
                 .setLeaderTerm(request.getLeaderTerm())

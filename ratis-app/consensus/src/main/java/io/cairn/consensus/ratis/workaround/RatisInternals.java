@@ -135,10 +135,7 @@ public final class RatisInternals {
         }
     }
 
-    /**
-     * Reads Ratis' own version file, because a jar that bundles several libraries keeps that file, but not their
-     * manifests.
-     */
+    /** Checks the version in Ratis' own version file. A shaded jar keeps that file, but not Ratis' manifest. */
     private static void requireVersion(ClassLoader loader, String className)
             throws IOException, ClassNotFoundException, StartRefusedException {
         URL classFile = loader.getResource(className.replace('.', '/') + ".class");
