@@ -30,8 +30,9 @@ public interface Consensus extends Proposals, ReadBarrier {
     Replica replica();
 
     /**
-     * Creates a scheduler for background work, whose tasks may block. Its periodic tasks run up to {@value IdleBackoff#FACTOR} times less often
-     * while this peer is idle, that is, while it is healthy and its Raft log has not changed for some seconds. The caller closes it.
+     * Creates a scheduler for background work, whose tasks may block. Its periodic tasks run up to
+     * {@value IdleBackoff#FACTOR} times less often while this peer is idle, that is, while it is healthy and its Raft
+     * log has not changed for some seconds. The caller closes the scheduler.
      *
      * @param name the name of the thread that runs a task
      */

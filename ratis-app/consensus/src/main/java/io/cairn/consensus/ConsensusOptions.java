@@ -39,7 +39,8 @@ public record ConsensusOptions(
     /**
      * The peer port, which carries Raft and the other calls between peers.
      *
-     * @param kept whether no advertised address was given, so that the address in the member list is kept
+     * @param kept true if no advertised address was configured, in which case the peer keeps its address from the
+     *     member list
      * @param open false if the port stays closed, which is allowed only for the sole member of a cluster
      */
     public record PeerAddress(HostPort listen, HostPort advertised, boolean kept, boolean open) {

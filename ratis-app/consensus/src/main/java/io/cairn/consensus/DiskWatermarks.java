@@ -6,6 +6,7 @@ package io.cairn.consensus;
  * @param warnBytes below this, the peer warns
  * @param purgeBytes below this, the peer snapshots and purges the Raft log early
  * @param refuseBytes below this, the peer does not lead and does not count as having space for writes
- * @param reserveBytes size of a reserve file, released when free space is below both this and 16 MiB
+ * @param reserveBytes the size of the reserve file, which is deleted when free space falls below this size or 16 MiB,
+ *     whichever is smaller
  */
 public record DiskWatermarks(long warnBytes, long purgeBytes, long refuseBytes, long reserveBytes) {}

@@ -38,8 +38,8 @@ public interface FailStop {
         }
 
         /**
-         * Creates the cause for a peer whose data is intact, but whose cluster continues from the data of these
-         * members.
+         * Creates the cause for a peer whose data is intact but must be replaced, because the cluster continues with
+         * the data of the members in {@code sources}.
          */
         public static DivergedFromMajorityException superseded(String message, long index, Set<Long> sources) {
             return new DivergedFromMajorityException(message, index, sources, true);

@@ -88,10 +88,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         }
     }
 
-    /**
-     * Returns the plan for a memory limit. If this JVM's maximum heap is smaller than the limit allows, the plan uses
-     * that maximum.
-     */
+    /** Returns the plan for a memory limit. The planned heap never exceeds this JVM's maximum heap. */
     public static MemoryPlan of(long limitBytes) {
         return new MemoryPlan(
                 limitBytes, Math.min(heapFor(limitBytes), Runtime.getRuntime().maxMemory()));
@@ -118,7 +115,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
 
     /**
      * Returns the size of a budget. The budgets together get at least half of the heap, even if the heap is smaller
-     * than that of {@link #LIMIT_MIN}.
+     * than the heap planned for {@link #LIMIT_MIN}.
      */
     private long bytes(Share share) {
         long shared = Math.max(heapBytes / 2, heapBytes - entryBytes() - UNBUDGETED_BYTES);

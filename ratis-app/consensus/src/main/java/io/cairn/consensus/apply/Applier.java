@@ -57,7 +57,7 @@ public final class Applier implements CommitListener {
         this.failStop = failStop;
     }
 
-    /** Signals that this peer is shutting down. From then on, it is not a failure if Ratis closes. */
+    /** Signals that this peer is shutting down, so that the closing of Ratis no longer counts as a failure. */
     public void stopping() {
         stopping = true;
     }

@@ -17,7 +17,7 @@ public final class ApplyProgress {
     private final AppliedIndex appliedIndex = new AppliedIndex();
 
     private volatile EntryId delivered;
-    /** Term of the last entry preceding the term of {@link #delivered}. Written before that field. */
+    /** The term that precedes the term of {@link #delivered} in the Raft log. Updated before {@code delivered}. */
     private volatile long termBefore;
 
     private volatile EntryId lastIncluded;
@@ -31,7 +31,10 @@ public final class ApplyProgress {
     private volatile Origin origin;
     private volatile @Nullable Startup startup;
 
-    /** @param from the entry to replay from: the last entry of the snapshot last reported to the Raft log */
+    /**
+     * @param from the entry after which replay begins, which is the last entry of the snapshot that the Raft log knows
+     *     of
+     */
     public ApplyProgress(ReplicatedState store, EntryId from, ApplyMeter meter) {
         this.store = store;
         this.meter = meter;
@@ -78,8 +81,8 @@ public final class ApplyProgress {
     }
 
     /**
-     * Returns the last entry that a snapshot started now may include: both delivered by the Raft log and present in the
-     * store's files. After an install or restart, the files are ahead of the Raft log. Thread-safe.
+     * Returns the last entry that a snapshot started now may include. The Raft log must have delivered that entry, and
+     * the store's files must contain it. After an install or restart, the files are ahead of the Raft log. Thread-safe.
      */
     public EntryId lastIncluded() {
         return lastIncluded;

@@ -6,7 +6,7 @@ import io.cairn.store.command.Batch;
  * This process's identity as a proposer.
  *
  * @param id Raft id of the data directory
- * @param incarnation the directory's start count
+ * @param incarnation the number of times that a peer was started on the directory
  * @param nonce a random number for this process
  */
 public record ProposerIdentity(long id, long incarnation, long nonce) {
@@ -18,7 +18,7 @@ public record ProposerIdentity(long id, long incarnation, long nonce) {
         return batchIncarnation > incarnation || (batchIncarnation == incarnation && batchNonce != nonce);
     }
 
-    /** Returns whether this process created the batch, as opposed to an earlier one on the same directory. */
+    /** Returns whether this process created the batch, as opposed to an earlier process on the same directory. */
     public boolean made(Batch batch) {
         return batch.origin() == id && batch.incarnation() == incarnation && batch.nonce() == nonce;
     }

@@ -12,8 +12,8 @@ import java.util.function.Consumer;
  */
 public interface BackupBootstrap {
     /**
-     * Adds this peer's clock, its restored data and the cluster that it has bootstrapped to a response for the other
-     * initial members. Thread-safe.
+     * Fills in a response to another initial member. Adds this peer's clock, a description of its restored data, and
+     * the cluster that it has bootstrapped, if any. Thread-safe.
      */
     void describe(HelloResponse.Builder hello);
 

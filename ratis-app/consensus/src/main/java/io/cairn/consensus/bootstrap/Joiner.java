@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The joining peer's side of a join. The peer is either invited or replaces its own lost identity. It is added as a
- * learner immediately, catches up, and becomes a voter after any lost identity has been removed. Every step is
- * idempotent, and a restarted peer begins again at the first step.
+ * The joining peer's side of a join. The peer was either invited by {@code cairn member add}, or has lost its data and
+ * replaces its former identity. It becomes a learner immediately, catches up, and becomes a voter after any lost
+ * identity has been removed. Every step is idempotent, and a restarted peer begins again at the first step.
  */
 record Joiner(
         DataDirectory directory,

@@ -16,9 +16,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The members whose data this peer has copied since the last complete check. A copy shares the faults of its source, so
- * the two must not count as independent confirmations of the data. Kept in a file, and durable when a method returns.
- * Thread-safe.
+ * The members whose data this peer has copied since the last complete data check. A copy shares the faults of its
+ * source, so the two must not count as independent confirmations of the data. Kept in a file, and durable when a method
+ * returns. Thread-safe.
  */
 public final class CopySources {
     /** Stands for an unknown member when the file is corrupt. No member has this id. */

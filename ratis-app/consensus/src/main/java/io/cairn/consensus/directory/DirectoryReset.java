@@ -22,7 +22,7 @@ public final class DirectoryReset {
     /**
      * Moves the peer's state to a new subdirectory.
      *
-     * @param clusterId the id of the cluster that was seen to serve clients
+     * @param clusterId the id of the running cluster that {@code --endpoints} reaches
      * @return the directory that now has the files
      * @throws StartRefusedException if the directory is in use, or does not belong to a member of this cluster
      */

@@ -23,7 +23,10 @@ final class LockFiles {
      */
     private static final Map<Object, FileChannel> HELD = new HashMap<>();
 
-    /** Channels that must stay open because another copy of Cairn in this JVM held the lock. The next attempt reuses them. */
+    /**
+     * The channels that failed to get a lock because another copy of Cairn in this JVM held it. Closing them would
+     * release that copy's lock, so they stay open and the next attempt reuses them.
+     */
     private static final Map<Attempt, FileChannel> REFUSED = new HashMap<>();
 
     private record Attempt(Object file, boolean shared) {}

@@ -31,8 +31,9 @@ import org.slf4j.LoggerFactory;
  * entries when space drops further.
  *
  * <p>If the other peers cannot form a majority that has space, the cluster still depends on this peer. The peer then
- * participates as long as it can, and the cluster rejects writes that grow the store. The leader decides whether a peer
- * is needed from the periodic reports of peers that are low on space. Nothing is sent while no disk is nearly full.
+ * participates as long as it can, and the cluster rejects writes that grow the store. Peers that are low on space
+ * report periodically to the leader, which decides whether they are needed. Nothing is sent while no disk is nearly
+ * full.
  */
 public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(DiskPressure.class);
@@ -233,8 +234,9 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     /**
-     * Returns whether the cluster can do without the peers that are low on space. That requires a majority that has
-     * space, not counting nearly full peers, and a majority that accepts entries, not counting full peers.
+     * Returns whether the cluster can do without the peers that are low on space. A majority of the voters must have
+     * disks that are not nearly full. In addition, a majority must be in sync and have disks that are not completely
+     * full.
      */
     private boolean hasHealthyMajority() {
         Configuration configuration = raft.configuration();

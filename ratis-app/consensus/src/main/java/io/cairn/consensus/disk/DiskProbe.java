@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Times one small synchronous write per second. A hung disk blocks whichever thread writes next, and in an idle cluster
- * it blocks none. A dedicated write is therefore the only way to identify the disk as the cause of a stall.
+ * Times one small synchronous write per second. A hung disk blocks whichever thread writes next, but in an idle cluster
+ * no thread writes. A dedicated write is therefore the only way to identify the disk as the cause of a stall.
  * Thread-safe.
  */
 public final class DiskProbe implements AutoCloseable {

@@ -162,7 +162,7 @@ public final class DiskWatch implements AutoCloseable {
     boolean measure() throws IOException {
         long usable = usableBytes();
         if (usable == FreeSpace.UNKNOWN) {
-            // If the directories are gone, so is the Raft log, and that stops the peer.
+            // The directories are gone. No action is needed here, because the loss of the Raft log stops the peer.
             return false;
         }
         if (isReserveNeeded(usable)) {

@@ -14,8 +14,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps other users out of directories that hold values, password hashes and the token key. RocksDB and Ratis create
- * their files with the permissions of the umask, which Java cannot set, so it is the directory's mode that protects
- * later files.
+ * their files with the permissions of the umask, which Java cannot set, so only the directory's mode protects the files
+ * that they create later.
  */
 public final class OwnerOnly {
     private static final Set<PosixFilePermission> OWNER = PosixFilePermissions.fromString("rwx------");

@@ -48,7 +48,7 @@ final class EstimateService implements PeerService.Call {
     private final IndexDelay sync;
     private final IndexDelay apply;
 
-    /** The leader's last entry at its previous request. */
+    /** The last index that the leader reported in its previous request. */
     private final AtomicLong previousLastIndex = new AtomicLong(Long.MIN_VALUE);
 
     /** The attempts to reach the leader of one term. Guarded by this. */
@@ -107,7 +107,7 @@ final class EstimateService implements PeerService.Call {
     /**
      * Returns the bytes that are waiting for the link to the leader. They include entries that this peer already lacked
      * at the previous request, even if the leader has committed them with other followers. The size of those entries is
-     * unknown here, so they count as the largest sample.
+     * unknown here, so it is assumed to be {@link #SAMPLE_BYTES_MAX}.
      */
     private long waitingBytes(EstimateRequest request) {
         boolean lagging = previousLastIndex.getAndSet(request.getLastIndex()) > local.lastIndex() && !local.isCutOff();

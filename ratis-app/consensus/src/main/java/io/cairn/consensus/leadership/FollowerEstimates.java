@@ -23,8 +23,8 @@ final class FollowerEstimates {
     private static final int REST_FACTOR = 3;
 
     /**
-     * The estimate for a follower of version 1.0.0, which reports none. Such a follower is assumed to be fast, or no
-     * leader would ever transfer leadership to it.
+     * The estimate for a follower of version 1.0.0, which reports none. Such a follower is assumed to be fast.
+     * Otherwise, no leader would ever transfer leadership to it.
      */
     private static final EstimateResponse ASSUMED =
             EstimateResponse.newBuilder().setCanLead(true).build();
@@ -114,8 +114,8 @@ final class FollowerEstimates {
     }
 
     /**
-     * Returns the followers that respond, but that a working leader must bring up to date before they can help to
-     * commit.
+     * Returns the followers that respond but are still catching up. They cannot help to commit entries until a leader
+     * has brought them up to date.
      */
     synchronized List<Long> catchingUp() {
         return estimates.entrySet().stream()

@@ -14,7 +14,10 @@ final class LeaderPings {
 
     private boolean inFlight;
 
-    /** Whether a ping was sent since the last one that succeeded, and when the first of those was. */
+    /**
+     * Whether a ping was sent after the last successful one. If so, {@link #sinceNanos} is when the first such ping was
+     * sent.
+     */
     private boolean waiting;
 
     private long sinceNanos;

@@ -38,9 +38,8 @@ public final class LeaderWatchdog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderWatchdog.class);
 
     /**
-     * The maximum number of times that the tolerance for a slow leader doubles. The tolerated time doubles with each
-     * leadership transfer by this peer. If the load that slows the leader moves with leadership, repeated transfers do
-     * not help.
+     * Each time this peer transfers leadership, it doubles how long it may be behind as the leader, up to this many
+     * times. This backoff is needed because repeated transfers do not help if the load moves to each new leader.
      */
     private static final int DOUBLINGS_MAX = 6;
 
@@ -51,8 +50,8 @@ public final class LeaderWatchdog implements AutoCloseable {
     private static final int BACKOFF_RESET_ELECTION_TIMEOUTS = 600;
 
     /**
-     * The factor by which {@link #behindNanos} decreases more slowly while no work completes. A few slow writes in a
-     * row therefore add up, but occasional delays over a quiet day do not.
+     * While no work completes, {@link #behindNanos} decreases at its usual rate divided by this value. A few slow
+     * writes in a row therefore add up, but occasional delays over a quiet day do not.
      */
     private static final int IDLE_RECOVERY_DIVISOR = 20;
 

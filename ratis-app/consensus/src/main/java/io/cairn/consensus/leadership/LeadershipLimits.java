@@ -3,8 +3,9 @@ package io.cairn.consensus.leadership;
 import java.time.Duration;
 
 /**
- * The thresholds at which a leader counts as clearly behind. All times are derived from the election timeout, with
- * which an operator states what delay is tolerable. The values given here are for the default of one second.
+ * The thresholds at which a leader counts as clearly behind. All times are derived from the election timeout, because
+ * that setting expresses how much delay the operator tolerates. The values given here are for the default of one
+ * second.
  */
 record LeadershipLimits(Duration electionTimeout) {
     /**

@@ -73,7 +73,7 @@ final class ChangePlanner {
         return new Plan(descriptions, quorums, refusal);
     }
 
-    /** Returns the steps of the plan that the request itself executes. */
+    /** Returns the steps that run during the request. Omits those that must wait for a new member's peer to join. */
     List<ChangeStep> steps() {
         return steps.stream()
                 .takeWhile(step -> !(step instanceof ChangeStep.AwaitJoin))
@@ -242,8 +242,8 @@ final class ChangePlanner {
     }
 
     /**
-     * Rejects one more voter unless a majority of the resulting voters has started. A single voter may always add a
-     * second.
+     * Rejects the addition of a voter unless a majority of the resulting voters has started. A single voter may always
+     * add a second.
      */
     private void requireStartedForOneMore() {
         List<Member> listed = listedVoters();

@@ -36,18 +36,20 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The leader's side of a join. An invited peer is admitted if it holds the claim. A peer that lost its data directory
- * replaces its {@link Predecessor}, provided that the predecessor is down. In both cases, the joiner becomes a learner
- * immediately, so that other changes do not wait while it catches up. It becomes a voter only when it is in sync. Every
- * step is idempotent, and the joiner repeats it until it succeeds. Thread-safe; never blocks.
+ * The leader's side of a join. An invited peer is admitted if its data directory has claimed the invitation. A peer
+ * that lost its data directory replaces its {@link Predecessor}, provided that the predecessor is down. In both cases,
+ * the joiner becomes a learner immediately, so that other changes do not wait while it catches up. It becomes a voter
+ * only when it is in sync. Every step is idempotent, and the joiner repeats it until it succeeds. Thread-safe; never
+ * blocks.
  */
 public record JoinService(MemberChanges raft, ReplicatedState store, Proposals proposals, Duration electionTimeout)
         implements PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
 
     /**
-     * The number of election timeouts for which a predecessor must be silent to count as gone. A predecessor that
-     * responded more recently may be alive, in which case the joiner was started with a mistyped data directory.
+     * A predecessor counts as gone once it has been silent for this many times the maximum election timeout. A
+     * predecessor that responded more recently may be alive, in which case the joiner was started with a mistyped data
+     * directory.
      */
     private static final int SILENT_ELECTION_TIMEOUTS = 3;
 
@@ -233,8 +235,9 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
     }
 
     /**
-     * Protects a live member from a joiner with a mistyped data directory. Catching up harms no one, so the joiner may begin as soon as the
-     * predecessor stops responding. Removing the predecessor requires a long silence, or evidence that its process is gone.
+     * Protects a live member from a joiner with a mistyped data directory. The joiner's catch-up does not affect that
+     * member, so the joiner may begin as soon as the predecessor stops responding. Removing the predecessor requires a
+     * long silence, or evidence that its process is gone.
      */
     private void requireGone(Predecessor predecessor, Configuration now, JoinRequest join) {
         // The leader gets no responses from itself, but is obviously alive.

@@ -36,8 +36,8 @@ public record LeaderHandover(long ownId, MemberChanges raft, LongPredicate hasSp
     }
 
     /**
-     * Returns the responsive voters, best successor first. Voters that are in sync and most up to date are preferred,
-     * because a peer that has just crashed lags behind.
+     * Returns the responsive voters, best successor first. Voters that are in sync and most up to date are preferred. A
+     * peer that has just crashed may still count as responsive, but it lags behind and so ranks lower.
      */
     private List<Long> successors() {
         return raft.configuration().current().stream()

@@ -66,7 +66,7 @@ record MemberChangeExecutor(
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    /** The number of election timeouts after which a silent peer counts as down. */
+    /** A peer counts as down once it has been silent for this many times the maximum election timeout. */
     private static final int ALIVE_ELECTION_TIMEOUTS = 2;
 
     /**
@@ -230,7 +230,10 @@ record MemberChangeExecutor(
         throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader");
     }
 
-    /** Changes one participant of the latest configuration, to which a learner may have been added since the planning. */
+    /**
+     * Changes one participant. Reads the configuration again, because a learner may have joined since the change was
+     * planned.
+     */
     private void reconfigure(long id, Function<Participant, Stream<Participant>> change) {
         Configuration now = raft.configuration();
         List<Participant> next = now.current().stream()

@@ -19,7 +19,8 @@ import java.util.concurrent.TimeUnit;
  */
 record MemberProbe(MemberChanges raft, PeerCalls calls) {
     /**
-     * How much of its 7 s timeout a request spends waiting for a member that {@linkplain #isCatchingUp is catching up}.
+     * How long a request waits for a member that {@linkplain #isCatchingUp is catching up}. The wait counts toward the
+     * request's timeout of 7 s.
      */
     static final Duration CATCH_UP_TIMEOUT = Duration.ofSeconds(2);
 

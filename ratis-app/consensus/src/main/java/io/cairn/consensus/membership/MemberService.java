@@ -29,7 +29,10 @@ import java.util.function.BooleanSupplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Handles membership changes on the leader, one at a time on a dedicated thread, since each takes Raft rounds. */
+/**
+ * Handles membership changes on the leader, one at a time on a dedicated thread, since each blocks until its entries
+ * are committed.
+ */
 public final class MemberService implements PeerService.Call, AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(MemberService.class);
 
@@ -97,7 +100,7 @@ public final class MemberService implements PeerService.Call, AutoCloseable {
         SpareTakeover takeover = new SpareTakeover(leader);
         Runnable poll = () -> poll(takeover);
         scheduler.every(TAKEOVER_POLL_INTERVAL, () -> {
-            // The poll is queued behind other requests, since users can keep the thread busy with dry runs.
+            // Queue the poll even if the thread is busy. Otherwise, a stream of dry runs could prevent a takeover.
             if (takeover.isEnabled()
                     && !thread.getQueue().contains(poll)
                     && thread.getQueue().remainingCapacity() > 0) {

@@ -10,8 +10,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The member that a peer with an empty data directory replaces: the one with its name or its address. It stays in the
- * configuration until the joiner has caught up, so a joiner that loses its disk again finds the same predecessor.
+ * The member that a peer with an empty data directory replaces: the member with the same name or address as that peer.
+ * The predecessor stays in the configuration until the joiner has caught up, so a joiner that loses its disk again
+ * finds the same predecessor.
  *
  * @param votes whether the member is a voter, or was added as one and lost its disk before it had caught up
  */

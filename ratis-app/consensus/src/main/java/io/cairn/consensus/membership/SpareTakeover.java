@@ -75,8 +75,8 @@ record SpareTakeover(MemberChangeExecutor members) {
                 names.label(replacement.id()),
                 downMillis(replacement.id()) / 1000,
                 names.label(replacement.by()));
-        // The voter's unfinished replacements are down too. They are removed, because one that restarted later would
-        // become an extra voter.
+        // Any peers that had begun to rejoin in place of this voter are down too. Remove them, because such a peer
+        // would become an extra voter if it restarted later.
         rejoining(replacement.id()).forEach(joiner -> members.execute(new Remove(joiner)));
         members.execute(new Remove(replacement.id()));
         members.execute(new Promote(replacement.by()));
@@ -102,7 +102,7 @@ record SpareTakeover(MemberChangeExecutor members) {
     /**
      * Returns a replacement of a voter by a spare that is allowed now, if there is one.
      *
-     * @param vacancy the only voter to consider, or 0
+     * @param vacancy the only voter to consider, or 0 to consider all voters
      */
     private Optional<Replace> choose(long vacancy) {
         return readySpares()

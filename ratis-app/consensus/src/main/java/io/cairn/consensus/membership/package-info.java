@@ -35,9 +35,9 @@
  *
  * <h2>A member can move to another address</h2>
  *
- * <p>Ratis ignores a new configuration in which only addresses differ, so Cairn also changes the priority of all peers.
- * A moved peer is unreachable until it is started at its new address. Unlike etcd, Cairn therefore rejects the move of
- * a voter that is needed for the majority.
+ * <p>Ratis ignores a new configuration in which only addresses differ. To make Ratis accept it, Cairn also changes the
+ * priority of all peers. A moved peer is unreachable until it is started at its new address. Unlike etcd, Cairn
+ * therefore rejects the move of a voter that is needed for the majority.
  *
  * <h2>Changes with an unknown outcome are not retried</h2>
  *

@@ -20,7 +20,7 @@ public final class BucketTimer extends Timer {
     /** etcd's disk buckets: 1 ms to 8.192 s in powers of two. */
     private static final int DISK_BUCKETS = 14;
 
-    /** From 16 us to 4.2 s in powers of four: for durations that are usually short but may be long. */
+    /** The buckets for calls, from 16 us to 4.2 s in powers of four. Calls are usually short, but may be long. */
     private static final int CALL_BUCKETS = 10;
 
     /** How many of the latest durations Dropwizard's percentiles cover; the size of its default reservoir. */

@@ -1,8 +1,8 @@
 package io.cairn.consensus.metrics;
 
 /**
- * Names of metrics in a Dropwizard registry, which has no labels: they are part of the name, in Prometheus syntax, so
- * that they can be exported verbatim.
+ * Builds and parses the names of metrics in a Dropwizard registry. Dropwizard has no labels, so the name includes the
+ * labels in Prometheus syntax and can be exported verbatim.
  */
 public final class MetricName {
     private MetricName() {}

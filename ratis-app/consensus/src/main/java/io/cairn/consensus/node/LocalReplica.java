@@ -156,7 +156,8 @@ record LocalReplica(
 
     /**
      * Returns how far this peer's clock is ahead of the cluster's time. The cluster's time is at least the time of the
-     * last applied entry. After clocks were set back, it therefore stalls until they have reached that time again.
+     * last applied entry. If the peers' clocks are set back, the cluster's time therefore stalls until they reach that
+     * entry's time again.
      */
     private long clockSkewMillis() {
         OptionalLong agreed = clock.millis();
@@ -220,7 +221,8 @@ record LocalReplica(
     }
 
     /**
-     * Returns the number of voters that may still fail. In a joint configuration, the lower value of the two halves.
+     * Returns the number of voters that may still fail. During joint consensus, returns the lower of the values for the
+     * old and the new configuration.
      */
     static int toleratedFailures(MemberChanges leader) {
         Configuration configuration = leader.configuration();

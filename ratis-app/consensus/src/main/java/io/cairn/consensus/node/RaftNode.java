@@ -359,8 +359,9 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     /**
-     * Opens the peer port and the Raft log. The peer then joins its cluster and catches up in the background, and calls the
-     * application when it has. Commands are queued until this peer has joined, or they time out.
+     * Opens the peer port and the Raft log. The peer then joins its cluster and catches up in the background, and
+     * notifies the application after each of these steps. Commands are queued until this peer has joined or they time
+     * out.
      */
     public void start(Application application) throws IOException {
         startup.openRaftLog();
@@ -520,8 +521,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     /**
-     * Closes the node without taking a snapshot. Stops the Raft log's users before Ratis, which would leave a purge in
-     * progress to time out.
+     * Closes the node without taking a snapshot. Stops the components that use the Raft log first. If Ratis closed
+     * before them, a purge in progress would wait until it timed out.
      */
     @Override
     public void close() {

@@ -11,8 +11,8 @@ import java.util.function.LongSupplier;
  */
 final class ReplicaLag {
     /**
-     * The lag while a snapshot is being fetched. The exact value is unknown, but it is more than the Raft log could
-     * supply.
+     * The lag while replication is suspended for a snapshot transfer or for lack of disk space. The actual lag is then
+     * unknown.
      */
     static final long UNKNOWN = Long.MAX_VALUE;
 

@@ -40,7 +40,7 @@ final class StateLoader {
         }
     }
 
-    /** Returns the addresses of all other peers that the Raft log, the flags or the identity file name. */
+    /** Returns the addresses of all other peers that are listed in the Raft log, the flags or the identity file. */
     private static List<String> others(ConsensusOptions options, DataDirectory directory) {
         String me = options.address().advertised().hostPort();
         Identity identity = directory.identity();

@@ -23,8 +23,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Queries which commands the members can apply, so that no command that would stop a member reaches the Raft log.
- * Thread-safe.
+ * Queries which commands the members can apply. A member stops if it cannot apply a command, so such a command must
+ * never reach the Raft log. Thread-safe.
  */
 public final class MemberFeatures implements PeerService.Call {
     /**

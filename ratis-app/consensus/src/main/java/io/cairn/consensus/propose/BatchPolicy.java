@@ -17,7 +17,7 @@ import io.cairn.consensus.raft.Pipelining;
  * <p>Times are monotonic nanoseconds. Thread-safe.
  */
 final class BatchPolicy {
-    /** The wait time that means that nothing may be sent until a batch or entry in flight has completed. */
+    /** A special wait time, which means that nothing may be sent until a batch or entry in flight has completed. */
     static final long FULL = Long.MAX_VALUE;
 
     /**
@@ -65,8 +65,8 @@ final class BatchPolicy {
     /**
      * Returns how much longer the queued commands must wait: 0, a duration, or {@link #FULL}.
      *
-     * @param roundTripNanos the network round-trip time, or 0 if the leader has not reported one. Such a leader might
-     *     not keep overlapping batches in order
+     * @param roundTripNanos the network round-trip time, or 0 if the leader has not reported one. With 0, batches do
+     *     not overlap, because such a leader might not keep them in order
      */
     synchronized long remaining(long roundTripNanos, int commands, long bytes, long nowNanos) {
         int depth = Pipelining.depth(roundTripNanos);
@@ -147,7 +147,7 @@ final class BatchPolicy {
 
     private void expectClients(int clients, long nowNanos) {
         if (clients >= ProposalLimits.LINGER_FROM && !isPaused(nowNanos)) {
-            // The last eighth of the clients is not waited for, or every straggler would hold up the rest.
+            // Wait for only seven eighths of the clients. Otherwise, every straggler would hold up the rest.
             expect(
                     Math.min(clients - clients / 8, ProposalLimits.LINGER_COMMANDS_MAX),
                     Math.min(ProposalLimits.LINGER_ROUND_TRIPS * latencyNanos, ProposalLimits.LINGER.toNanos()),

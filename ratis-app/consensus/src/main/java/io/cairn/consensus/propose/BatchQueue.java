@@ -83,8 +83,8 @@ final class BatchQueue {
     }
 
     /**
-     * Rejects the batches of other terms, and the batches that have waited so long for a predecessor that their peers
-     * will resend them.
+     * Rejects the batches of other terms, and those that have waited too long for a predecessor. By then, the sender
+     * has timed out and will resend the batch.
      */
     void rejectStale(long term, long nowNanos) {
         for (Waiting waiting : List.copyOf(queue)) {

@@ -149,8 +149,8 @@ public final class FairQueue<T> {
     }
 
     /**
-     * Advances the virtual time by the served item's cost, divided among all backlogs. If it jumped to the item's
-     * finish time, a cheap new item would be due after one costly item of every other client.
+     * Advances the virtual time by the served item's cost, divided among all backlogs. If the virtual time jumped to
+     * the item's finish time, a new cheap item would have to wait for one costly item of every other client.
      */
     private void advance(Entry<T> served) {
         long shared = virtualTime + 1 + (served.cost() - 1) / backlogs.size();

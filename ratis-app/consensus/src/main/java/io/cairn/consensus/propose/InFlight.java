@@ -11,8 +11,9 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * A batch in flight. Its sequence number and bytes stay the same across retries. Only its execution decides the
- * outcome. A leader's response, or the lack of one, does not show whether an earlier copy was appended.
+ * A batch in flight. Its sequence number and bytes stay the same across retries. Each send of the batch is called a
+ * copy. The outcome is known only when the batch is executed. A leader's response, or the lack of one, does not show
+ * whether an earlier copy was appended.
  */
 final class InFlight {
     /** State of the latest copy. */

@@ -24,8 +24,8 @@ public final class ProposalLimits {
 
     /**
      * Target batch size while a quiet client (one with small writes and no backlog) competes with another client's
-     * backlog. Its write waits for the batch in flight and then for its own batch, so the batch size determines its
-     * latency. The price is that the backlog needs more entries.
+     * backlog. The quiet client's write waits for the batch in flight and then for its own batch, so the batch size
+     * determines its latency. The price is that the backlog needs more entries.
      */
     static final int SHORT_BATCH_BYTES_GOAL = 256 << 10;
 
@@ -66,21 +66,24 @@ public final class ProposalLimits {
     static final int LINGER_BYTES_MAX = 256 << 10;
 
     /**
-     * The number by which the timeouts of lingering must outnumber its successes before lingering pauses. A garbage
-     * collection causes one or two timeouts.
+     * Lingering pauses once it has timed out this many more times than it has succeeded. A garbage collection causes
+     * one or two timeouts.
      */
     static final int LINGER_MISSES_MAX = 4;
 
     /**
-     * How long lingering pauses. This is the time of about a hundred entries, so that few writes pay for the next
-     * attempt.
+     * How long lingering pauses. About a hundred entries are appended in this time, so further unsuccessful attempts to
+     * linger delay only a small share of the writes.
      */
     static final Duration LINGER_PAUSE = Duration.ofMillis(250);
 
     /** Target entry size when combining batches. */
     static final int ENTRY_BYTES_GOAL = 2 << 20;
 
-    /** Maximum batches queued on the leader. Half of it holds the full windows of eight peers. */
+    /**
+     * The maximum number of batches queued on the leader. Half of the queue is enough for all the batches that eight
+     * peers can have in flight.
+     */
     static final int WAITING_BATCHES_MAX = 16 * Pipelining.DEPTH_MAX;
 
     /** Maximum encoded command size. It exceeds the largest request that the API accepts (10 MiB). */
@@ -114,7 +117,10 @@ public final class ProposalLimits {
 
     private ProposalLimits() {}
 
-    /** Returns the timeout for forwarding a batch. The bytes include those of the batches ahead of it. */
+    /**
+     * Returns the timeout for forwarding a batch. {@code bytes} is the total size of this batch and of the earlier
+     * batches that have no response yet.
+     */
     static Duration forwardTimeout(long bytes) {
         return FORWARD_TIMEOUT.plusMillis(1000L * bytes / LINE_BYTES_PER_SECOND);
     }

@@ -45,7 +45,10 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     private final List<InFlight> inFlight = new CopyOnWriteArrayList<>();
 
     private volatile boolean closed;
-    /** Whether the proposer wakes automatically when the window opens. Until then, commands need not wake it. */
+    /**
+     * Whether the proposer is waiting for the {@link BatchPolicy} to allow the next batch. It then wakes automatically,
+     * so a new command must wake it only if that command makes the batch due.
+     */
     private volatile boolean paced;
 
     private long sequence;

@@ -62,8 +62,8 @@
  * etcd's Go client retries them for as long as its caller waits. The retry is safe only because these writes never left
  * the peer. A write that was sent fails with UNAVAILABLE, which that client does not retry.
  *
- * <p>Cairn's own client does not rely on the status code, because etcd also uses it for writes that it may still apply.
- * It checks for the trailer {@code cairn-not-sent} instead.
+ * <p>Cairn's own client does not rely on the status code, because etcd also returns DEADLINE_EXCEEDED for writes that
+ * it may still apply. The client checks for the trailer {@code cairn-not-sent} instead.
  *
  * <h2>Hazards and their guards</h2>
  *

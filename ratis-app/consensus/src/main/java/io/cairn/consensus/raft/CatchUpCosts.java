@@ -6,7 +6,7 @@ import java.time.Duration;
  * Estimates how long a follower would take to catch up from the Raft log or from a snapshot. Thread-safe; never blocks.
  */
 public interface CatchUpCosts {
-    /** Estimates for which a snapshot is never worth it. */
+    /** Estimates that never favor a snapshot over the Raft log. */
     CatchUpCosts PREFER_LOG = new CatchUpCosts() {
         @Override
         public Duration replayTime(long entries) {

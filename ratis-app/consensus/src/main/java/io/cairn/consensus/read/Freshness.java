@@ -6,9 +6,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The latest time at which the state that readers see (the view) is known to have been up to date. This is when the
- * read index that the view has reached was requested, not when the response arrived. Uses the monotonic clock.
- * Thread-safe.
+ * The latest time at which the state that readers see (the view) is known to have been up to date. Once the view
+ * reaches a read index, it counts as up to date as of the time at which that index was requested, not the time at which
+ * the response arrived. Uses the monotonic clock. Thread-safe.
  */
 final class Freshness {
     private static final long NEVER = -1;

@@ -17,8 +17,9 @@ import org.jspecify.annotations.Nullable;
 /**
  * Computes a read index on the leader that covers every acknowledged write. It reads the term, checks readiness, reads
  * the commit index, and only then requests the terms of all voters. If a majority reports the same term, no other
- * leader can have committed anything before the request. The index includes what followers may have committed early, so
- * it may be beyond the leader's own commit index, and may not be reached if the term ends.
+ * leader can have committed anything before the request. The index includes entries that a follower may have committed
+ * before the leader (an early commit), so it may be beyond the leader's own commit index, and may not be reached if the
+ * term ends.
  */
 public final class ReadIndex {
     private record Commit(long own, long early) {}

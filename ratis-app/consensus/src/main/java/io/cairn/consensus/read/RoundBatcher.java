@@ -9,8 +9,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Runs one round at a time for all the requests that wait. A request that arrives during a round waits for the next,
- * because only a round started after a read is valid for it. Thread-safe.
+ * Batches waiting reads into rounds, each of which obtains one read index. Only one round runs at a time. A read that
+ * arrives during a round waits for the next one, because the current round's index may miss a write that preceded the
+ * read. Thread-safe.
  */
 final class RoundBatcher<T> {
     private final Queue<T> waiting = new ConcurrentLinkedQueue<>();

@@ -8,8 +8,8 @@ import java.util.Set;
 
 /**
  * Counts the voters that still report the leader's term. A newer leader would need a majority in a higher term, and any
- * two majorities overlap. A joint configuration needs a majority in both halves. The leader counts only if it is a
- * voter. Not thread-safe, so callers must synchronize.
+ * two majorities overlap. A joint configuration needs a majority of both the old and the new voters. The leader counts
+ * only if it is a voter. Not thread-safe, so callers must synchronize.
  */
 final class TermQuorum {
     private final Configuration configuration;

@@ -57,9 +57,9 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
     }
 
     /**
-     * Returns whether the Raft log leads up to the snapshot. False if it ends before the snapshot, or has a different
-     * entry at the snapshot's last index: its entries were then never committed, and this peer must not replicate them
-     * as the leader (Raft, figure 13).
+     * Returns whether the Raft log is consistent with the snapshot. Returns false if the Raft log ends before the
+     * snapshot, or has a different entry at the snapshot's last index. In the second case, the conflicting entries were
+     * never committed, and this peer must not replicate them as the leader (Raft, figure 13).
      */
     boolean leadsTo(EntryId snapshot) {
         long term = contents.term(snapshot.index());

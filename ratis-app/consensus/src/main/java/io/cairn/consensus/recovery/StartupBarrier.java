@@ -97,8 +97,8 @@ public final class StartupBarrier {
                     target = lowerTarget(target);
                     reached = clock.nanoTime();
                 } else if (now - reached >= ALONE_AFTER.toNanos() && applied.getAsLong() >= storedCommit) {
-                    // The check uses the time from before the probe, because a machine that was paused since then has
-                    // not tried to reach anyone.
+                    // The check uses the time from before the probe, so that a pause of this host during the probe does
+                    // not count as time without a majority.
                     return false;
                 }
                 nextProbe = clock.nanoTime() + PROBE_INTERVAL.toNanos();

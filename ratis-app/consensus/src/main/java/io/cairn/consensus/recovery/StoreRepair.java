@@ -159,8 +159,9 @@ public record StoreRepair(
     }
 
     /**
-     * Returns the minimum snapshot index that the Raft log can continue from. An empty Raft log ends at its newest
-     * snapshot and must not move back, because this peer has acknowledged everything up to there.
+     * Returns the minimum snapshot index that the Raft log can continue from. If the Raft log is empty, this is the
+     * index of the newest snapshot. An older snapshot would not suffice, because this peer has acknowledged all entries
+     * up to that index.
      */
     private long needed(RaftLogFiles raftLog) throws IOException, StartRefusedException {
         long raftLogStart = raftLog.exists() ? raftLog.firstIndex() : 0;

@@ -40,8 +40,8 @@ final class FirstRevision {
     }
 
     /**
-     * Returns whether the revision derived from the clock exceeds the highest known revision. False if this clock is
-     * wrong, or the clock of an earlier restore was.
+     * Returns whether the revision derived from the clock exceeds the highest known revision. Returns false if this
+     * clock is too far behind, or if the clock was too far ahead during an earlier restore.
      */
     static boolean isAhead(long millis, long highestRevision) {
         return byClock(millis) > highestRevision;

@@ -182,8 +182,9 @@ public final class RestoredBootstrap implements BackupBootstrap, AutoCloseable {
     }
 
     /**
-     * Fails the startup if a cluster is already running without this directory. Joining it would silently undo a
-     * restore whose members are replaced one at a time.
+     * Fails the startup if a cluster is already running without this directory. If this peer joined that cluster, it
+     * would discard its restored data. An operator who restored the members one at a time would then silently end up
+     * with the old data.
      */
     private void requireNoRunningCluster(InitialMember self, RestoredData local, Round round)
             throws IOException, StartRefusedException {

@@ -3,7 +3,10 @@ package io.cairn.consensus.snapshot;
 import java.nio.ByteBuffer;
 import java.util.zip.CRC32C;
 
-/** The checksum of one chunk. TCP's checksum misses one corrupt packet in 65536, which is too many for large files. */
+/**
+ * The checksum of one chunk. TCP's checksum fails to detect one in 65,536 corrupt packets, which is too many for large
+ * files.
+ */
 final class ChunkChecksum {
     private ChunkChecksum() {}
 

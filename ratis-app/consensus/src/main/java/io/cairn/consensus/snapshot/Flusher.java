@@ -14,12 +14,12 @@ import java.util.function.Supplier;
  * log. Confined to its scheduler.
  */
 final class Flusher {
-    /** The replay time at which a busy peer flushes. */
+    /** A busy peer flushes once the entries since its last flush would take this long to replay. */
     static final Duration BUSY_REPLAY_MAX = Duration.ofSeconds(1);
 
     /**
-     * The replay time at which an idle peer flushes, counted from its last idle flush. Without this minimum, a trickle
-     * of writes would leave a set of files for each write.
+     * An idle peer flushes once the entries since its last idle flush would take this long to replay. Without this
+     * minimum, a trickle of writes would leave a set of files for each write.
      */
     static final Duration IDLE_REPLAY_MAX = Duration.ofMillis(50);
 

@@ -10,9 +10,9 @@ final class FutureVoters {
     private FutureVoters() {}
 
     /**
-     * Returns whether a member votes, or is catching up in order to vote. A replacement for a lost voter has no
-     * invitation. It is recognized by not having published its name yet, while that voter is still in the
-     * configuration. Call on the leader.
+     * Returns whether a member votes, or is catching up in order to vote. A new member's invitation states whether it
+     * will vote, but a peer that replaces a lost voter has no invitation. A member counts as such a replacement if it
+     * has not published its name yet and some voter is unreachable. Call on the leader.
      */
     static boolean includes(long member, MemberChanges leader, ClusterState applied) {
         Configuration configuration = leader.configuration();

@@ -14,8 +14,9 @@ import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Retains the leader's Raft log entries after a snapshot that a peer receives from a follower, since the peer needs
- * those entries next. Grants a hold only for a snapshot that the leader would have sent itself.
+ * Grants retention holds on the leader's Raft log. A peer that fetches a snapshot from a follower requests a hold,
+ * because it will need the entries that follow that snapshot. Grants a hold only for a snapshot that the leader would
+ * have sent itself.
  *
  * @param firstIndex the reader of the first index of the Raft log on disk, which returns 0 if there is no Raft log
  */

@@ -112,8 +112,8 @@ final class OutgoingTransfer {
     /**
      * Returns the retention hold for this transfer.
      *
-     * @param throttles whether this peer throttles writes for this receiver if the Raft log was purged during its
-     *     previous transfer
+     * @param throttles whether this peer may throttle writes for this receiver. It does so only if the Raft log was
+     *     purged during the receiver's previous transfer
      */
     RaftLogHolds.Hold hold(long nanos, boolean throttles) {
         String source = transferred.isOwn() ? "" : " from " + transferred.from();

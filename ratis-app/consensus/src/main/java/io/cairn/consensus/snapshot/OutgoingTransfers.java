@@ -18,8 +18,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Tracks the peers that fetch a snapshot from this peer, or from a follower of this leader. Each such peer has a
- * retention hold on the Raft log after its snapshot until it has caught up or gone silent. Thread-safe.
+ * Tracks the peers that fetch a snapshot from this peer, or from a follower of this leader. The Raft log entries that
+ * follow the snapshot are retained until that peer has caught up or stopped responding. Thread-safe.
  */
 public final class OutgoingTransfers implements RaftLogHolds {
     private static final Logger LOG = LoggerFactory.getLogger(OutgoingTransfers.class);

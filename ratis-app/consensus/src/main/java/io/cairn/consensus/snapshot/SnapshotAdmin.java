@@ -43,8 +43,8 @@ record SnapshotAdmin(
     private static final Duration REPLACE_TIMEOUT = Duration.ofMinutes(30);
 
     /**
-     * How long a truncation waits for its entry, and then for the readers that still need the Raft log. The slowest
-     * reader is a continuous backup, which stores a file every 2 s.
+     * How long a truncation waits for the empty entry that it proposes, and then for the readers that still need the
+     * Raft log. The slowest reader is a continuous backup, which stores a file every 2 s.
      */
     static final Duration WAIT_MAX = Duration.ofSeconds(6);
 
@@ -96,7 +96,7 @@ record SnapshotAdmin(
 
     /**
      * Appends an empty entry. The last entry is never purged, so a new one must follow the closed segment. The result
-     * completes even if that fails, so that the snapshot is still taken.
+     * completes even if the append fails, so that the snapshot is still taken.
      */
     private CompletableFuture<?> tick() {
         return CompletableFuture.anyOf(cluster.tick().handle((applied, failure) -> true), snapshotter.delay(WAIT_MAX));

@@ -80,8 +80,8 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Returns how many bytes of entries must follow a snapshot before the Raft log is purged up to it, for followers
-     * that lag.
+     * Returns how many bytes of entries must follow a snapshot before the Raft log is purged up to that snapshot. The
+     * delay lets lagging followers catch up from the Raft log.
      */
     long retainBytes() {
         return everyBytes;

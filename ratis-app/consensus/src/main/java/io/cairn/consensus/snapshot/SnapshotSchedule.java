@@ -89,7 +89,7 @@ public final class SnapshotSchedule {
      */
     public boolean isDue(ApplyPoint applied) {
         if (policy.isUrgent(raftLogBytes) && isBehind(applied)) {
-            // A new snapshot frees nothing while a hold pins the Raft log at or before the last one.
+            // A new snapshot frees no space while a retention hold prevents a purge beyond the previous snapshot.
             return purgeLimit() > last.index();
         }
         Duration age = Duration.ofNanos(clock.nanoTime() - lastNanos);

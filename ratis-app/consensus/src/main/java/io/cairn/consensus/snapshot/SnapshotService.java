@@ -116,7 +116,10 @@ final class SnapshotService implements AutoCloseable {
                         Blocking.submit(scheduler, () -> paced(chunk(request))).thenCompose(Function.identity()));
     }
 
-    /** Completes when the newest snapshot is worth sending, or when a new one takes too long to wait for. */
+    /**
+     * Requests a new snapshot if the newest one is too old to send. Completes when the snapshot is ready, or after a
+     * timeout.
+     */
     private CompletableFuture<?> refresh(SnapshotRequest request) {
         CompletableFuture<Void> refreshed = new CompletableFuture<>();
         if (source.withheld().getAsBoolean() || resumed(request) != null) {

@@ -208,8 +208,8 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     /**
-     * Writes a checkpoint of the store. Corruption stops the peer, while its earlier snapshots and its Raft log can
-     * still rebuild the store.
+     * Writes a checkpoint of the store. If the store is corrupt, this method stops the peer immediately, while the
+     * store can still be rebuilt from the earlier snapshots and the Raft log.
      */
     private void writeCheckpoint(Path directory, EntryId lastIncluded) throws IOException {
         try {
@@ -238,8 +238,8 @@ final class Snapshotter implements SnapshotService.Listener {
 
     /**
      * Sets a corrupt snapshot aside. A snapshot shares tables with the live store, so this stops the peer if the store
-     * is corrupt too, and otherwise takes a new snapshot. The Raft log may stay purged meanwhile, since each snapshot
-     * has flushed the live store.
+     * is corrupt too, and otherwise takes a new snapshot. The entries that the corrupt snapshot covers may already be
+     * purged. That is safe, because taking the snapshot flushed them to the live store.
      */
     CompletableFuture<Boolean> replace(Snapshot snapshot, CorruptSnapshotException found) {
         return run("could not replace the corrupt snapshot", () -> {

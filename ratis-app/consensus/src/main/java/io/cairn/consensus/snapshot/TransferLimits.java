@@ -9,7 +9,10 @@ final class TransferLimits {
      */
     static final int CHUNK_BYTES = 512 << 10;
 
-    /** How long a sender delays its offer for a new snapshot. It is well below {@link #OFFER_TIMEOUT}. */
+    /**
+     * How long a sender waits for a new snapshot to be taken before it offers an existing one. It is well below
+     * {@link #OFFER_TIMEOUT}.
+     */
     static final Duration NEW_SNAPSHOT_TIMEOUT = Duration.ofSeconds(2);
 
     /** How often a peer checks whether it has caught up without the snapshot that it began to fetch. */
