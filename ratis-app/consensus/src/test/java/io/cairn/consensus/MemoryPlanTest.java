@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class MemoryPlanTest {
     private static final long MIB = 1 << 20;
 
-    /** The heap of an idle peer, and a young generation. */
+    /** The heap that the budgets must leave free, for an idle peer's objects and for the young generation. */
     private static final long SPARE_BYTES = 20 * MIB;
 
     private static MemoryPlan plan(long limitMebibytes) {

@@ -9,8 +9,8 @@ import java.time.Duration;
  */
 final class TransferWindow {
     /**
-     * The smallest window. It takes one second at 130 kbit/s. Its chunks arrive within
-     * {@link TransferLimits#CHUNK_TIMEOUT} down to about 15 kbit/s.
+     * The smallest window. Transferring it takes one second at 130 kbit/s. Even at about 15 kbit/s, its chunks arrive
+     * within {@link TransferLimits#CHUNK_TIMEOUT}.
      */
     private static final int BYTES_MIN = 16 << 10;
 

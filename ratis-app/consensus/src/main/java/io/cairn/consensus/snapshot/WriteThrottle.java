@@ -6,8 +6,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Throttles writes during a voter's snapshot transfer if writes have already forced a purge of the Raft log during its
- * previous transfer.
+ * Throttles writes while a voter fetches a snapshot, if the Raft log filled up and had to be purged during that voter's
+ * previous attempt.
  *
  * <p>On the first attempt, writes have priority. The Raft log is retained until it is full and is then purged, and the
  * receiver starts over with the files that have changed. If the receiver cannot fetch those before the Raft log fills

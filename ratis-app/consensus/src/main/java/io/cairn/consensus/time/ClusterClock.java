@@ -46,8 +46,8 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The longest forward jump of its clock that a sole voter accepts. A jump of up to this length may mean that the
-     * machine was suspended.
+     * The longest forward clock jump that a peer accepts if it is the only voter. A jump of up to this length may mean
+     * that the host was suspended.
      */
     static final Duration SOLE_JUMP_MAX = Duration.ofDays(30);
 

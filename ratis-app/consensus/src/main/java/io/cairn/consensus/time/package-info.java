@@ -6,8 +6,8 @@
  * <h2>Hazards and their guards</h2>
  *
  * <ul>
- *   <li>One wrong clock fires every timer, then stalls the clock for a year. Guarded by {@code ClusterClock}. Tested by
- *       {@code ClusterClockTest} and {@code WrongClockIT}.
+ *   <li>A peer's clock that is a year ahead fires timers early, and then stalls the cluster's time for a year. Guarded
+ *       by {@code ClusterClock}. Tested by {@code ClusterClockTest} and {@code WrongClockIT}.
  * </ul>
  */
 @NullMarked

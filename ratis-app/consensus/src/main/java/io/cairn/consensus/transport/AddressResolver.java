@@ -61,7 +61,8 @@ final class AddressResolver {
     private List<InetAddress> lookUp(String host) {
         try {
             List<InetAddress> found = new ArrayList<>(List.of(names.lookUp(host)));
-            // Even a late result replaces an address that the host no longer has.
+            // Update the remembered address if the host no longer has it, even if the caller has stopped waiting for
+            // this lookup.
             InetAddress first =
                     lastGood.merge(host, found.get(0), (known, other) -> found.contains(known) ? known : other);
             Collections.swap(found, 0, found.indexOf(first));

@@ -7,7 +7,7 @@ import java.util.concurrent.CompletionException;
  * One message on a connection.
  *
  * @param type an {@link RpcMethod}'s ordinal for a request, otherwise one of the negative constants
- * @param id chosen by the caller and repeated in the response
+ * @param id the request's ID, which the caller chooses and the response repeats
  */
 record Frame(int type, int id, byte[] body) {
     static final int RESPONSE = -1;

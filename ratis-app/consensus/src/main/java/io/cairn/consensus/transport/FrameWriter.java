@@ -87,8 +87,8 @@ final class FrameWriter extends OutputStream {
         ByteBuf full = slice;
         slice = Unpooled.EMPTY_BUFFER;
         connection.writeAndFlush(full).addListener(write -> {
-            // A closed connection has already reported its failure, and has no handlers left, so Netty would log each
-            // pending write.
+            // Do not report failed writes on a closed connection. It has already reported its failure and has no
+            // handlers left, so Netty would log each of them.
             if (!write.isSuccess() && connection.isActive()) {
                 connection.pipeline().fireExceptionCaught(write.cause());
             }

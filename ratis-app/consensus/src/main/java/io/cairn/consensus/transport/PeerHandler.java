@@ -2,7 +2,10 @@ package io.cairn.consensus.transport;
 
 import java.util.concurrent.CompletableFuture;
 
-/** Handles Cairn's own serialized requests from other peers. Thread-safe; must not block on a quick call. */
+/**
+ * Handles Cairn's own serialized requests from other peers. An implementation must be thread-safe, and must not block
+ * on a {@link RpcMethod#QUICK_CALL}.
+ */
 @FunctionalInterface
 public interface PeerHandler {
     CompletableFuture<byte[]> handle(byte[] request);

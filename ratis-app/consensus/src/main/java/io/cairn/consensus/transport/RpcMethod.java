@@ -9,9 +9,9 @@ public enum RpcMethod {
     CALL,
     /** One of Cairn's own calls that is small and served from memory. */
     QUICK_CALL,
-    /** Entries, or a commit index that must not overtake them. */
+    /** An AppendEntries request that carries entries, or a commit index that must not overtake earlier entries. */
     APPEND_ENTRIES,
-    /** An AppendEntries request without entries that may overtake others. */
+    /** An AppendEntries request without entries. It may overtake other requests. */
     HEARTBEAT,
     REQUEST_VOTE,
     INSTALL_SNAPSHOT,

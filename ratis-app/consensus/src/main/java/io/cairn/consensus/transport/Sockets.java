@@ -26,8 +26,8 @@ final class Sockets {
     private static final int PAGE_BYTES = 8 << 10;
 
     /**
-     * Netty's {@code maxOrder} setting. It gives the buffer pool chunks of 2 MiB, which is large enough for a snapshot
-     * chunk.
+     * Netty's {@code maxOrder} setting. With this value, the buffer pool allocates memory in chunks of 2 MiB, which is
+     * enough for one message of a snapshot transfer.
      */
     private static final int CHUNK_ORDER = 8;
 

@@ -10,9 +10,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Finalizes an upgrade from any peer. A joining peer cannot escape the version check: it is either already invited or
- * replaces a member that is down, and both cases block the upgrade. A peer that is invited later is checked by the
- * leader when it joins.
+ * Finalizes an upgrade from any peer. A joining peer cannot escape the version check. Either it was added with
+ * {@code member add} and has not joined yet, or it replaces a member that is down. Both cases block the upgrade. If a
+ * peer is added later, the leader checks that peer's version when the peer joins.
  *
  * @param caughtUp a linearizable read
  */

@@ -11,8 +11,8 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps a command out of the Raft log until the cluster version allows it, since it would stop a member of an older
- * build.
+ * Keeps a command out of the Raft log until the cluster version allows it. A member that runs an older build would stop
+ * at a command that it does not know.
  *
  * @param version the cluster version that this peer has applied
  * @param caughtUp a linearizable read

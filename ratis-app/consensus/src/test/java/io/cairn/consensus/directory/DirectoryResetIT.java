@@ -14,7 +14,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** OutageAdviceIT follows the same advice with real peers, on a mount point. */
+/** Tests the reset of a data directory. OutageAdviceIT tests it with real peers, on a mount point. */
 class DirectoryResetIT {
     private static final long CLUSTER = 9;
 

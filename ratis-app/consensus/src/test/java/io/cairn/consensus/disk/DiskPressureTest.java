@@ -100,7 +100,8 @@ class DiskPressureTest {
     }
 
     /**
-     * If the full peer also rejected entries, nothing could be committed, not even the deletions that free its disk.
+     * Peer 2 accepts no entries. If peer 3, whose disk is full, also rejected them, nothing could be committed, not
+     * even the deletions that would free its disk.
      */
     @Test
     void shouldDependOnAFullPeerWhileAnotherAnswersHeartbeatsButTakesNoEntries() {

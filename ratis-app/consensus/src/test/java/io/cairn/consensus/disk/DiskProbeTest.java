@@ -13,7 +13,7 @@ class DiskProbeTest {
     private static final Duration FAST = Duration.ofMillis(1);
     private static final Duration SLOW = Duration.ofMillis(700);
 
-    /** Runs the probes. Their writes take time on another clock, since a task cannot advance its own. */
+    /** Runs the probes. Their writes advance a second clock, because a task cannot advance the clock that runs it. */
     private final SimulatedTime schedule = new SimulatedTime();
 
     private final SimulatedTime time = new SimulatedTime();

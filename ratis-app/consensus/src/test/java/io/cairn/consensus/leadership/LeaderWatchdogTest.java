@@ -22,7 +22,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class LeaderWatchdogTest {
-    /** Leaves half of the promised ten election timeouts for a failed transfer and an election. */
+    /**
+     * A faulty leader must be replaced within ten election timeouts. This limit leaves half of that time for a failed
+     * transfer and an election.
+     */
     private static final Duration HANDOVER_MAX = Duration.ofSeconds(5);
 
     private static final Duration LONG = Duration.ofMinutes(2);
@@ -161,7 +164,7 @@ class LeaderWatchdogTest {
         assertTrue(awaitTransfer(HANDOVER_MAX.plusSeconds(1)) > 1);
     }
 
-    /** The followers have the entries, so their size must not make the estimates slow. */
+    /** The followers already have the large entries, so the entry size must not inflate their latency estimates. */
     @Test
     void shouldHandOverAHungDiskBetweenDistantPeersWithLargeEntries() {
         cluster.all().forEach(peer -> peer.delay = Duration.ofMillis(50));

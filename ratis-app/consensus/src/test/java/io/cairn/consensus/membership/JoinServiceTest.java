@@ -240,7 +240,7 @@ class JoinServiceTest {
         assertEquals(Refusal.Reason.TAKEN, refusal(request("n3", NEW, "h:4", Step.LISTEN)));
     }
 
-    /** The joiner's predecessor has been removed, so only the address would match a member. */
+    /** The joiner has already replaced the old n3, and now restarts at the address of n2. */
     @Test
     void shouldNotReplaceASecondMemberAfterARestartAtItsAddress() {
         have(N1, N2, joiner(false));
@@ -327,7 +327,7 @@ class JoinServiceTest {
         assertEquals(List.of(List.of(N1, N2, joiner(false)), List.of(N1, N2, joiner(true))), raft.reconfigured);
     }
 
-    /** The leader failed between the two changes. */
+    /** The leader failed after it had added the joiner as a learner, but before it promoted the joiner. */
     @Test
     void shouldPromoteAJoinerThatWasToldThatItReplacesAVoter() {
         boolean told = service.handle(request("n3", NEW, "h:3", Step.LISTEN))

@@ -447,7 +447,7 @@ class MemberChangeExecutorTest {
         configured(N1, N2);
     }
 
-    /** Its last response to the leader is still recent. */
+    /** Voter 3 has stopped, but its last response to the leader is still recent. */
     @Test
     void shouldNotCountOnAVoterThatHasJustStopped() {
         closedAddresses.add("h:3");

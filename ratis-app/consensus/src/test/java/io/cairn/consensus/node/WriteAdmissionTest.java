@@ -62,7 +62,7 @@ class WriteAdmissionTest {
         assertNull(gate.rejection(PUT), "and time again");
     }
 
-    /** A lagging peer that is out of space must be able to stop the others. */
+    /** A lagging peer that is out of space must still be able to raise the NOSPACE alarm for the cluster. */
     @Test
     void shouldTakeAnAlarmHoweverFarItIsBehind() {
         SetAlarm alarm = new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true);

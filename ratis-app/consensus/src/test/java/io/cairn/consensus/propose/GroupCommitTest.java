@@ -78,7 +78,7 @@ class GroupCommitTest {
 
     /** A log whose term advances as it is read, and whose appends complete immediately. */
     private static final class RestlessLog implements LeaderRaftLog {
-        /** Four reads return the same term, so some entries built for that term can be appended. */
+        /** The term advances after this many reads, so some entries are appended before their term ends. */
         private static final int ASKED_IN_A_TERM = 4;
 
         private final AtomicLong asked = new AtomicLong();

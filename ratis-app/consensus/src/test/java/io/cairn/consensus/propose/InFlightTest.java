@@ -79,7 +79,10 @@ class InFlightTest {
         assertTrue(client.outcome().isCompletedExceptionally(), "an answer is final");
     }
 
-    /** Executing it now could only overwrite what its clients have written since, perhaps through other peers. */
+    /**
+     * The batch's clients have timed out. Executing the batch now could overwrite what they have written since, perhaps
+     * through other peers.
+     */
     @Test
     void shouldEndWithItsClientsWhenNoLeaderWasEverSentIt() {
         inFlight.expire(99);

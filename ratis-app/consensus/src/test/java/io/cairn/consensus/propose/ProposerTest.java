@@ -146,7 +146,10 @@ class ProposerTest {
         assertEquals("slow: 1 write had no response within 7000 ms: there was no leader", peer.slowLines.get(0));
     }
 
-    /** Nine of ten clients got their responses together; the tenth arrived meanwhile and waits for them to return. */
+    /**
+     * Nine of ten clients got their responses together. The tenth client's write arrived meanwhile, and waits to share
+     * a batch with their next writes.
+     */
     @Test
     void shouldGatherTheClientsOfTheLastBatchIntoTheNext() throws Exception {
         executeNine();
@@ -247,7 +250,10 @@ class ProposerTest {
         assertNull(after(QUIET, transport.sent));
     }
 
-    /** The leader lost and regained leadership, and its log dropped the batch; only an applied entry reveals that. */
+    /**
+     * The leader lost and regained leadership, and its Raft log dropped the batch. The proposer learns of this only
+     * when it applies an entry of the higher term.
+     */
     @Test
     void shouldSendAgainWhenAnEntryOfAHigherTermWasApplied() throws Exception {
         lead(5, 2);

@@ -37,7 +37,7 @@ class LateVoterIT {
     /** Long enough for several elections. */
     private static final long SILENCE_MILLIS = 1500;
 
-    /** More than exponential backoff would allow in a minute. */
+    /** More attempts than exponential backoff would allow in a minute. */
     private static final int ATTEMPTS = 20;
 
     @TempDir
@@ -96,7 +96,9 @@ class LateVoterIT {
                 reply -> reply.setLastEntry(TermIndex.valueOf(0, -1).toProto()));
     }
 
-    /** A leader sends this to a learner that campaigns because it has a promotion which was never committed. */
+    /**
+     * A leader sets the shutdown flag in its reply if the candidate is a learner whose promotion was never committed.
+     */
     @Test
     void shouldNotShutDownBecauseAReplySaysSo() throws Exception {
         assertElectedDespite(reply -> reply.setShouldShutdown(true));

@@ -56,7 +56,7 @@ public final class Race {
     /** From this term on the peer's requests reach nobody, so it stays a candidate. */
     private final long cutOffTerm;
 
-    /** Not volatile, because the scheduler reads it, and Fray runs one thread at a time. */
+    /** The scheduler reads this field. It need not be volatile, because Fray runs one thread at a time. */
     private int stepsBegun;
 
     private boolean finishing;
@@ -64,8 +64,8 @@ public final class Race {
     public Race(SplittableRandom random) {
         rival = new Sender(3, LEADER.term() + random.nextInt(1, 3));
         cutOffTerm = rival.term() + random.nextInt(3);
-        // A later term invalidates the leader's requests, so they come first. A final timeout exposes the resulting
-        // state.
+        // The leader's requests come first, because a later term would invalidate them. A final timeout exposes the
+        // resulting state.
         steps = Stream.of(
                         draw(random, EnumSet.range(Step.APPEND, Step.CAMPAIGN), random.nextInt(1, STEPS_MAX + 1)),
                         draw(random, EnumSet.allOf(Step.class), random.nextInt(1, STEPS_MAX)),
@@ -78,7 +78,10 @@ public final class Race {
         return random.ints(0, kinds.size()).distinct().limit(count).mapToObj(List.copyOf(kinds)::get);
     }
 
-    /** Yields after each step. The scheduler must then run all other threads until they block or it stalls them. */
+    /**
+     * Runs the steps and yields after each one. The scheduler must then run every other thread until that thread blocks
+     * or is deliberately stalled.
+     */
     public void run(Path directory) throws IOException {
         RacedPeer peer = new RacedPeer(directory, history, this::answer);
         peer.follow(LEADER);

@@ -62,7 +62,10 @@ final class RaceHistory {
         }
     }
 
-    /** Only the candidate counts its vote for itself, so the vote is considered cast when it becomes leader. */
+    /**
+     * Checks a term in which the peer led. No other peer counts a candidate's vote for itself, so that vote is
+     * considered cast only when the candidate becomes leader.
+     */
     private void checkLeader(long term, List<String> found) {
         List<Asked> requests = all(Asked.class).filter(a -> a.term() == term).toList();
         if (requests.stream().noneMatch(Asked::granted)) {

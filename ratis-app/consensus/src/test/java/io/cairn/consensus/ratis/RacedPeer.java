@@ -107,7 +107,7 @@ final class RacedPeer {
         }
     }
 
-    /** The leader sent this before it appended anything else. */
+    /** Delivers a leadership transfer request that the leader sent while its Raft log had only the first entry. */
     void transfer(Sender leader) throws IOException {
         guard.startElection(StartLeaderElectionRequestProto.newBuilder()
                 .setServerRequest(leader.request().getServerRequest())

@@ -265,7 +265,8 @@ class RaftCallGuardIT {
     }
 
     /**
-     * If the peer were elected without the entry, it would commit another at that index and then acknowledge this one.
+     * If the peer were elected without the entry, it would commit a different entry at that index, and then still
+     * acknowledge the original entry.
      */
     @Test
     void shouldNotCampaignWithoutAnEntryThatItIsAboutToAcknowledge() throws Exception {
@@ -283,7 +284,9 @@ class RaftCallGuardIT {
         transfer.join();
     }
 
-    /** Its file may still have the old entries, which a restart would apply if the commit index covered them. */
+    /**
+     * The segment file may still have the old entries, which a restart would apply if the commit index covered them.
+     */
     @Test
     void shouldNeitherCommitNorCampaignWhileItReplacesEntries() throws Exception {
         server.acceptRaftCalls();

@@ -136,7 +136,7 @@ class RaftLogDurabilityIT {
         assertTrue(syncs > before, "the file that has the name now was never synced");
     }
 
-    /** The directory is synced just before the first entry of a segment is. */
+    /** The test observes the synced index at the directory sync, just before a segment's first entry is synced. */
     @Test
     void shouldLowerTheSyncedIndexBeforeATruncationAndRaiseItOnlyAfterTheFsync() throws Exception {
         append(1, 0, 0);

@@ -101,7 +101,9 @@ class ReplicatorIT {
         server.start(CLUSTER);
         server.acceptRaftCalls();
         Await.until("it leads", server.raft()::leadsReady);
-        // Otherwise that commit could follow the entry of a test, and confirm it in place of a lost reply.
+        // Wait until the follower has received the first commit index. Otherwise the request with that index could
+        // follow a test's entry, and its reply would acknowledge the entry although the test drops the entry's own
+        // reply.
         awaitFollowerCommit();
         appends.clear();
     }
@@ -239,7 +241,10 @@ class ReplicatorIT {
         assertEquals(before + 3, server.raft().earlyCommit());
     }
 
-    /** Ratis rejects entries that it has committed, so they can never be acknowledged again. */
+    /**
+     * A Ratis follower rejects entries that it has already committed, so resending them cannot replace a lost
+     * acknowledgement.
+     */
     @Test
     void shouldCommitWhatTheFollowerCommittedEarlyThoughItsReplyWasLost() throws Exception {
         losses.set(Integer.MAX_VALUE);
@@ -267,7 +272,10 @@ class ReplicatorIT {
         assertEquals(List.of(), List.copyOf(appends));
     }
 
-    /** Ratis reads the commit index for a reply after it has checked the term, so it may be that of a later leader. */
+    /**
+     * Ratis reads the commit index for a reply after it has checked the term, so that index may come from a later
+     * leader.
+     */
     @Test
     void shouldNotCountAFollowersCommitAsAnAcknowledgement() throws Exception {
         long before = server.raft().commit();

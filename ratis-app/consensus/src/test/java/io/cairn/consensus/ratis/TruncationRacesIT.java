@@ -105,7 +105,10 @@ class TruncationRacesIT {
         third.close();
     }
 
-    /** Figure 8 of the Raft paper: 2 leads term 1, 3 leads term 2 without entry 1, and 2 leads term 3 and commits it. */
+    /**
+     * Reproduces figure 8 of the Raft paper. Peer 2 leads term 1. Peer 3 leads term 2 without having entry 1. Peer 2
+     * then leads term 3 and commits entry 1.
+     */
     @Test
     void shouldNotReplaceAnEntryThatAHeartbeatHasCommitted() throws Exception {
         start(5, Duration.ofHours(1));
@@ -143,7 +146,7 @@ class TruncationRacesIT {
                 "applied " + committed + ", but the log now has " + log.getTermIndex(1) + " at the commit index");
     }
 
-    /** A vote gives Ratis a new follower state, which does not know of the append in progress. */
+    /** When Ratis votes, it creates a new follower state, which does not know of the append in progress. */
     @Test
     void shouldNotLeadWhileItReplacesEntries() throws Exception {
         start(3, Duration.ofMillis(300));
@@ -180,7 +183,10 @@ class TruncationRacesIT {
         Await.until("it leads once they are", server.raft()::leadsReady);
     }
 
-    /** Blocks the thread that writes the log, as a slow truncation would, in a callback of one more entry of term 1. */
+    /**
+     * Blocks the thread that writes the Raft log, as a slow truncation would. To do so, appends another entry of term 1
+     * and blocks in that entry's callback.
+     */
     private void holdLogThread() throws Exception {
         RaftLog log = server.raft().division().getRaftLog();
         Thread test = Thread.currentThread();

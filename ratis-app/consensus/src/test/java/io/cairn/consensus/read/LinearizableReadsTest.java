@@ -122,7 +122,10 @@ class LinearizableReadsTest {
                 explained);
     }
 
-    /** The leader may count the term as this peer's confirmation, so it must be as recent as the request. */
+    /**
+     * The leader may count the term in a request as this peer's confirmation of its leadership, so each request must
+     * carry the current term.
+     */
     @Test
     void shouldSendItsCurrentTermWithEveryRound() throws Exception {
         raft.term = 7;

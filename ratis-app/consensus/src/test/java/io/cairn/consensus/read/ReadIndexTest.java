@@ -84,7 +84,10 @@ class ReadIndexTest {
         assertEquals("term", raft.asked.get(raft.asked.size() - 1), "it must still be in its term at the end");
     }
 
-    /** The follower may have acknowledged that entry. The leader can return its index without waiting for the entry. */
+    /**
+     * A follower may have committed an entry before the leader, and acknowledged it to a client. The leader can return
+     * that entry's index without waiting for its own commit.
+     */
     @Test
     void shouldIncludeWhatAFollowerMayHaveCommittedEarly() throws Exception {
         raft.earlyCommit = applied.last() + 2;
@@ -207,7 +210,10 @@ class ReadIndexTest {
         assertEquals(applied.last(), index.get(60, TimeUnit.SECONDS));
     }
 
-    /** Otherwise a read on an idle follower waits for an entry that it learns of half a second later. */
+    /**
+     * Otherwise a read on an idle follower would wait for an entry that changes nothing, and that the follower may
+     * learn of only half a second later.
+     */
     @Test
     void shouldNameTheLastEntryThatChangedSomething() throws Exception {
         long change = applied.last();

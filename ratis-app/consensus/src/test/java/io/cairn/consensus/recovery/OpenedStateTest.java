@@ -173,7 +173,10 @@ class OpenedStateTest {
         assertTrue(Files.exists(raft().resolve("log_inprogress_0")), "it keeps what it has acknowledged");
     }
 
-    /** A crash right after an install leaves such a log; Ratis would reject entries after the snapshot forever. */
+    /**
+     * A crash right after an install leaves a Raft log that ends before the snapshot. With that Raft log, Ratis would
+     * forever reject the entries after the snapshot.
+     */
     @ParameterizedTest
     @CsvSource({"9, 3, 8", "3, 6, 7"})
     void shouldRemoveALogThatEndsBeforeTheSnapshotOrWhatBridgesItsGap(long snapshot, long first, long last)
@@ -275,7 +278,7 @@ class OpenedStateTest {
         opensAt(0, 0);
     }
 
-    /** RocksDB would open it; only the manifest's checksums reveal the corruption. */
+    /** RocksDB would open the snapshot. Only the manifest's checksums reveal the corruption. */
     @Test
     void shouldRefuseToRebuildFromACorruptSnapshot() throws Exception {
         storeAt(9, 9);
@@ -344,7 +347,7 @@ class OpenedStateTest {
         assertMended();
     }
 
-    /** Startup would not detect it, because table blocks are read on demand. */
+    /** Merely opening the snapshot would not detect the corruption, because table blocks are read on demand. */
     @Test
     void shouldReplayItsLogWhenTheSnapshotHasTheSameCorruption() throws Exception {
         storeAt(9, 9);

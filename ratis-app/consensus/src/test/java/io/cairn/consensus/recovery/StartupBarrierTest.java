@@ -124,7 +124,7 @@ class StartupBarrierTest {
         assertTrue(applied.getAsLong() >= 60);
     }
 
-    /** The leader has moved to another address. The operator needs this peer's client port to announce that. */
+    /** The leader has moved. The operator needs this peer's client port to announce the leader's new address. */
     @Test
     void shouldGiveUpOnALeaderThatItHearsButCanNeverCall() throws Exception {
         long began = time.nanoTime();

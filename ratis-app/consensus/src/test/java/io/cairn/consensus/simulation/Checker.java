@@ -24,7 +24,10 @@ final class Checker {
 
     /** The highest commit index that each peer has ever had. */
     private final long[] commits;
-    /** The highest commit index that each peer has reported. A leader may count it, since that commits nothing new. */
+    /**
+     * The highest commit index that each peer has reported. A leader may use it as that peer's match index, because
+     * doing so commits nothing new.
+     */
     private final long[] reportedCommits;
 
     /** The revision that each write created. The n-th write to execute creates revision n. */

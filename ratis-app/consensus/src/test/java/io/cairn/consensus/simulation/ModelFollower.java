@@ -29,8 +29,8 @@ final class ModelFollower implements LeaderRequests.Follower {
     private static final int THREAD_SWITCH_MICROS = 200;
 
     /**
-     * The probability that a heartbeat stalls. It is much higher than for other stalls, since few requests wait for
-     * one.
+     * The probability that a heartbeat stalls. It is much higher than the probability of other stalls, because few
+     * requests wait for a heartbeat.
      */
     private static final double HEARTBEAT_STALLS = 0.2;
 

@@ -78,7 +78,7 @@ final class Network {
 
     /**
      * @param thread the caller's thread, on which the result completes
-     * @param request for the trace
+     * @param request the request, which is used only for the trace
      */
     <R> CompletableFuture<R> call(
             int from, int to, Scheduler thread, Duration timeout, Object request, Handler<R> handler) {

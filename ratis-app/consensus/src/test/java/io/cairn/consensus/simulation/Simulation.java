@@ -15,7 +15,10 @@ import java.util.function.Supplier;
 final class Simulation {
     private static final Duration SLICE = Duration.ofMillis(20);
 
-    /** Covers a request timeout and a transfer, but not the timeout of an append, which no recovery may wait for. */
+    /**
+     * The time allowed for recovery. It covers a request timeout and a snapshot transfer. It is shorter than the
+     * timeout of an append, because recovery must not depend on that timeout.
+     */
     private static final long RECOVERY_MICROS = 20_000_000;
 
     /**

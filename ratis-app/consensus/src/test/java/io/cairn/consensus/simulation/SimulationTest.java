@@ -31,7 +31,7 @@ class SimulationTest {
     private static final int SEEDS_PER_PUSH = 500;
     private static final int SEEDS_IN_LONG_TIER = 100_000;
 
-    /** Replaces the default timeout of a test, which a slow host exceeds with that many seeds. */
+    /** Replaces the default test timeout, which a slow host exceeds with {@link #SEEDS_IN_LONG_TIER} seeds. */
     private static final int LONG_TIER_TIMEOUT_HOURS = 3;
 
     /**

@@ -249,8 +249,8 @@ class FollowerTransferTest {
     }
 
     /**
-     * The follower's snapshot at 40 would be followed by a gap. Even without a gap, Ratis no longer has the entry
-     * before 41 to take the previous term from, and sends nothing.
+     * The follower's snapshot ends at 40. If the leader's Raft log starts at 42, there is a gap. If it starts at 41,
+     * Ratis still sends nothing, because it needs the term of entry 40.
      */
     @ParameterizedTest
     @ValueSource(longs = {41, 42})
@@ -417,7 +417,7 @@ class FollowerTransferTest {
         assertFetchedEachByteOnce();
     }
 
-    /** The leader's writers outran the transfer, even though the leader was not the sender. */
+    /** Writes forced the leader to purge its Raft log during a transfer from a follower. */
     @Test
     void shouldCountAsOutrunWhenTheLogWasPurgedDuringTheTransfer() throws Exception {
         fetch(31);

@@ -147,7 +147,7 @@ class OutgoingTransfersTest {
         assertEquals(-1, outgoing.outrunNeedMillis());
     }
 
-    /** The snapshot is newer than the one the receiver started with, but the log still reached back to that one. */
+    /** The new source has a newer snapshot, but the entries after the receiver's first snapshot were not purged. */
     @Test
     void shouldNotCountAChangeOfSourceAsOutrun() {
         snapshot = create(200);

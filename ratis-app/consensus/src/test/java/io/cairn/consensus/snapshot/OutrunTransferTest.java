@@ -15,8 +15,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * In simulated time, a receiver fetches 0.5 MB/s while a writer appends 6 MB/s and produces 0.25 bytes of new tables
- * per log byte, so each transfer leaves three times as much for the next.
+ * In simulated time, a receiver fetches 0.5 MB/s while a writer appends 6 MB/s. The writes produce 1.5 MB/s of new
+ * table files, so without throttling each transfer is three times as large as the previous one.
  */
 class OutrunTransferTest {
     private static final long RECEIVER = 3;

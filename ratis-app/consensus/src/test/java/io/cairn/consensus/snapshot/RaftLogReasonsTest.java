@@ -8,7 +8,7 @@ import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Snapshots cover up to 100. */
+/** In these tests, snapshots cover the entries up to index 100. */
 class RaftLogReasonsTest {
     private final RaftLogReasons reasons = new RaftLogReasons(
             100,

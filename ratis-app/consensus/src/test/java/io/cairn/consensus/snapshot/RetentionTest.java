@@ -11,13 +11,16 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** Retains 1000 bytes of batches before the reported snapshot, until the log is three quarters full. */
+/**
+ * The snapshot that is reported to Ratis must be followed by at least 1000 bytes of batches, unless the Raft log is
+ * three quarters full.
+ */
 class RetentionTest {
     private static final long LOG_MAX = 100L << 20;
     private static final long ENTRIES_MAX = 200;
     private static final long NO_HOLD = Long.MAX_VALUE;
 
-    /** Three segments below the bound. */
+    /** The Raft log size up to which retention holds apply, which is three segments below the maximum. */
     private static final long HOLD_LIMIT = LOG_MAX - (24 << 20);
 
     private static final long FULL = LOG_MAX;

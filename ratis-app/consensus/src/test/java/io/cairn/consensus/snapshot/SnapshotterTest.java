@@ -163,7 +163,7 @@ class SnapshotterTest {
         snapshots.verify(snapshots.newest());
     }
 
-    /** A peer whose own snapshots are corrupt must not wait half an hour until one is due here. */
+    /** A peer whose own snapshots are corrupt must not wait half an hour for this peer's next regular snapshot. */
     @Test
     void shouldSnapshotWhenAnotherPeerNeedsOne() throws Exception {
         long first = taken().lastIncluded().index();
@@ -284,7 +284,7 @@ class SnapshotterTest {
         assertAfterAWhile("the apply gap is reported once", () -> maxDelays.size() == 1);
     }
 
-    /** Otherwise writers fill the other half while the snapshot waits, and are rejected. */
+    /** Otherwise the Raft log would fill up while the snapshot waits for its turn, and writes would be rejected. */
     @Test
     void shouldSnapshotWithoutATurnWhenDueAndTheLogIsHalfFull() throws Exception {
         turns.mine = false;
@@ -331,7 +331,7 @@ class SnapshotterTest {
         assertAfterAWhile("the hold is overridden", () -> firstIndex() > lastIncluded + 1);
     }
 
-    /** A peer reports the snapshot that it started from to Ratis, but does not purge up to it. */
+    /** After a restart, a peer reports its snapshot to Ratis, but does not purge the entries that it covers. */
     @Test
     void shouldExplainThatEntriesFromBeforeARestartAreRetained() throws Exception {
         long lastIncluded = taken().lastIncluded().index();

@@ -37,7 +37,10 @@ class FollowerLagTest {
         return states;
     }
 
-    /** A joiner replaces a member only after a longer silence, which a new leader must not assume. */
+    /**
+     * A new leader assumes that a follower has already been silent for two election timeouts. Assuming a longer silence
+     * could let a joiner replace a live member.
+     */
     @Test
     void shouldCountTheSilenceOfANewFollowerFromTwoElectionTimeouts() {
         time.advance(ELECTION_TIMEOUT);

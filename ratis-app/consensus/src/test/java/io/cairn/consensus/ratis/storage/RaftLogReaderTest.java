@@ -174,7 +174,7 @@ class RaftLogReaderTest {
         assertTrue(corruption("a gap").reason().contains("continues at entry 7"), corruption("a gap")::toString);
     }
 
-    /** Ratis deletes the later closed segments before the open one. */
+    /** A truncation in Ratis deletes the later closed segments before the open one, so a crash can leave a gap. */
     @Test
     void shouldCutAtAGapOnlyIfATruncationHasLeftIt() throws IOException {
         Files.delete(open);

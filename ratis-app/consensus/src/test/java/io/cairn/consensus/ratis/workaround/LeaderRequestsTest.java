@@ -187,7 +187,7 @@ class LeaderRequestsTest {
         assertEquals(-1, reply.getMatchIndex());
     }
 
-    /** The write in progress may be replacing those entries. */
+    /** The write in progress may be replacing the entries that were acknowledged to the earlier leader. */
     @Test
     void shouldNotCommitWhatItHasAcknowledgedToAnEarlierLeader() {
         append(0, 2);
