@@ -35,7 +35,7 @@ class AppendCostIT {
     private static final int LONE_APPENDS = 20;
     private static final int LONE_ROUNDS = 20;
 
-    /** The kernel counts some writes to sockets as well. */
+    /** The threads whose writes are excluded, because the kernel's byte count includes some writes to sockets. */
     private static final Pattern NETWORK_THREADS =
             Pattern.compile("grpc.*|client-io.*|peer-port.*|replicator.*", Pattern.DOTALL);
 

@@ -28,7 +28,10 @@ class TruncationIT {
         warmUp();
     }
 
-    /** The first append in a cold JVM may exceed the default timeout, which appends during a truncation must meet. */
+    /**
+     * Appends once with a long timeout, because the first append in a cold JVM may be slow. The appends during a
+     * truncation must then meet the default timeout.
+     */
     private void warmUp() {
         try (CairnClient patient = CairnClient.builder(cluster.endpoints())
                 .requestTimeout(Await.LONG)

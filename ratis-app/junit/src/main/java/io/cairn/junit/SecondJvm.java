@@ -58,8 +58,8 @@ final class SecondJvm {
     }
 
     /**
-     * Serializes a factory. A reference to a constructor becomes its name, so that the second JVM does not initialize
-     * the class of the test.
+     * Serializes a factory. A constructor reference is replaced with the name of its class, so that the second JVM does
+     * not initialize the class of the test.
      *
      * @throws IllegalArgumentException if the factory is not serializable
      */

@@ -15,7 +15,9 @@ import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Checks before startup that the peer can bind its addresses: Ratis exits the process if its port is in use. */
+/**
+ * Checks before startup that the peer can bind its addresses, because Ratis exits the process if its port is in use.
+ */
 final class PortCheck {
     /** Mask for the file type bits of a mode; see inode(7). */
     private static final int S_IFMT = 0170000;

@@ -530,7 +530,7 @@ class LogReplicaIT {
         }
     }
 
-    /** {@link #shouldFinishASnapshotInAProgramThatClosesAtOnce} has a snapshot of several pieces. */
+    /** The faster {@link #shouldFinishASnapshotInAProgramThatClosesAtOnce} also covers a snapshot of several pieces. */
     @Test
     @Tag("slow")
     void shouldRestartFromASnapshotOf100Megabytes() {

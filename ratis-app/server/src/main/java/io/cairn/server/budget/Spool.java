@@ -237,8 +237,8 @@ public final class Spool extends OutputStream {
         }
 
         /**
-         * Reads at most one chunk, because the JDK reads a file through a direct buffer of the same size, and keeps
-         * that buffer.
+         * Reads at most one chunk. The JDK reads a file through a direct buffer that is as large as the read, and then
+         * caches that buffer.
          */
         @Override
         public int read(byte[] bytes, int offset, int length) {

@@ -11,8 +11,8 @@ import java.util.function.LongUnaryOperator;
  */
 public record SpoolDisk(Path directory, LongUnaryOperator limit) {
     /**
-     * Lets spools use the free space of the data directory's disk, except for 1.5 times the threshold at which the peer
-     * rejects writes.
+     * Lets spools use the free space of the data directory's disk, but keeps 1.5 times {@code --disk-refuse-bytes}
+     * free. That flag is the free space below which the peer rejects writes.
      */
     public static SpoolDisk of(ConsensusOptions consensus) {
         Path directory = consensus.dataDir();

@@ -18,8 +18,7 @@ import org.slf4j.LoggerFactory;
 /** Provides memory and files to the {@link Spool}s of a port. Thread-safe. */
 public final class Spools {
     /**
-     * The divisor that gives the memory limit of one response. A response may use a quarter of the memory budget, so
-     * that most memory remains for other responses.
+     * One response may use the memory budget divided by this value, so that most memory remains for other responses.
      */
     private static final int SHARE_OF_ONE = 4;
 

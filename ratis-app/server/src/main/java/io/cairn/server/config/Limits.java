@@ -43,8 +43,8 @@ final class Limits {
     static final long SNAPSHOT_KEEP_MAX = 100;
 
     /**
-     * The minimum retention period of periodic compaction. The revision is sampled ten times per retention period, and
-     * each compaction is a Raft log entry.
+     * The minimum retention period of periodic compaction. A shorter period would be costly, because the revision is
+     * sampled ten times per period and each compaction is a Raft log entry.
      */
     static final Duration RETENTION_MIN = Duration.ofSeconds(1);
 

@@ -37,7 +37,8 @@ final class Quantities {
         } catch (IllegalArgumentException e) {
             throw given.invalid("not a duration; write for example 500ms, 10s, 30m or 1h");
         }
-        // Timers count in milliseconds, and several settings take 0 to mean "never".
+        // Timers count in milliseconds, so a shorter duration would become 0, which several settings take to mean
+        // "never".
         if (!duration.isZero() && duration.toMillis() == 0) {
             throw given.invalid("must not be a fraction of a millisecond");
         }

@@ -130,7 +130,10 @@ public final class Passwords implements AutoCloseable {
         }
     }
 
-    /** Drops all jobs whose requester has cancelled, so that they cost neither a hash nor a slot in the queue. */
+    /**
+     * Returns the next job, or null if there is none. First drops all jobs whose requester has cancelled, so that they
+     * cost neither a hash nor a slot in the queue.
+     */
     private @Nullable Job<?> next() {
         List<Job<?>> cancelled;
         Job<?> next;

@@ -107,7 +107,7 @@ final class LeasedKeyQueue {
      *
      * @param created create revision of the candidate's key
      * @param expiredMessage error message to fail with if that key has been deleted
-     * @param cancelled a future that completes when the client cancels the call, which fails the result
+     * @param cancelled completes when the client cancels the call. The returned future then fails
      */
     CompletableFuture<Long> awaitTurn(
             Candidates candidates, Bytes key, long created, String expiredMessage, CompletableFuture<Void> cancelled) {

@@ -40,8 +40,8 @@ final class TxnValidation {
 
     /**
      * Returns whether a read-only transaction consists of a single range, like the reads of etcd's STM, and can be
-     * served as a plain range. A range with a negative revision does not qualify, because that means the latest
-     * revision only outside a transaction.
+     * served as a plain range. A range with a negative revision does not qualify, because a negative revision means
+     * "latest" in a plain range, but not in a transaction.
      */
     static boolean isOneRange(TxnRequest request) {
         return request.getCompareCount() == 0

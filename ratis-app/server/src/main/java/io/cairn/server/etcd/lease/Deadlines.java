@@ -99,7 +99,10 @@ final class Deadlines {
         byTime.add(entry);
     }
 
-    /** Returns the due leases, earliest first, and marks them expiring. They become due again only if moved. */
+    /**
+     * Returns the due leases, earliest first, and marks them expiring. Such a lease becomes due again only after
+     * {@link #move} gives it a new deadline.
+     */
     List<Entry> takeDue(long now, int max) {
         List<Entry> due = new ArrayList<>();
         while (due.size() < max && !byTime.isEmpty() && byTime.first().at <= now) {

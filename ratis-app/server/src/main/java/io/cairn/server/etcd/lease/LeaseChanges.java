@@ -21,7 +21,7 @@ final class LeaseChanges {
         this.millis = millis;
     }
 
-    /** Call before reading the leases, so that no change is missed between the read and the queue. */
+    /** Starts queueing changes. Call before reading the leases, so that no change after the read is missed. */
     void collect() {
         collecting = true;
     }

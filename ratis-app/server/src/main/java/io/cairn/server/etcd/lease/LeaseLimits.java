@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Limits and timeouts for lease handling. */
 final class LeaseLimits {
-    /** How often leadership is polled without a wakeup. Deadlines are met exactly, regardless of this interval. */
+    /** The interval at which the lessor checks for a leadership change. Leases expire on time regardless of it. */
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /**

@@ -209,7 +209,7 @@ final class LeaseSchedule {
      * @param left remaining milliseconds, in the same order; negative if unknown
      * @param minMillis minimum remaining time, so that a client that got no response during the leader change can
      *     renew. For example, with a minimum of 2 s, a lease with 1 s left gets 2 s, and a lease with 5 s left keeps 5
-     *     s. Adding the minimum instead would let repeated leader changes keep a lease alive forever
+     *     s. Adding the minimum to the remaining time would let repeated leader changes keep a lease alive forever
      */
     synchronized void takeOver(long leading, List<Lease> leases, List<Long> left, long minMillis) {
         drain();

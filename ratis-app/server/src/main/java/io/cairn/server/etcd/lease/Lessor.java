@@ -30,11 +30,11 @@ import org.jspecify.annotations.Nullable;
  * Tracks lease deadlines while this peer is leader, and revokes expired leases. Starts once this peer has applied an
  * entry of its own term, and gives every lease its full TTL, because renewals are not in the Raft log. If the previous
  * leader is reachable, its remaining TTLs are used instead. A renewal is acknowledged only after a majority has
- * subsequently confirmed this peer's leadership. Any later leader that does not know of the renewal therefore started
- * after it, and has also given the lease its full TTL.
+ * subsequently confirmed this peer's leadership. Any later leader therefore took over after the renewal. If that leader
+ * does not know of the renewal, it gives the lease its full TTL, so the lease cannot expire early.
  */
 final class Lessor implements AutoCloseable {
-    /** Confirms this peer's leadership: completes with an index that covers every write acknowledged before. */
+    /** Confirms this peer's leadership, and completes with an index that covers all writes acknowledged so far. */
     @FunctionalInterface
     interface Barrier {
         CompletableFuture<Long> index();

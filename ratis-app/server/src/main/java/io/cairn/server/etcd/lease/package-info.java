@@ -19,8 +19,8 @@
  * <h2>Hazards and their guards</h2>
  *
  * <ul>
- *   <li>A lease expires in a cluster that is being migrated from etcd, and their revisions diverge. Guarded by
- *       {@code Lease.MIGRATION} and {@code LeaseSchedule}. Tested by {@code LessorTest} and {@code FromEtcdIT}.
+ *   <li>A lease expires in a cluster that is being migrated from etcd, so the two clusters' revisions diverge. Guarded
+ *       by {@code Lease.MIGRATION} and {@code LeaseSchedule}. Tested by {@code LessorTest} and {@code FromEtcdIT}.
  *   <li>A lease is renewed after a follower has acknowledged its revocation. Guarded by {@code LeaseSchedule}. Tested
  *       by {@code LessorTest}.
  *   <li>A deposed leader expires a lease that was renewed in the meantime. Guarded by {@code LeaseExpire} and

@@ -173,7 +173,8 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 .setDbSizeQuota(quotaBytes)
                 .setLeader(status.getLeaderId())
                 .setRaftTerm(status.getTerm())
-                // An entry may be applied between the two reads; applied implies committed.
+                // The applied index may have been read later than the commit index. An applied entry is committed, so
+                // report the higher index.
                 .setRaftIndex(Math.max(status.getCommit(), status.getApplied()))
                 .setRaftAppliedIndex(status.getApplied())
                 .setIsLearner(status.getRole() == Role.LISTENER)

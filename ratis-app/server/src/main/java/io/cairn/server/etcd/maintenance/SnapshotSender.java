@@ -27,8 +27,8 @@ final class SnapshotSender implements Streaming {
     private static final int CHUNK_BYTES = 32 << 10;
 
     /**
-     * The maximum number of concurrent streams. The limit is low because each stream pins a snapshot, and operators
-     * take one backup at a time.
+     * The maximum number of concurrent streams. The limit is low because each stream holds a view of the store, and
+     * operators take one backup at a time.
      */
     private static final int STREAMS_MAX = 4;
 

@@ -15,7 +15,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 
-/** Decides whether requests would change a key of etcd's database. Holds only the keys that they depend on. */
+/** Decides whether requests would change a key of etcd's database. Loads only the keys that the requests depend on. */
 final class DryRun {
     private static final Comparator<ByteString> ORDER = ByteString.unsignedLexicographicalComparator();
     private static final ByteString NO_END = ByteString.copyFrom(new byte[1]);

@@ -29,7 +29,10 @@ public record EtcdDataDirectory(Path root) {
     /** The type of an ordinary entry, as opposed to a membership change, which is irrelevant to a new cluster. */
     private static final int NORMAL_ENTRY = 0;
 
-    /** Extracts the length from a record's header word. The top byte encodes the padding, which the length implies. */
+    /**
+     * Extracts the length from a record's header word. The top byte encodes the padding, and is ignored because the
+     * padding can be computed from the length.
+     */
     private static final long LENGTH_MASK = -1L >>> Byte.SIZE;
 
     /** Returns whether the path is an etcd data directory. */
@@ -44,7 +47,8 @@ public record EtcdDataDirectory(Path root) {
      * @throws IOException with a one-line message for the operator, if the database may lack writes
      */
     public Path completeDatabase(Consumer<String> warnings) throws IOException {
-        // The segments are listed first, which detects a running etcd, whose files may look corrupt.
+        // List the segments first, because that detects a running etcd. Its database could otherwise be reported as
+        // corrupt.
         List<Path> segments = segments();
         try (BoltFile database = BoltFile.open(database())) {
             Log log = new Log(consistentIndex(database));

@@ -6,8 +6,8 @@ import io.cairn.store.kv.HistoryCursor;
 
 /**
  * The "key" bucket, which holds all changes, byte for byte as stored. etcd derives the store's revision from the last
- * change. If a restore has bumped the revision beyond that, a row without a key records it, as with
- * {@code etcdutl snapshot restore --bump-revision}.
+ * change. If a restore has bumped the revision beyond the last change, an extra row with an empty value records the new
+ * revision, as with {@code etcdutl snapshot restore --bump-revision}.
  */
 record KeyBucket(View view) implements BoltStream.Bucket {
     private static final byte[] NOTHING = {};

@@ -88,7 +88,10 @@ public final class SnapshotBackups implements BackupSource {
         throw notReady();
     }
 
-    /** A pinned snapshot and a live view with the same compacted revision, so their hashes are comparable. */
+    /**
+     * A pinned snapshot and a view of the live store. Both have the same compacted revision, so the snapshot's hash can
+     * be computed from the view.
+     */
     record PinnedSnapshot(SnapshotStore snapshotFiles, Pin pin, StoredState state, View view) implements PinnedFiles {
         @Override
         public Manifest manifest() {

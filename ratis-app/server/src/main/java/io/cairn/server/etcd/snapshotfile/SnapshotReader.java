@@ -142,7 +142,7 @@ public final class SnapshotReader {
         if (meta.isEmpty()) {
             throw new IOException(file + " is not an etcd database (no bucket \"meta\")");
         }
-        // A file that Cairn wrote lists no members.
+        // Only a file that etcd wrote lists members. A file that Cairn wrote lists none.
         if (!table(database, Schema.MEMBERS).isEmpty()) {
             store.useLatestVersion();
         }

@@ -43,7 +43,7 @@ final class UnsavedRequests {
 
     private final List<RequestOp> writes = new ArrayList<>();
 
-    /** Whether each lease that the requests name exists after them. */
+    /** For each lease that the requests grant or revoke, whether it exists after the last request. */
     private final Map<Long, Boolean> leases = new HashMap<>();
 
     private final Set<Long> granted = new HashSet<>();
