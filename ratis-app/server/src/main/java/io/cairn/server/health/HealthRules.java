@@ -91,7 +91,8 @@ public final class HealthRules {
 
     /**
      * Adds the gauge {@code cairn_finding} for each rule. It is 1 while the status has a finding for the rule, and NaN
-     * while the peer abstains from it, which Prometheus ignores in a minimum. Also adds the gauges of the clocks.
+     * while the peer cannot evaluate the rule. Prometheus ignores NaN when it computes the minimum over all peers. Also
+     * adds the gauges of the clocks.
      */
     public void register(Supplier<PeerStatusResponse> status) {
         Gauge<PeerStatusResponse> cached = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {

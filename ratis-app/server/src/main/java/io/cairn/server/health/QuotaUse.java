@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param advice how an operator frees its space
  */
 record QuotaUse(String name, long bytes, String advice) {
-    /** Lists what uses the space, largest first, and advises on the largest. */
+    /** Returns a finding that lists the kinds of data by size, and advises how to shrink the largest. */
     static Finding finding(long used, long quota, UserDataSize data) {
         List<QuotaUse> uses = Stream.of(
                         new QuotaUse(

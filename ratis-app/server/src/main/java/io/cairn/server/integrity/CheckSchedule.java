@@ -46,7 +46,8 @@ final class CheckSchedule {
      * Returns whether a check should begin as soon as the newest check has finished.
      *
      * @param nowMillis the cluster's time
-     * @param allRespond whether a check could complete now. If not, an incomplete check is not repeated early.
+     * @param allRespond whether all members respond, so that a check could complete now. If not, an incomplete check is
+     *     not repeated early.
      */
     boolean isDue(CheckStatus status, long compactedRevision, long nowMillis, boolean allRespond) {
         Duration since = status.index() == 0

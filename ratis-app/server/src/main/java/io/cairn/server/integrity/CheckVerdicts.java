@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 /**
  * Derives each member's verdict from the reports of the newest check.
  *
- * @param disputed whether the alarm of an earlier dispute is active
+ * @param disputed whether the CORRUPT alarm is active because no majority agreed in an earlier comparison
  */
 record CheckVerdicts(CheckStatus status, Configuration configuration, boolean disputed) {
     static CheckVerdicts of(View view) {

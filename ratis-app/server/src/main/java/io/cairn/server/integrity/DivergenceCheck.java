@@ -86,8 +86,8 @@ public final class DivergenceCheck implements AutoCloseable {
     private int disputedRounds;
 
     /**
-     * An older index to compare while too many voters lag behind for a verdict on the usual index. The lagging voters
-     * have already applied this index. {@link Long#MAX_VALUE} if there is none.
+     * The index to compare instead of the usual one while too few voters have applied the usual one. It is an older
+     * index, which the lagging voters have already applied. {@link Long#MAX_VALUE} if there is none.
      */
     private long reachedIndex = Long.MAX_VALUE;
 
@@ -283,9 +283,9 @@ public final class DivergenceCheck implements AutoCloseable {
 
         /**
          * Returns the highest unconfirmed index that enough other voters have applied to form a majority. If too few
-         * voters have responded with an unconfirmed index, returns the highest index that all of those have applied.
-         * For example, if two other voters are needed, and the responses show the unconfirmed indexes 90, 80 and 70,
-         * the result is 80.
+         * voters have responded with an unconfirmed index, returns the highest index that all of those voters have
+         * applied. For example, if two other voters are needed, and the responses show the unconfirmed indexes 90, 80
+         * and 70, the result is 80.
          */
         private long reachedByMajority() {
             return lastIndices.stream()

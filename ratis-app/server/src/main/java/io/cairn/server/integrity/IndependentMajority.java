@@ -25,8 +25,8 @@ import java.util.concurrent.ConcurrentHashMap;
  */
 public final class IndependentMajority {
     /**
-     * The timeout for a member's response, which equals the time that a voter has to break a tie. A member that does
-     * not respond in time is not counted.
+     * The timeout for a member's response. It equals the time that {@link DivergenceCheck} waits for a slow voter to
+     * break a tie. A member that does not respond in time is not counted.
      */
     private static final Duration TIMEOUT = Duration.ofSeconds(3);
 

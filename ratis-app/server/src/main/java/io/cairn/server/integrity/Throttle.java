@@ -23,8 +23,8 @@ final class Throttle implements LongConsumer {
     private static final long SLICE_NANOS = Duration.ofMillis(1).toNanos();
 
     /**
-     * The longest pause that the ratio can cause. On a busy machine, a slice consists mostly of waiting for a core, and
-     * pausing nine times as long would starve the check.
+     * The longest pause that {@link #REST_PER_WORK} can cause. On a busy machine, a slice consists mostly of waiting
+     * for a core, and pausing nine times as long would starve the check.
      */
     private static final long REST_NANOS_MAX = Duration.ofMillis(20).toNanos();
 

@@ -16,7 +16,9 @@ import java.util.function.Predicate;
  * idle cursor is cheap however busy other logs are. Thread-safe.
  */
 public final class CursorLags {
-    /** The index rows that one call scans for all cursors together, which takes about half a second. */
+    /**
+     * The maximum number of index rows that one call scans, over all cursors. Such a scan takes about half a second.
+     */
     private static final int ROWS_MAX = 1 << 20;
 
     private final Map<LogView.Cursor, Backlog> counted = new HashMap<>();

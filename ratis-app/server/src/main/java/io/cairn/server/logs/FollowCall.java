@@ -127,7 +127,8 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         try {
             context.replies().lane(Lane.SMALL, caller.client()).execute(this::turn);
         } catch (RejectedExecutionException overloaded) {
-            // This may be the apply thread, in the middle of waking subscriptions.
+            // Fail the call later on another thread, because this may be the apply thread, which is iterating over the
+            // subscriptions.
             AFTER_INTERVAL.execute(() -> fail(overloaded));
         }
     }

@@ -12,8 +12,8 @@ import java.util.function.Predicate;
 /** Writes the records of one response until the page is full. Not thread-safe. */
 final class RecordPage implements Predicate<LogView.LogRecord> {
     /**
-     * The size limit of a page. A page within this limit and {@link #RECORDS_MAX} counts as a small read. A larger
-     * record gets a page of its own.
+     * The size limit of a page. A page within this limit and {@link #RECORDS_MAX} counts as a small read. A record that
+     * exceeds this limit gets a page of its own.
      */
     static final int BYTES_MAX = 256 << 10;
 

@@ -43,7 +43,7 @@ final class Activation {
      * A reason why commands may not enter the Raft log.
      *
      * @param failure the exception that a command fails with
-     * @param lasting whether only an operator can remove the obstacle, so that a command need not wait
+     * @param lasting whether only an operator can remove the obstacle, in which case commands fail without waiting
      */
     record Obstacle(RuntimeException failure, boolean lasting) {
         Obstacle(String reason, boolean lasting) {

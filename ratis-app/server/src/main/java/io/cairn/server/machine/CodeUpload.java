@@ -23,7 +23,7 @@ record CodeUpload(Store store, Proposals proposals) {
         if (file.needsV11() && !store.status().versions().hasV11()) {
             return file.code() + " uses the API of Cairn 1.1; upgrade all members, then run `cairn upgrade finalize`";
         }
-        // While one jar replaces another, a peer has both on its heap.
+        // Allow only half of the limit, because a peer holds both the old and the new jar during a deployment.
         long limit = store.entryLimit().bytes() / 2;
         return file.unpackedBytes() <= limit
                 ? null

@@ -13,8 +13,8 @@ final class HeapGuard {
     private static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
 
     /**
-     * The size of a step, which is the number of bytes that a call may allocate between two measurements of the heap.
-     * With this size, the heap is three quarters full at worst.
+     * The size of a step, which is the number of bytes that a call may allocate between two measurements of the heap. A
+     * loop is detected within about two steps after the heap is half full.
      */
     private static final long STEP_BYTES = HEAP_BYTES / 8;
 

@@ -129,8 +129,8 @@ public final class MachineFile {
     }
 
     /**
-     * Unpacks a jar through its central directory, so that a partly copied file is an error. A stream would ignore the
-     * directory.
+     * Unpacks a jar through its central directory, so that a partly copied file is an error. {@code ZipInputStream}
+     * ignores the central directory, so it could miss the truncation.
      */
     private static Map<String, byte[]> unpack(Path file) throws IOException {
         Map<String, byte[]> files = new HashMap<>();

@@ -248,7 +248,7 @@ public final class MachineHost implements AutoCloseable {
         return recovery.health(view, System.currentTimeMillis());
     }
 
-    /** Makes all members read their state machine files again, and activates the code if it is the same in all. */
+    /** Makes all members read their state machine files again, and activates the code if all files are identical. */
     public CompletableFuture<?> reload() {
         return deployment.reload();
     }

@@ -38,7 +38,7 @@ final class MachineMessages {
     /** The size limit of a page, which bounds the memory of a call. A single key may exceed it. */
     private static final int PAGE_BYTES = 1 << 20;
 
-    /** The bytes counted for each key in addition to its own, which bounds the number of tiny keys. */
+    /** The bytes that are counted for each key in addition to its size. This limits the number of keys per page. */
     private static final int KEY_OVERHEAD = 128;
 
     /** The maximum number of timers in a response, which equals the number that one entry can fire. */

@@ -68,7 +68,8 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
     private volatile boolean stopping;
 
     /**
-     * Whether the last call went to this peer's own instance, whose code may have changed since the entry first ran.
+     * Whether the last call ran the instance that this peer was started with, rather than code that the cluster stores.
+     * The code of that instance may have changed since the entry first ran.
      */
     private volatile boolean ranOwn;
 
@@ -271,9 +272,9 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
     }
 
     /**
-     * Stops this peer to fetch the chosen copy. The chosen copy is the member's data from which an operator resumed
-     * after a divergence. Only a member with that copy can apply the entry, so a snapshot that includes the entry may
-     * come from any member.
+     * Stops this peer to fetch the copy of the data that an operator chose after a divergence. Only a member with that
+     * copy can apply the entry. Any snapshot that includes the entry therefore has the chosen data, whichever member
+     * sends it.
      */
     @Override
     public void superseded(long index) {

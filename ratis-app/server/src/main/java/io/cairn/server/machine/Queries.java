@@ -35,9 +35,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the state machine's queries on dedicated threads, which clients share fairly. A query that times out loses its
- * access to the keys and its slot, and is cancelled. The code of an embedded state machine cannot be cancelled, and is
- * left running. Thread-safe.
+ * Runs the state machine's queries on dedicated threads, which clients share fairly. A query that times out is
+ * cancelled, loses its access to the keys, and no longer counts toward {@link #RUNNING_MAX}. The code of an embedded
+ * state machine cannot be cancelled, and is left running. Thread-safe.
  */
 final class Queries implements AutoCloseable {
     /**
@@ -329,8 +329,8 @@ final class Queries implements AutoCloseable {
         }
 
         /**
-         * Returns whether the query is loading or initializing a class. This may take as long as creating the state
-         * machine.
+         * Returns whether the query is loading or initializing a class. Always returns false once the query is older
+         * than {@link MachineJar#LOAD_TIMEOUT}.
          */
         boolean isInitializing() {
             return timeoutStarted

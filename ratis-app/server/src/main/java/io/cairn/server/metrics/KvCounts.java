@@ -31,7 +31,7 @@ public final class KvCounts {
         }
     }
 
-    /** Counts one outcome, of a command applied here or of a read served here. Thread-safe; cheap. */
+    /** Counts the outcome of a command that this peer applied, or of a read that it served. Thread-safe and cheap. */
     public void add(Outcome outcome) {
         if (outcome instanceof Outcome.Put) {
             puts.inc();

@@ -73,7 +73,7 @@ public final class PeerGauges {
                 view -> view.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT) ? 1 : 0);
     }
 
-    /** Adds the versions as labels, as etcd does: dashboards show which peers run what. */
+    /** Adds the versions as labels, as etcd does, so that dashboards can show which version each peer runs. */
     public static void registerVersions(MetricRegistry registry, String etcd, String cluster, String cairn) {
         Gauge<Object> one = () -> 1;
         registry.register(MetricFamily.ETCD_SERVER_VERSION.series(etcd), one);

@@ -119,7 +119,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
 
     /**
      * Identifies the caller. A token takes precedence over a certificate. JSON gateway calls carry no certificate,
-     * because it would not belong to the original client.
+     * because the gateway makes them in-process on behalf of its client.
      */
     private Caller identify(ServerCall<?, ?> call, Metadata headers, TokenKey key, View view) {
         String token = token(headers);
@@ -158,8 +158,8 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
     }
 
     /**
-     * Returns the requester of the current call, which counts as cancelled once the call's context is. gRPC cancels the
-     * context when its client cancels or disconnects, and at its deadline.
+     * Returns the requester of the current call, which counts as cancelled when the call's context is cancelled. gRPC
+     * cancels the context when its client cancels or disconnects, and at its deadline.
      */
     private static Requester requester(ClientId client) {
         return new Requester(client, Context.current()::isCancelled);

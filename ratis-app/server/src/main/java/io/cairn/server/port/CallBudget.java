@@ -44,7 +44,10 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
     private static final long CANCELLED_SECONDS = 10;
 
     private final ServerCallHandler<InputStream, InputStream> next;
-    /** An empty request. Its descriptor is slow to build, and is needed only for large requests. */
+    /**
+     * An empty request, which provides the descriptor on demand. The descriptor is slow to build, and only large
+     * requests need it.
+     */
     private final Message prototype;
 
     private final PortBudgets budgets;

@@ -103,8 +103,8 @@ final class CallCounts extends ServerStreamTracer.Factory {
     private final class Method {
         private final Counter started;
         /**
-         * The durations of the method's calls. They are not exported for streams and for the reads of logs, because the
-         * client decides how long such a call lasts.
+         * The durations of the method's calls. They are not exported for streaming methods, because the client decides
+         * how long a stream lasts.
          */
         private final BucketTimer handling;
 

@@ -36,7 +36,7 @@ public final class ClientConnections {
         this.messageBytesMax = messageBytesMax;
     }
 
-    /** Charges a connection that was just accepted. Call on its event loop. */
+    /** Charges a newly accepted connection to the port's memory budgets. Call on the channel's event loop. */
     void admit(Channel channel, boolean tls) {
         budgets.admit(channel, tls);
     }

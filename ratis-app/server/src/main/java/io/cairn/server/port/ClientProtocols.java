@@ -95,8 +95,8 @@ final class ClientProtocols implements InternalProtocolNegotiator.ProtocolNegoti
     }
 
     /**
-     * Charges the connection, and replaces itself with the handler for its local address, since TLS may differ per
-     * address.
+     * Charges the connection to the memory budgets, and then replaces itself with a TLS or a plaintext handler,
+     * depending on the connection's local address.
      */
     private final class ByAddress extends ChannelInboundHandlerAdapter {
         private final GrpcHttp2ConnectionHandler connection;

@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The client port: gRPC, with etcd's limits and keepalive policy, and HTTP/1. It opens only when the peer has caught
- * up: clients use the other peers until then.
+ * up, so that clients use the other peers until then.
  */
 public final class ClientServer {
     /**

@@ -18,8 +18,9 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sits between Netty's HTTP/2 decoder and gRPC, which would accept any number of calls and buffer any number of
- * unfinished messages. Charges each stream, and routes its data through an {@link InboundStream}. Event loop only.
+ * Sits between Netty's HTTP/2 decoder and gRPC, because gRPC would accept any number of calls and buffer any number of
+ * unfinished messages. Charges each stream to the connection's memory, and routes its data through an
+ * {@link InboundStream}. Event loop only.
  */
 final class InboundFrames extends Http2FrameListenerDecorator {
     /** The memory that a call takes in Netty, gRPC and the handlers, with ordinary headers and a small request. */

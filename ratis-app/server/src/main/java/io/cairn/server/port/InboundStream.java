@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Collects the messages of one HTTP/2 stream, and passes each complete message to gRPC once gRPC has read the previous
- * one. A message is collected only once its length has been admitted. It is copied to the heap, since a slice of a
- * network buffer would keep all of that buffer. Event loop only.
+ * one. A message is collected only once memory has been reserved for its full length. It is copied to the heap, since a
+ * slice of a network buffer would keep the whole buffer allocated. Event loop only.
  */
 final class InboundStream {
     /** Each gRPC message begins with a flag and its length. */
@@ -81,7 +81,10 @@ final class InboundStream {
         this.reject = reject;
     }
 
-    /** Fails the call with the error, through the callback, if a message would need the request budget. */
+    /**
+     * Restricts the stream to small messages, which do not need the request budget. If a larger message arrives,
+     * {@code endCall} is called with the error.
+     */
     void acceptOnlySmallMessages(Status error, Consumer<Status> endCall) {
         largeRequestError = error;
         fail = endCall;
@@ -168,8 +171,9 @@ final class InboundStream {
     }
 
     /**
-     * Buffers the remaining data. Waiting for the request budget is not the client's fault and has no timeout. A call
-     * that stops reading requests usually is the client's fault, so that wait is timed.
+     * Buffers the remaining data. Waiting for the request budget is not the client's fault and has no timeout. Waiting
+     * for gRPC to read the previous message has a timeout, because the usual cause is a client that does not read its
+     * responses.
      */
     @SuppressWarnings("ReferenceEquality") // This compares buffer identity, not contents.
     private void block(ByteBuf rest) {

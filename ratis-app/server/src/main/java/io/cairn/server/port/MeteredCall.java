@@ -21,8 +21,9 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A call whose responses are charged until the client has them. A response that is large, or for which there is no
- * memory, is sent from a {@link Spool}. Thread-safe, since the transport may reject a call while its handler responds.
+ * A call whose responses count against the memory budget until they are written to the socket. A response that is
+ * large, or for which there is no memory, is sent from a {@link Spool}. Thread-safe, since the transport may reject a
+ * call while its handler responds.
  */
 final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStream> {
     /**
@@ -173,7 +174,8 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
         synchronized (this) {
             if (!closed) {
                 closed = true;
-                // A cancelled call may have sent no response. If it closed with OK, gRPC would report that as a bug.
+                // A cancelled call may have sent no response. gRPC reports an error if a unary call closes with OK but
+                // has no response.
                 super.close(status.isOk() && isCancelled() ? Status.CANCELLED : status, trailers);
             }
         }

@@ -17,7 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
  * that their clients fail over to another peer.
  */
 final class OpenStreams {
-    /** Unbounded calls other than bidirectional streams: they wait for other clients or stream updates. */
+    /**
+     * The methods other than bidirectional streams whose calls may run indefinitely, because they wait for other
+     * clients or send updates.
+     */
     private static final Set<String> ENDLESS = Set.of(
             "v3lockpb.Lock/Lock",
             "v3electionpb.Election/Campaign",

@@ -52,8 +52,8 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     private static final int PLACEHOLDER_BYTES = 1 + Long.BYTES;
 
     /**
-     * The number of unwritten messages at which a connection's streams pause while memory is short. The limit leaves
-     * room for more than one or two list responses.
+     * The number of unwritten messages at which a connection's streams pause while memory is short. The limit is high
+     * enough that one or two large range responses do not pause the other streams.
      */
     private static final int SCARCE_MESSAGES = 4;
 
@@ -202,8 +202,8 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
 
     /**
      * Lets other connections write once this connection has sent {@link #TURN_BYTES}. Netty writes for as long as a
-     * socket takes data, which for a fast reader is megabytes. A scheduled task runs only after the event loop has read
-     * its sockets again.
+     * socket takes data, which for a fast reader is megabytes. This connection resumes in a scheduled task, because
+     * such a task runs only after the event loop has read its sockets again.
      */
     private void endTurnAfter(int bytes) {
         boolean hadTurn = bytesThisTurn < TURN_BYTES;

@@ -30,12 +30,15 @@ final class RequestAdmission {
      */
     static final int SMALL_BYTES = 1 << 10;
 
-    /** How many bytes a connection may have in flight, and so may still send after its stream windows were reduced. */
+    /**
+     * The number of bytes that a connection may have in flight. This much data can still arrive after the windows of
+     * its streams were reduced.
+     */
     private static final int CONNECTION_WINDOW_BYTES = 1 << 20;
 
     /**
-     * How often to check whether the full window can be restored. Polling avoids resizing the window between any two
-     * requests.
+     * How often to check whether the full window can be restored. Restoring it as soon as no request waits could resize
+     * the window after every request.
      */
     private static final long RESTORE_POLL_SECONDS = 1;
 
@@ -69,8 +72,8 @@ final class RequestAdmission {
     }
 
     /**
-     * Acquires the bytes of the stream's next message. If it returns false, {@link InboundStream#admitted} is called
-     * later.
+     * Reserves memory for the stream's next message in the request budget. If this method returns false, the message
+     * waits, and {@link InboundStream#admitted} is called later.
      */
     boolean tryAdmit(InboundStream stream) {
         if (waiting.isEmpty() && tryAcquire(stream.messageBytes())) {

@@ -33,7 +33,7 @@ record TrafficInterceptor(TrafficMonitor traffic) implements ServerInterceptor {
         ServerCall<Q, R> recorded = WRITES.contains(SessionService.etcdName(method.getFullMethodName()))
                 ? recordAuthor(call, sender(call, headers))
                 : call;
-        // A stream may still be open when a recording starts.
+        // Always wrap streams, because a recording may start while they are open.
         boolean sampled = !method.getType().serverSendsOneMessage()
                 || traffic.isRecorded() && !TrafficGrpc.SERVICE_NAME.equals(method.getServiceName());
         return sampled

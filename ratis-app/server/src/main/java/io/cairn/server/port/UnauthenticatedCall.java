@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Limits a call whose caller has not authenticated while authentication is on. Such a call is not rejected immediately,
- * because etcd reports an invalid request before a missing login, and because a login is such a call too. It gets a
- * deadline, and no part of the request budget.
+ * because etcd reports an invalid request before a missing login, and because the login call itself is unauthenticated.
+ * Instead, the call gets a deadline, and may send only small messages, which do not use the request budget.
  */
 final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q> {
     /**

@@ -10,16 +10,17 @@ import io.netty.handler.codec.http2.Http2FrameTypes;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Charges what Netty's HTTP/2 codec holds between two reads: a frame or a header block that is incomplete, and control
- * frames and trailers that the client does not read. Netty does not expose these, so this handler follows the frame
- * boundaries (RFC 9113, section 4.1) ahead of the codec. Event loop only.
+ * Charges the connection for the memory that Netty's HTTP/2 codec holds between two reads. That memory consists of
+ * incomplete inbound frames and header blocks, and of outbound control frames and trailers that the client has not
+ * read. Netty does not expose these sizes, so this handler follows the frame boundaries (RFC 9113, section 4.1) ahead
+ * of the codec. Event loop only.
  */
 final class UnfinishedFrames extends ChannelInboundHandlerAdapter {
     private static final int PREFACE_BYTES = 24;
 
     /**
-     * The unwritten bytes that are not charged here. Data frames are written only until the socket's buffer is full,
-     * and they are charged as responses.
+     * The number of unwritten bytes that this handler does not charge. This allowance covers data frames, which are
+     * already charged as responses, and which are written only until the socket's buffer is full.
      */
     private static final long UNWRITABLE_FREE_BYTES = 64 << 10;
 

@@ -152,7 +152,7 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
         }
     }
 
-    /** One write. A write that has failed stays the running one, so that no other follows it. */
+    /** One write. A failed write remains in {@code running}, which prevents any further write on the stream. */
     private final class Write extends ServerCall<InputStream, InputStream> {
         private final ServerStreamTracer count =
                 counts.newServerStreamTracer(unary.getMethodDescriptor().getFullMethodName(), headers);

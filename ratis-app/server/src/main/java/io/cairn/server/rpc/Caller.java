@@ -90,7 +90,8 @@ public record Caller(
     }
 
     /**
-     * Throws if the token has expired since the call began. For a token that is renewed by use, this counts as a use.
+     * Throws if the token has expired since the call began. If using the token extends its lifetime, this check extends
+     * it too.
      */
     public void checkToken(View view) {
         if (tokenExpired.test(view)) {

@@ -79,8 +79,8 @@ public enum EtcdError {
     NO_LEADER(Code.UNAVAILABLE, "no leader"),
     LEADER_CHANGED(Code.UNAVAILABLE, "leader changed"),
     /**
-     * Not etcd's "server stopped", which its clients propagate to their callers. This text signals that a write was
-     * never sent, so they try another endpoint.
+     * The peer is stopping. etcd's clients would pass etcd's own text, "server stopped", on to the application. They
+     * take this text to mean that the write was never sent, so they try another endpoint.
      */
     STOPPED("there is no connection available", Code.UNAVAILABLE),
     TIMED_OUT(Code.UNAVAILABLE, "request timed out"),

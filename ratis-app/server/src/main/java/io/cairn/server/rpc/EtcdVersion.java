@@ -11,7 +11,7 @@ public final class EtcdVersion {
     /** The major and minor version that all members agree on. */
     public static final String CLUSTER = "3.7.0";
 
-    /** Version of the storage schema that etcd of this version has. */
+    /** The storage schema version that this etcd release uses. */
     public static final String STORAGE = "3.7.0";
 
     private EtcdVersion() {}

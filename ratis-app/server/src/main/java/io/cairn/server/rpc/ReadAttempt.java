@@ -68,8 +68,8 @@ public final class ReadAttempt {
     }
 
     /**
-     * Waits for disk space, but only in the last lane. That lane has one thread, so no two unfinished responses wait
-     * for each other.
+     * Waits for disk space if this is the last lane, and otherwise moves the read to the next lane. The last lane has
+     * only one thread, so two unfinished responses never wait for each other's disk space.
      */
     private boolean awaitDiskSpace() {
         if (lane.next() != null) {

@@ -20,14 +20,14 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Responds to unary calls exactly once, whatever happens. A read combines a source of a view with an executor:
- * {@link #replier} for a lookup of one key, {@link #reader} or another {@link #lane} for anything longer. Thread-safe;
- * never blocks.
+ * Responds to unary calls exactly once, whatever happens. For a read, the caller supplies a view and the executor that
+ * reads from it. Use {@link #replier} for a lookup of one key, and {@link #reader} or another {@link #lane} for
+ * anything longer. Thread-safe; never blocks.
  */
 public final class Replies {
     /**
-     * The maximum size of an outcome that is queued for the replier. While it is queued, only its call is charged to a
-     * budget.
+     * The maximum size of an outcome that is queued for the replier. The limit is small because a queued outcome does
+     * not count against any memory budget.
      */
     private static final int QUEUED_OUTCOME_BYTES_MAX = 4 << 10;
 
@@ -71,8 +71,8 @@ public final class Replies {
 
     /**
      * Responds with a command's outcome once it is known; a rejection becomes the matching error. A large outcome is
-     * encoded on the apply thread, which therefore cannot produce large outcomes faster than they are charged to the
-     * budget.
+     * encoded directly on the apply thread. It thus counts against the memory budget immediately, and large outcomes
+     * cannot pile up in a queue.
      */
     public <R> void write(CompletableFuture<Outcome> outcome, StreamObserver<R> call, Function<Outcome, R> response) {
         Executor replier = replier();
@@ -195,7 +195,10 @@ public final class Replies {
 
     /** Writes a response of unknown size. */
     public interface Encoder {
-        /** Encodes the response. May be called again after the attempt has aborted it with an exception. */
+        /**
+         * Encodes the response. If the read exceeds its lane's limit, {@code attempt} throws an exception, and this
+         * method is called again in the next lane.
+         */
         void encode(View view, ReadAttempt attempt, ResponseWriter out);
     }
 

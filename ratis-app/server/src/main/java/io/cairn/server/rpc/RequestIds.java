@@ -43,7 +43,7 @@ public final class RequestIds implements ServerInterceptor {
                 Long.parseLong(id.group(1)), HexFormat.fromHexDigitsToLong(id.group(2)), Long.parseLong(id.group(3)));
     }
 
-    /** Changes the headers of a write that has succeeded into those of its session's next write. */
+    /** Increments the sequence number in the request ID header, to prepare the headers for the session's next write. */
     public static void advance(Metadata headers) {
         String id = headers.get(HEADER);
         if (id != null && !id.isEmpty()) {

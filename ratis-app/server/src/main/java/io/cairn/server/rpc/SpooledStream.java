@@ -13,7 +13,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 
 /** An encoded message in a spool, as gRPC passes it between marshallers and transports. Any thread may close it. */
 public final class SpooledStream extends FilterInputStream implements KnownLength, Drainable {
-    /** The longest message that gRPC's clients accept, less the prefix that is counted with it. */
+    /** The maximum size of a message. Together with gRPC's 5-byte prefix, the size must fit in an {@code int}. */
     static final long MESSAGE_BYTES_MAX = Integer.MAX_VALUE - 5;
 
     private final Spool.Reader reader;

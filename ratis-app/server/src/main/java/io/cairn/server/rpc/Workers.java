@@ -121,9 +121,9 @@ public final class Workers implements AutoCloseable {
     }
 
     /**
-     * Takes replies from the apply thread at the cost of one queue node each. The apply thread finishes a whole batch
-     * together, and waking a thread per command would cost it more than the command did. One wake-up therefore drains
-     * the queue, and since the replies are sent together, the event loops write many of them with one system call. The
+     * Passes replies from the apply thread to the reply thread. The apply thread finishes a whole batch together, and
+     * waking a thread for each command would cost more than applying the command. One wake-up therefore drains the
+     * queue, and since the replies are sent together, the event loops write many of them with one system call. The
      * queue holds no more than the commands in flight, which the proposer bounds.
      */
     static final class ReplyQueue implements Runnable {

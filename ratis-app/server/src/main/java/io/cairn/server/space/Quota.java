@@ -149,8 +149,8 @@ final class Quota implements Proposals, AutoCloseable {
 
     /**
      * Returns whether a command that adds data may be proposed. The store applies a cursor commit during any NOSPACE
-     * alarm, so this method restricts such commits. It admits them only if the quota is the cause of the alarm, and
-     * only up to a reserve above the quota.
+     * alarm, so only this method can restrict such commits. It admits them only if the alarm was caused by the quota
+     * rather than by a full disk, and only up to a reserve above the quota.
      */
     private boolean admits(long growth, boolean cursorCommit) {
         // Check the disk too, because raising the alarm takes time.
@@ -320,8 +320,8 @@ final class Quota implements Proposals, AutoCloseable {
         private static final double CLEAR_BELOW = 0.9;
 
         /**
-         * The fraction of the quota by which consumers may exceed it. If a log's retention waits for cursors, only the
-         * consumers' progress can free space.
+         * The fraction by which cursor commits may exceed the quota. If a log's retention waits for cursors, space is
+         * freed only when consumers commit their progress.
          */
         private static final double RESERVE = 0.1;
 

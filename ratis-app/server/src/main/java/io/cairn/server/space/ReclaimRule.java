@@ -35,8 +35,8 @@ final class ReclaimRule {
      */
     boolean isDue(long liveBytes, long tableBytes, boolean diskIsLow) {
         peak = Math.max(peak, liveBytes);
-        // If the data compresses well, only the drop in live bytes from their peak shows how much of the tables is
-        // dead.
+        // Estimate the table bytes that a rewrite would keep. The uncompressed live size is too high an estimate if the
+        // data compresses well, so also scale the table size by the fraction of the peak that is still live.
         long kept = Math.min(liveBytes, (long) (tableBytes * ((double) liveBytes / Math.max(1, peak))));
         long gainMin = kept + DEAD_BYTES_MIN;
         return tableBytes - kept > (diskIsLow && liveBytes < peak ? gainMin / LOW_DISK_PART : gainMin);
@@ -64,9 +64,9 @@ final class ReclaimRule {
     }
 
     /**
-     * Returns how long to pause after a rewrite. A rewrite that frees more than it copies needs no pause. It costs less
-     * than the writes that made it necessary, and garbage would fill the disk if the rewrites could not keep up with
-     * those writes.
+     * Returns how long to pause after a rewrite. A rewrite that frees more than it copies needs no pause. Such a
+     * rewrite costs less than the writes that made it necessary, and garbage would fill the disk if the rewrites could
+     * not keep up with those writes.
      */
     static long pauseNanos(long tookNanos, long bytesBefore, long bytesAfter) {
         return bytesBefore - bytesAfter > bytesAfter ? 0 : Quota.RECLAIM_PAUSE * tookNanos;

@@ -24,8 +24,8 @@ public final class RevisionAuthors {
     RevisionAuthors() {}
 
     /**
-     * Records the author of a write, given any response. A response that changed no key has another write's revision in
-     * its header, and is ignored.
+     * Records the author of a write. Ignores the response of any request that changed no key, because its header has
+     * the revision of another write.
      */
     public void record(Sender sender, Object response) {
         if (response instanceof PutResponse put) {

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * A call that has ended, or one message of a stream. It never holds a value or a password.
  *
  * @param code name of the gRPC status code
- * @param nanos the time from the start of a call to its end; 0 for a message or a long poll
+ * @param nanos the time from the start of a call to its end; 0 for a message of a stream
  */
 public record Sample(
         Kind kind,

@@ -5,13 +5,15 @@ import java.time.Duration;
 
 /** Limits on the cost of traffic monitoring. */
 public final class TrafficLimits {
-    /** Maximum changes of a key per response: each is read from the store, with its value. */
+    /**
+     * The maximum number of a key's changes in one response. Each change requires a read of its value from the store.
+     */
     public static final int HISTORY_MAX = 1000;
 
     /** Revisions whose authors are remembered; 24 bytes each. */
     static final int AUTHORS = 100_000;
 
-    /** Maximum concurrent recordings of one kind: each one processes every request. */
+    /** The maximum number of concurrent recordings of one kind. Each recording adds work to every request. */
     static final int RECORDINGS_MAX = 8;
 
     /**

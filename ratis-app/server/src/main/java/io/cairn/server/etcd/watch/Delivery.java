@@ -17,9 +17,7 @@ import java.util.function.Function;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Delivers events and responses to listeners. A listener that throws loses its stream; other streams are unaffected.
- */
+/** Delivers events and responses to listeners. If a listener throws, only its own stream is closed. */
 final class Delivery {
     private final WatchCursors cursors;
     private final PreviousValues previousValues = new PreviousValues();
@@ -142,8 +140,8 @@ final class Delivery {
     }
 
     /**
-     * A response under construction. A failure of the listener is kept until {@link #send}, since cursors must not end
-     * while they are iterated.
+     * A response under construction. If the listener throws, the stream is not aborted until {@link #send}. Aborting
+     * ends the stream's cursors, which must not happen while the caller iterates over them.
      */
     private final class OpenResponse implements AutoCloseable {
         private final WatchCursor cursor;

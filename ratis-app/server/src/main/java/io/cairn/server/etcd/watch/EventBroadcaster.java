@@ -111,7 +111,10 @@ final class EventBroadcaster {
         start(compacted - 1);
     }
 
-    /** Sends each watch one response, however many revisions it covers: the cost is per response, not per event. */
+    /**
+     * Sends each watch all of its collected events in one response, even if they span several revisions. The cost of
+     * sending depends on the number of responses rather than the number of events.
+     */
     private void flush(View view) {
         for (WatchCursor cursor : touched) {
             if (cursor.state() != State.SYNCED) {

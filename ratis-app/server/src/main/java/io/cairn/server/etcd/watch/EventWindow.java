@@ -14,7 +14,10 @@ final class EventWindow {
     private long next;
     private long bytes;
 
-    /** @param bytesMax maximum size before encoding; each encoding that watches request adds about as much again */
+    /**
+     * @param bytesMax the maximum size of the unencoded events. Events also cache their encodings, with and without the
+     *     previous value, and each encoding takes about as much memory again
+     */
     EventWindow(long bytesMax) {
         this.bytesMax = bytesMax;
     }

@@ -36,7 +36,7 @@ final class EventsResponse implements WatchListener.Response {
     /**
      * @param head the response without its events
      * @param previous whether events carry the previous value
-     * @param fragmentBytes the size that a message with several events stays below
+     * @param fragmentBytes the size limit of a fragment, which only a fragment with a single event may reach
      */
     EventsResponse(Spools spools, WatchResponse head, boolean previous, long fragmentBytes, Consumer<Spool> sink) {
         this.spools = spools;

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Loads the previous values of events for watches that request them, and keeps only the last few: a page of deletes is
- * small, while the values that they deleted can have any size. Pump thread only.
+ * Loads the previous values of events for watches that request them. Only the last few values stay in memory, because
+ * even a small page of delete events can have very large previous values. Pump thread only.
  */
 final class PreviousValues {
     /**

@@ -21,7 +21,10 @@ final class ProgressTimer {
         this.origin = clock.nanoTime();
     }
 
-    /** Returns the nanoseconds since this timer was created. Counting from zero ensures that times can be sorted. */
+    /**
+     * Returns the nanoseconds since this timer was created. Unlike raw {@code nanoTime} values, these times do not
+     * overflow, so they can be sorted.
+     */
     private long now() {
         return clock.nanoTime() - origin;
     }

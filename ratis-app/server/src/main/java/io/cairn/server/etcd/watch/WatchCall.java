@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One client's Watch call. The next request is read only once the previous one is handled and the client has consumed
- * the responses, so a client that never reads costs one request.
+ * the responses. The peer therefore holds at most one request of a client that never reads.
  */
 final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
     /** The smallest possible key, which an empty key in a request stands for. */

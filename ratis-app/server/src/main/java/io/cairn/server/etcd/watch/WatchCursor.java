@@ -67,8 +67,8 @@ final class WatchCursor {
     }
 
     /**
-     * Returns the lowest revision that the cursor still needs. While the cursor is synced, its position is the
-     * broadcaster's head.
+     * Returns the lowest revision that the cursor still needs. The value is not updated while the cursor is synced,
+     * because a synced cursor advances with the broadcaster's head.
      */
     long next() {
         return next;

@@ -169,7 +169,10 @@ final class WatchDispatcher {
         }
     }
 
-    /** Responds once everything published so far has been delivered. */
+    /**
+     * Records a progress request. The response is sent once the broadcaster has reached the current revision, provided
+     * that all watches of the stream are caught up then.
+     */
     void requestProgress(WatchStream stream) {
         try (View view = views.get()) {
             progressRequests.putIfAbsent(stream, view.revision());

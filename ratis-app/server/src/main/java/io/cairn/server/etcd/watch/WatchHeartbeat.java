@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /**
  * Periodically requests a read index from the leader while this peer has watches. The leader sends entries and commits
- * without delay only to peers that have recently requested one.
+ * without delay only to peers that have recently requested a read index.
  */
 public final class WatchHeartbeat implements AutoCloseable {
     /** The interval between requests. It is less than half of the time for which the leader remembers a request. */

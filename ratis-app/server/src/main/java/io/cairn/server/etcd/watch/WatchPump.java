@@ -72,8 +72,8 @@ public final class WatchPump implements PublishListener, AutoCloseable {
     }
 
     /**
-     * Returns the revision delivered to all caught-up watches, ignoring lagging ones; {@link Long#MAX_VALUE} if there
-     * are no watches. Thread-safe.
+     * Returns the revision up to which all caught-up watches have received their events, or {@link Long#MAX_VALUE} if
+     * there are no watches. Thread-safe.
      */
     public long deliveredRevision() {
         return dispatcher.cursors().active() == 0

@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The watches of one client's stream. Public methods may be called by any thread, do not block, and respond through the
- * {@link WatchListener}, in order. The caller bounds how many requests wait.
+ * {@link WatchListener}, in order. The caller must limit the number of pending requests.
  */
 public final class WatchStream {
     private final WatchPump pump;

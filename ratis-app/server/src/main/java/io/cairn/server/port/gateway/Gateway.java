@@ -81,7 +81,8 @@ public final class Gateway implements HttpHandler, AutoCloseable {
             reject(exchange, 429, Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: too many requests"));
             return;
         }
-        // The charge for the body ends with the connection, so the queue must not retain the body after that.
+        // The body stops counting against the memory budget when the connection closes, so the queued task must then
+        // drop its reference to the body.
         AtomicReference<@Nullable GatewayCall> queued = new AtomicReference<>(call);
         exchange.whenDisconnected(() -> {
             call.cancel("the client disconnected");

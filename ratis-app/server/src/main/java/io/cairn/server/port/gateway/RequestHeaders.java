@@ -12,7 +12,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Maps HTTP headers to the metadata and timeout of the gRPC call. */
 final class RequestHeaders {
-    /** The default and maximum deadline: no call may hold its slot forever after its client has disconnected. */
+    /**
+     * The default and maximum timeout of a unary call. It keeps a call whose client has disappeared from counting
+     * against the limit of concurrent calls forever.
+     */
     private static final Duration LONGEST_CALL = Duration.ofMinutes(10);
 
     private static final String METADATA_PREFIX = "grpc-metadata-";

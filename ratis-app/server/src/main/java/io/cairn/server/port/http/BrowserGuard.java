@@ -12,8 +12,8 @@ import java.util.stream.Collectors;
 /**
  * Keeps foreign web pages away from the client port, which a browser can reach even on loopback. A page may send a POST
  * to any origin without a preflight request, so withholding the CORS headers is not enough: the request is rejected. A
- * page may also make its own host name resolve to this peer (DNS rebinding), so a page counts as this peer's own only
- * under a name that the peer knows. Thread-safe.
+ * page may also make its own host name resolve to this peer (DNS rebinding), so a page counts as same-origin only if
+ * the peer knows the host name. Thread-safe.
  */
 public final class BrowserGuard {
     private static final String ANY = "*";
@@ -69,8 +69,9 @@ public final class BrowserGuard {
     }
 
     /**
-     * Returns whether the request may use this host name. As in etcd, if there is no whitelist, probes and applications
-     * that send POST requests through a proxy may use any name.
+     * Returns whether the request may use this host name. As in etcd, if there is no whitelist, health probes may use
+     * any name. So may the POST requests of applications, which may come through a proxy, unless the peer listens only
+     * on loopback.
      */
     private boolean acceptsHost(String host, boolean unlistedPage, Exchange.Request request) {
         if (!whitelist.isEmpty()) {

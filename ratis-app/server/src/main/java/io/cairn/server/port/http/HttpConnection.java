@@ -50,8 +50,8 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
     private static final long CALL_BYTES = 8 << 10;
 
     /**
-     * The copies of a request's head on the heap: the decoder's line buffer, which doubles as it grows, and the parsed
-     * strings.
+     * The factor by which the size of a request's head (its request line and headers) is multiplied when it is charged.
+     * The heap holds both the parsed strings and the decoder's line buffer, which doubles as it grows.
      */
     private static final int HEAD_COPIES = 3;
 
@@ -96,7 +96,7 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
         this.bodyBytesMax = bodyBytesMax;
     }
 
-    /** Returns the handler that goes before the decoder, to charge requests that are incomplete. */
+    /** Returns a handler that charges the connection for incomplete requests. It must precede the decoder. */
     ChannelHandler meter() {
         return new ChannelInboundHandlerAdapter() {
             @Override

@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A peer's HTTP endpoints: /livez, /readyz, /health, /status, /version, /metrics, and the web UI at / with its data at
  * /cluster. Listens on the metrics port from startup, and serves connections that the client port hands over. Only
- * client port connections get the API below /v3/: the metrics port is often open to more callers.
+ * client port connections get the API below /v3/, because the metrics port is often open to more callers.
  */
 public final class HttpEndpoints {
     /**

@@ -9,7 +9,8 @@ import java.util.Set;
  * all.
  *
  * @param listen where metrics and health are served, if anywhere
- * @param explicit whether those addresses were set explicitly; if not, another port may be used
+ * @param explicit whether those addresses were set explicitly; if not, a free port is used when the default port is
+ *     taken
  * @param gateway whether the JSON API is served
  * @param origins origins of other web pages that may send requests
  * @param hosts host names accepted without TLS; empty for the default

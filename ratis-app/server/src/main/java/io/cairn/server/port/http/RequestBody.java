@@ -8,8 +8,8 @@ import io.netty.channel.Channel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The body of one request, from its first byte until the response is sent. Beyond a small size, the connection is not
- * read until the request budget has admitted the body. Event loop only.
+ * The body of one request, from its first byte until the response is sent. Once the body exceeds {@link #SMALL_BYTES},
+ * reading from the connection pauses until the request budget has admitted the body. Event loop only.
  */
 final class RequestBody {
     /** The size up to which a body does not wait for the request budget. Such a body is charged with its call. */

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Expensive JSON shared between concurrent requests: built on demand and at most once per second, however many browsers
- * are open. Thread-safe; never blocks.
+ * Serves JSON that is expensive to build. Requests share the result, which is built on demand and at most once per
+ * second, however many browsers are open. Thread-safe; never blocks.
  */
 final class SharedPage implements HttpHandler {
     private static final Logger LOG = LoggerFactory.getLogger(SharedPage.class);

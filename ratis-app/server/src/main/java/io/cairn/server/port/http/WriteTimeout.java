@@ -9,8 +9,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Charges the bytes that wait to be written to the socket, and closes the connection of a client that stops reading its
- * response. Netty's handler times each write from when it is queued, which would fail a long response to a slow client;
- * this one only requires progress.
+ * response. Netty's {@code WriteTimeoutHandler} times each write from when it is queued, which would fail a long
+ * response to a slow client. This handler only requires the client to make progress.
  */
 final class WriteTimeout extends ChannelOutboundHandlerAdapter {
     /**

@@ -18,7 +18,9 @@ final class Node {
     private int bytes = PageFormat.HEADER_BYTES;
 
     /**
-     * @param value the value of a leaf; empty in a branch
+     * An entry of a leaf page or a branch page.
+     *
+     * @param value the value in a leaf; empty in a branch
      * @param child the child's page number in a branch; the element's flags in a leaf
      */
     record Element(byte[] key, byte[] value, long child) {

@@ -5,8 +5,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The tree of one bucket, built from its rows in order: a page is finished when the next row does not fit, a parent
- * after its children. Holds one page of each level.
+ * The tree of one bucket, built from its rows in key order. A page is finished when the next row does not fit, and a
+ * parent page is finished after its children. Only one page of each level is in memory.
  */
 final class Tree {
     private final Pages pages;
