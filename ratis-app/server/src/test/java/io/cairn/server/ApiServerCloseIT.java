@@ -137,7 +137,7 @@ class ApiServerCloseIT {
     private void assertReleased() throws IOException {
         bind(clientPort()).close();
         bind(config.api().http().listen().get(0)).close();
-        // Shorter than the timeout after which a pool terminates its idle threads automatically.
+        // Wait for less than the pools' idle timeout, after which even the threads of a leaked pool would exit.
         Await.until(
                 () -> "these end: " + threads(),
                 Duration.ofSeconds(8),

@@ -20,7 +20,7 @@ import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** FromEtcdIT runs the import command on a real etcd's directory. */
+/** Tests a peer's first startup. FromEtcdIT covers the import command with the data directory of a real etcd. */
 class FirstStartIT {
     private final ServerAddress place = ServerAddress.onLoopback();
 

@@ -12,7 +12,10 @@ import org.junit.jupiter.api.Test;
 class ConnectionMemoryTest {
     private final PortBudgets budgets = TestBudgets.of(1 << 20, 8 << 20, 8 << 20);
 
-    /** Whether a connection that holds this part of an exhausted request budget is still open after half a minute of steady progress. */
+    /**
+     * Returns whether a connection is still open after half a minute of steady progress, during which it holds the
+     * given fraction of an exhausted request budget.
+     */
     private boolean survives(Tenant tenant, double part) {
         budgets.requireLoginWhile(() -> true);
         EmbeddedChannel channel = new EmbeddedChannel(new ChannelInboundHandlerAdapter());

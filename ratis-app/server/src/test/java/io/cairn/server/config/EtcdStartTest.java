@@ -83,7 +83,7 @@ final class EtcdStartTest {
                 warnings);
     }
 
-    /** Debian's unit sets these variables for every etcd, which ignores them if it has a file. */
+    /** Debian's systemd unit always sets these variables, and etcd ignores them if it has a configuration file. */
     @Test
     void shouldPreferEtcdsFileToEtcdsVariables() throws Exception {
         Map<String, String> env = Map.of("ETCD_NAME", "host", "ETCD_DATA_DIR", "/var/lib/etcd/default");
@@ -307,7 +307,7 @@ final class EtcdStartTest {
                 warnings);
     }
 
-    /** The data may be where the variable points. */
+    /** The file overrides the variable, but the peer's existing data may be in the variable's directory. */
     @Test
     void shouldNotAbandonTheDataDirectoryThatAVariableNames() throws Exception {
         String[] args = {"--config-file=" + Files.writeString(folder.resolve("etcd.yaml"), "data-dir: /of/file\n")};

@@ -110,7 +110,7 @@ final class InstallersTest {
                     feature-gates=InitialCorruptCheck=true,CompactHashCheck=true
                     """,
                 "initial-cluster-state=new initial-cluster=" + A,
-                // With another member that was added and has not started.
+                // The unnamed entry is another member that was added but has not started yet.
                 "initial-cluster-state=existing initial-cluster==https://10.0.0.3:2380," + B + "," + A,
                 "initial-cluster-state=existing"),
         TALOS_FOR_3_5(
@@ -138,7 +138,7 @@ final class InstallersTest {
                     listen-client-urls=https://0.0.0.0:2379 listen-peer-urls=https://0.0.0.0:2380
                     listen-metrics-urls=http://0.0.0.0:9090 initial-cluster-token=etcd-cluster-k8s
                     """,
-                // Older charts leave this comma.
+                // Older Helm charts generate this trailing comma.
                 "initial-cluster-state=new initial-cluster=" + A + "," + B + ",",
                 KUBEADM.joining,
                 KUBEADM.joining);
@@ -198,7 +198,7 @@ final class InstallersTest {
         assertEquals(token, config.consensus().cluster().token());
     }
 
-    /** The doctor's advice to update the member needs the new address. */
+    /** {@code cairn doctor} needs the new address, so that it can advise the operator how to update the member. */
     @Test
     void shouldDetectThatItsMachineHasANewAddress() throws Exception {
         PeerConfig config = read(Installer.K3S, "", Optional.of(new PersistedSettings("a", "cairn", "10.9.9.9:2380")));

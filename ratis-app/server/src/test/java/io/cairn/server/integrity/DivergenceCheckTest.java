@@ -51,7 +51,7 @@ class DivergenceCheckTest {
     private static final Duration PROMISED = Duration.ofSeconds(2);
     private static final Duration LONG = Duration.ofMinutes(1);
 
-    /** Stores its command. */
+    /** A state machine that stores each command as the value of a key. */
     private static final StateMachine MACHINE = (command, transaction) -> {
         transaction.shared().put(Bytes.utf8("balance"), command);
         return command;
@@ -65,7 +65,7 @@ class DivergenceCheckTest {
     private final List<Node> nodes = new ArrayList<>();
     private final List<Participant> members = new ArrayList<>();
 
-    /** The commands of each entry from index 2. */
+    /** The Raft log from index 2 on. Each element returns the command that a given peer applies for that entry. */
     private final List<Function<Node, Command>> log = new ArrayList<>();
 
     private int calls;

@@ -607,7 +607,7 @@ class LogServiceIT {
         assertEquals(DENIED, error(following::next));
     }
 
-    /** The four writes come first. */
+    /** Returns four writes to the log, followed by two reads. */
     private static List<Executable> callsOn(LogGrpc.LogBlockingStub stub, String log) {
         return List.of(
                 () -> stub.append(records(log, "x").build()),
@@ -619,7 +619,7 @@ class LogServiceIT {
                 () -> stub.read(from(1).setLog(log).build()));
     }
 
-    /** Enables authentication, and logs in as a user who may only read the log l and write w. */
+    /** Enables authentication, and logs in as a user who may only read the log "l" and write the log "w". */
     private Metadata readerOfL() {
         auth().roleAdd(AuthRoleAddRequest.newBuilder().setName("r").build());
         auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()

@@ -41,7 +41,10 @@ class QueriesTest {
     private Store store;
     private Queries queries;
 
-    /** Every query but one blocks until it is released, and ignores interrupts. */
+    /**
+     * A state machine whose queries block until the test releases them, and ignore interrupts. A few query texts select
+     * other behaviors.
+     */
     private final class Stubborn implements StateMachine {
         @Override
         public Bytes apply(Bytes command, Transaction transaction) {

@@ -307,7 +307,10 @@ class ClientTlsIT {
         assertTrue(others.stream().noneMatch(CompletableFuture::isDone));
     }
 
-    /** The revocation list is still the old CA's, and the port's own key is half replaced. */
+    /**
+     * The CA's removal must take effect even though the revocation list is still from that CA, and the port's key file
+     * is temporarily empty.
+     */
     @Test
     void shouldDisconnectTheClientsOfARemovedAuthority() throws Exception {
         TlsFiles files = certificates.withRevocations();

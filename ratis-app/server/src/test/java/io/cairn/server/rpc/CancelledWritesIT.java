@@ -76,7 +76,7 @@ class CancelledWritesIT {
     private void assertOutlivesItsCall(Future<?> call) {
         Requester release = nextRequester();
         call.cancel(true);
-        // On the same connection, so its cancellation arrives later.
+        // This put uses the same connection, so its cancellation arrives after that of the first call.
         Future<?> put = put(server.channel);
         Requester later = nextRequester();
         put.cancel(true);

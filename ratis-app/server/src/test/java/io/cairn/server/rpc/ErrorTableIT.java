@@ -71,7 +71,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Every error that clients can see, each triggered by a request to the real client port over a real store. Errors that
- * only the log or another peer can cause are stubbed here; the cluster tests trigger them for real.
+ * only the Raft log or another peer can cause are stubbed here; the cluster tests trigger them for real.
  */
 class ErrorTableIT {
     private static final ByteString KEY = ByteString.copyFromUtf8("k");

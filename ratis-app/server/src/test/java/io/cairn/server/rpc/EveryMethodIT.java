@@ -111,7 +111,7 @@ class EveryMethodIT {
                 RawCalls.end(server.inside(), method, headers, RawCalls.EMPTY));
     }
 
-    /** Calls to other services may block. */
+    /** Returns methods that respond immediately. Calls of other methods may block. */
     static Stream<MethodDescriptor<?, ?>> quick() {
         return Stream.of(KVGrpc.getRangeMethod(), MaintenanceGrpc.getStatusMethod(), ClusterGrpc.getMemberListMethod());
     }
@@ -169,7 +169,7 @@ class EveryMethodIT {
         assertEquals("OK", end(method, new Metadata(), request));
     }
 
-    /** A learner serves backups; this one fails only because it is stopping. */
+    /** The request fails with the scripted error, which proves that the learner did not reject it. */
     @Test
     void shouldLetALearnerTakeBackups() {
         server.peer.role = Role.LISTENER;

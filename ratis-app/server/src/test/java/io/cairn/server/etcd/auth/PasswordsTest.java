@@ -125,7 +125,7 @@ class PasswordsTest {
         assertTrue(guess.isCompletedExceptionally(), guesses + " passwords wait");
         assertEquals(
                 EtcdError.TOO_MANY_REQUESTS.text(), failure(guess).getStatus().getDescription());
-        // The guesses alone would take minutes.
+        // This login must not wait behind the queued guesses, which would take minutes to hash.
         assertTrue(passwords
                 .matches(connection(2), "root", "right", hash)
                 .orTimeout(30, TimeUnit.SECONDS)

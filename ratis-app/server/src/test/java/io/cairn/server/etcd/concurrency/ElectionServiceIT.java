@@ -183,7 +183,7 @@ class ElectionServiceIT {
         LeaderKey first = campaign(1, "one").getLeader();
         Future<CampaignResponse> second = campaignLater(2, "two");
         run.revoke(2);
-        // The same lease id and therefore the same key, but a different candidate.
+        // The next candidate reuses the lease ID, and therefore has the same key as the previous candidate.
         run.grant(2);
         Future<CampaignResponse> third = campaignLater(2, "three");
         resign(first);
@@ -216,7 +216,7 @@ class ElectionServiceIT {
         assertEquals("e/3 = three at " + run.revision(), next(seen));
     }
 
-    /** The server closes the call, so it is never cancelled. */
+    /** The server closes the call, so the observer cannot rely on a cancellation to release its watch. */
     @Test
     void shouldReleaseAnObserverEndedByLeaderLoss() throws Exception {
         Metadata headers = new Metadata();

@@ -81,7 +81,7 @@ class LockServiceIT {
         return key(lock.get(SOON_SECONDS, TimeUnit.SECONDS));
     }
 
-    /** A waiter has a key, which must exist before the next waiter arrives. */
+    /** Adds a waiter, and waits until its key exists, so that the order of the waiters is fixed. */
     private Future<LockResponse> queue(long lease) {
         Future<LockResponse> waiting = lockLater(lease);
         awaitKeys(List.of("m/" + Long.toHexString(lease)));
@@ -147,7 +147,7 @@ class LockServiceIT {
         assertEquals("m/3", get(third));
     }
 
-    /** Its key is then the oldest, so it would hold the lock and never release it. */
+    /** The cancelled waiter's key is the oldest by then. If the key remained, it would keep holding the lock. */
     @Test
     void shouldSkipAWaiterThatCancelsDuringTheLastRead() throws Exception {
         run.grant(1, 2, 3);
@@ -159,7 +159,7 @@ class LockServiceIT {
         unlock("m/1");
         awaitReads(before + 1);
         second.cancel(true);
-        // Sent on the same connection, so it arrives after the cancellation.
+        // This request uses the same connection, so the server has seen the cancellation when it responds.
         unlock("other");
         last.complete(null);
         assertEquals("m/3", get(third));

@@ -223,7 +223,7 @@ class TxnValidationTest {
         return ByteString.copyFromUtf8(text);
     }
 
-    /** The proposer could not encode a deeper one, and would never send another write. */
+    /** The proposer could not encode a more deeply nested transaction, and would never send another write. */
     @Test
     void shouldRejectNestingThatTheLogCannotHoldWhateverMaxTxnOpsIs() {
         TxnRequest deepest = TxnRequest.getDefaultInstance();

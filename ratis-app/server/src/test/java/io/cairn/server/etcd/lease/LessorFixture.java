@@ -31,11 +31,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BiConsumer;
 
-/** A lessor over a real store, with a scripted clock, log and barrier. */
+/** A lessor over a real store, with a scripted clock, Raft log and read barrier. */
 final class LessorFixture implements AutoCloseable {
     static final long EXTENSION_SECONDS = 1;
 
-    /** A proposed expiry that waits for the test. */
+    /** A proposed expiry that stays pending until the test completes it. */
     record Proposed(LeaseExpire command, CompletableFuture<Outcome> outcome) {}
 
     /** A request to the previous leader. */
@@ -130,7 +130,7 @@ final class LessorFixture implements AutoCloseable {
         return proposed.stream().map(p -> p.command().id()).toList();
     }
 
-    /** Executes what was proposed, as the log would. */
+    /** Applies the proposed commands, as if Raft had committed them. */
     void commitProposed() {
         Proposed next;
         while ((next = proposed.poll()) != null) {

@@ -100,7 +100,7 @@ class LessorTest {
         run = new LessorFixture(imported);
     }
 
-    /** For example, while a corruption alarm is active. */
+    /** An expiry is rejected, for example, while a CORRUPT alarm is active. */
     @Test
     void shouldRetryARejectedExpiry() {
         run.lead(1).grant(7, 10);
@@ -197,7 +197,7 @@ class LessorTest {
         assertEquals(0, run.handovers.size(), "once");
     }
 
-    /** Its client may have been unable to renew it during the leader change. */
+    /** The client may have been unable to renew the lease during the leader change. */
     @Test
     void shouldExtendAnAlmostExpiredLeaseAfterAHandover() {
         run.grant(7, 10);
@@ -287,7 +287,7 @@ class LessorTest {
         assertTrue(run.barriers.isEmpty());
     }
 
-    /** A distant follower acknowledges the revocation before the leader has applied it. */
+    /** A follower may acknowledge a revocation to its client before the leader has applied that revocation. */
     @Test
     void shouldNotRenewALeaseWhoseRevocationTheBarrierReveals() {
         run.lead(1).grant(7, 10);

@@ -20,7 +20,7 @@ import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** The rest of etcd's Maintenance service. */
+/** Tests the methods of etcd's Maintenance service that the other tests in this package do not cover. */
 class MaintenanceRpcIT {
     private final TestServer server = new TestServer();
     private final FakePeer peer = server.peer;

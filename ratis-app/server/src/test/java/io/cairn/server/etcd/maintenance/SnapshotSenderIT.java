@@ -45,7 +45,7 @@ class SnapshotSenderIT {
         server.close();
     }
 
-    /** A given number of random blocks, optionally failing early. */
+    /** A backup that consists of random blocks, and that can fail at a given offset. */
     private static final class Noise implements Backup {
         private final long bytes;
         private final long breaksAt;

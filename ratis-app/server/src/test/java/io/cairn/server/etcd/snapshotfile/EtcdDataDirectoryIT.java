@@ -60,7 +60,7 @@ class EtcdDataDirectoryIT {
         assertRejected("could lose writes: its write-ahead log has entries", "");
     }
 
-    /** etcd 3.4 does not record such requests in its database. */
+    /** etcd 3.4 does not update its database for requests that change no key. */
     @ParameterizedTest
     @MethodSource(RELEASES)
     void shouldAcceptAStoppedEtcdWhoseLastRequestsChangedNoKey(Path release) throws IOException {

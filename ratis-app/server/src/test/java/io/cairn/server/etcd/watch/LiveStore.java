@@ -20,7 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 
-/** A real store, with the test acting as its log. */
+/** A real store, with the test acting as its Raft log. */
 public final class LiveStore implements AutoCloseable {
     public final Store store;
     private long index;

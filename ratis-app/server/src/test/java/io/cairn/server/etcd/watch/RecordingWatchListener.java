@@ -18,9 +18,9 @@ import org.jspecify.annotations.Nullable;
 final class RecordingWatchListener implements WatchListener {
     final List<WatchResponse> responses = new ArrayList<>();
     final List<RuntimeException> failures = new ArrayList<>();
-    /** Number of batches accepted before it reports not ready. */
+    /** The number of responses with events that this listener accepts before it reports that it is not ready. */
     int capacity = Integer.MAX_VALUE;
-    /** If set, throws on the next events or confirmation. */
+    /** Whether {@code created} and {@code events} throw an exception. */
     boolean broken;
 
     boolean stopped;
@@ -96,7 +96,7 @@ final class RecordingWatchListener implements WatchListener {
             @Override
             public void add(SharedEvent event) {
                 try {
-                    // Shares the array, which many watches may hold.
+                    // Parse without copying the array, because many watches may share it.
                     CodedInputStream in = UnsafeByteOperations.unsafeWrap(
                                     event.encoded(spec.previous(), RecordingWatchListener::encode))
                             .newCodedInput();

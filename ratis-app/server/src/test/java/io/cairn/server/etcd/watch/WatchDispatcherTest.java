@@ -255,7 +255,7 @@ class WatchDispatcherTest {
         assertEquals(4, listener.of(0).get(0).getCompactRevision());
     }
 
-    /** All in one entry: the pump sees the compaction before it has seen the writes. */
+    /** The writes and the compaction are in one entry, so the revisions are compacted before the pump delivers them. */
     @Test
     void shouldNeverDropAnEventOfASyncedWatch() {
         dispatcher.create(stream, new WatchSpec(0, KeyRange.all(), 0, true, true, true, false, false));

@@ -140,8 +140,8 @@ class WatchLoadIT {
     }
 
     /**
-     * Requests back up at a client that does not read responses; its flow-control window and the server's buffer hold
-     * about a thousand.
+     * The server stops reading the requests of a client that does not read responses. The client's flow-control window
+     * and the server's buffer together hold about a thousand responses.
      */
     @Test
     void shouldStopReadingRequestsOfAStalledClient() throws Exception {
@@ -162,7 +162,10 @@ class WatchLoadIT {
         narrow.shutdownNow();
     }
 
-    /** The watch count once it stops growing; a pause shorter than {@link #QUIET} may be a host stall. */
+    /**
+     * Returns the number of watches once it has not grown for {@link #QUIET}. A shorter pause may only mean that the
+     * host has stalled.
+     */
     private int settled() {
         Await.until("a watch is created", () -> server.pump.watches() > 0);
         return (int) Await.stable("no more watches are created", QUIET, server.pump::watches);

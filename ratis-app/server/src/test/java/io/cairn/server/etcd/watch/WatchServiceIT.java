@@ -93,7 +93,7 @@ class WatchServiceIT {
         assertEquals(FakePeer.MEMBER, created.getHeader().getMemberId());
         assertEquals(FakePeer.TERM, created.getHeader().getRaftTerm());
         live.apply(txn(put("a", "2"), put("b", "3"), delete("b")));
-        // Read before the next change, or both may arrive in one response.
+        // Read the response before the next change, or both changes may arrive in one response.
         WatchResponse first = watch.next();
         live.apply(delete("a"));
         assertEquals(List.of("3 put a was 1", "3 put b", "3 del b"), text(first.getEventsList()));
@@ -314,7 +314,7 @@ class WatchServiceIT {
                 List.of("2 put a"), text(watch.next().getEventsList()), "a stream that requires no leader continues");
     }
 
-    /** The Go client reports a watch as permanently ended if the peer it failed over to rejects it. */
+    /** If the Go client fails over and the new peer rejects the watch, the client ends the watch permanently. */
     @Test
     void shouldBeginDuringAnElection() {
         Metadata headers = new Metadata();

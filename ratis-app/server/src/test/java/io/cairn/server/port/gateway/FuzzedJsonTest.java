@@ -72,7 +72,7 @@ class FuzzedJsonTest {
         }
     }
 
-    /** Ten to the power of a billion takes forever to write out. */
+    /** Expanding such a number to its billion digits would hang the parser. */
     @ParameterizedTest
     @ValueSource(strings = {"1e999999999", "\"1e999999999\"", "1e-999999999", "-1e999999999", "1E+2147483647"})
     void shouldRejectNumbersOfABillionDigitsImmediately(String number) {

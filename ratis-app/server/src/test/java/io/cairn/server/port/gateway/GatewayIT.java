@@ -306,7 +306,7 @@ class GatewayIT {
             byte[] some = new byte[PACE_BYTES];
             long read = 0;
             String end = "";
-            // Takes about ten seconds in total, longer than any single chunk may take.
+            // Reading takes about ten seconds in total, which is longer than the write timeout for a single chunk.
             while (!end.endsWith("}\r\n0\r\n\r\n")) {
                 int length = response.read(some);
                 assertTrue(length > 0, "cut off after " + read);
@@ -387,7 +387,7 @@ class GatewayIT {
         assertEquals(status, response.statusCode());
     }
 
-    /** A put returns its lease as the revision; a negative lease fails it with the negated value as status code. */
+    /** A put returns its lease ID as the revision. If the ID is -N, the put fails with the gRPC status code N. */
     private static final class Kv extends KVGrpc.KVImplBase {
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> call) {
