@@ -35,8 +35,8 @@ public final class CairnHealthAutoConfiguration {
         private static final KeyRange ANY = KeyRange.key("health");
 
         /**
-         * The error for a missing permission. It is matched by text because a failed login has the same kind, but
-         * leaves the application unable to do anything.
+         * The error message for a missing permission. The error kind is not specific enough, because a failed login has
+         * the same kind and must be reported as DOWN.
          */
         private static final String MAY_NOT_READ = "etcdserver: permission denied";
 

@@ -24,9 +24,9 @@ import org.springframework.integration.support.locks.LockRegistry;
  * }</pre>
  *
  * <p>If a lock was lost while it was held, its final {@code unlock()} throws a
- * {@link java.util.ConcurrentModificationException}. If the holder locks it again first, the earlier holds are
- * discarded: {@code tryLock()} returns false, and {@code lock()} acquires the lock anew. The locks do not support
- * conditions.
+ * {@link java.util.ConcurrentModificationException}. If the holder tries to reacquire the lost lock before unlocking
+ * it, the earlier holds are discarded: {@code tryLock()} returns false, and {@code lock()} acquires the lock anew. The
+ * locks do not support conditions.
  */
 public final class CairnLockRegistry implements LockRegistry<Lock> {
     private static final String PREFIX = "spring/";

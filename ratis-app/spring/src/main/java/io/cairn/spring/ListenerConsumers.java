@@ -35,7 +35,8 @@ final class ListenerConsumers implements SmartLifecycle {
     }
 
     /**
-     * Checks all listeners before it starts any, since a consumer would keep the JVM of a failed application running.
+     * Validates all listeners before starting any. Otherwise, if an invalid listener made startup fail, a consumer that
+     * had already started would keep the JVM running.
      */
     @Override
     public synchronized void start() {

@@ -146,7 +146,7 @@ class CairnStarterIT {
         assertTrue(String.valueOf(cause.getMessage()).contains("cairn.tls.key"), cause::toString);
     }
 
-    /** Spring's leader detects lost leadership only through its lock, which it reacquires repeatedly. */
+    /** Spring's leader initiator detects lost leadership only through its lock, which it reacquires repeatedly. */
     @Test
     void shouldNotifySpringOfLostLeadership(CairnCluster cluster) throws Exception {
         BlockingQueue<String> events = new LinkedBlockingQueue<>();

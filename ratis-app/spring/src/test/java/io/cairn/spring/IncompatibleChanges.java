@@ -27,8 +27,9 @@ import javassist.NotFoundException;
 /**
  * Uses japicmp to find the changes that break the sources or the binaries of applications written for a release.
  *
- * <p>Only the annotations of the release exempt an element. japicmp's own annotation filter would also accept a stable
- * method that has been marked as a preview since, or an abstract preview method added to a stable interface.
+ * <p>An element is exempt only if it was already marked as a preview in that release. japicmp's own annotation filter
+ * would also accept a stable method that has been marked as a preview since, or an abstract preview method added to a
+ * stable interface.
  */
 final class IncompatibleChanges {
     private static final String PREVIEW = "io.cairn.common.Preview";

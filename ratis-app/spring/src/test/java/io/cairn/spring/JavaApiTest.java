@@ -50,7 +50,7 @@ class JavaApiTest {
         SavedList.read("java-api").assertExceptionsAre(incompatible);
     }
 
-    /** A type that is missing here must either leave the signature or be added to scripts/dev/java-api.sh. */
+    /** If this test reports a type, either remove it from the signature or add it to scripts/dev/java-api.sh. */
     @Test
     void shouldCompareEveryTypeThatAppearsInAPublicSignature() throws IOException {
         try (JarFile jar = new JarFile(current.toFile())) {

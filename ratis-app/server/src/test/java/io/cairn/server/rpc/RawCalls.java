@@ -31,8 +31,9 @@ final class RawCalls {
     private RawCalls() {}
 
     /**
-     * Returns the final status of a single-message call as "CODE text", ignoring earlier responses. Watch stays open
-     * after its client half-closes, so an extra watch is requested and the first response counts as the end. So does the first response of Follow.
+     * Sends one request and returns the call's final status as "CODE text". Watch and Follow streams stay open after
+     * the client half-closes, so their first response counts as OK. On a Watch stream, an extra watch is created to
+     * ensure that there is a response.
      */
     static String end(Channel channel, MethodDescriptor<?, ?> method, Metadata headers, byte[] request) {
         MethodDescriptor<byte[], byte[]> raw = MethodDescriptor.newBuilder(new Raw(), new Raw())

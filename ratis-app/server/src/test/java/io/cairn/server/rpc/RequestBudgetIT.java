@@ -174,7 +174,10 @@ class RequestBudgetIT {
         Await.until("one is gone", () -> stalled.stream().anyMatch(connection -> connection.goAway.isDone()));
     }
 
-    /** As during an election, the requests have fully arrived, so the peer is stalled and the clients are not. */
+    /**
+     * The requests have fully arrived but are not applied, as during an election. The delay is the peer's fault, so the
+     * clients must not count as stalled.
+     */
     @Test
     @Tag("slow")
     void shouldNotDisconnectClientsWhoseWritesWaitForTheLog() throws Exception {

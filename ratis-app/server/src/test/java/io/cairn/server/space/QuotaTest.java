@@ -369,8 +369,8 @@ class QuotaTest {
     }
 
     /**
-     * The quorum briefly needed this peer while another was slow. The peer never applies its own alarm, so it cannot
-     * clear it.
+     * A peer with a full disk raised the alarm because the quorum briefly needed it while another peer was slow. The
+     * full peer accepts no entries, so it never sees its own alarm and cannot clear it.
      */
     @Test
     void shouldClearTheAlarmOfAPeerThatAcceptsNoEntries() throws Exception {

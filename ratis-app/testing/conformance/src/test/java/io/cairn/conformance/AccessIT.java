@@ -537,8 +537,8 @@ class AccessIT {
         String cairn = end(peers.endpoint(1), caller, row);
         // etcd closes the stream of an unauthorized observer without an error. Cairn reports the reason.
         boolean silent = row.method().equals(ElectionGrpc.getObserveMethod()) && etcd.equals("OK ");
-        // etcd replicates a nested transaction without a login if it touches no key. Cairn keeps it out of the Raft
-        // log.
+        // etcd replicates an anonymous client's nested transaction if the transaction touches no key. Cairn rejects it
+        // before it reaches the Raft log.
         boolean anonymousWrite = caller.equals("nobody") && row.request().equals(txn(txn(txn())));
         String expected = anonymousWrite ? "INVALID_ARGUMENT etcdserver: user name is empty" : etcd;
         if (!expected.equals(cairn) && !silent) {

@@ -14,7 +14,10 @@ import io.cairn.api.etcd.WatchCreateRequest;
 import io.grpc.Status.Code;
 import java.util.concurrent.CompletableFuture;
 
-/** An apiserver's part in compaction: the first to write the shared key compacts to the previous round's revision. */
+/**
+ * Mimics the compactor of a Kubernetes apiserver. In each round, the apiservers race to write a shared key, and the
+ * winner compacts to the revision that was recorded in the previous round.
+ */
 final class ApiserverCompactor {
     private static final ByteString KEY = ByteString.copyFromUtf8("compact_rev_key");
 
@@ -35,7 +38,7 @@ final class ApiserverCompactor {
         return WatchCreateRequest.newBuilder().setKey(KEY).build();
     }
 
-    /** @param now the newest revision, for the next round */
+    /** @param now the newest revision, to which the next round will compact */
     CompletableFuture<RpcResult> propose(long now) {
         proposed = now;
         Compare.Builder unchanged = Compare.newBuilder()

@@ -38,7 +38,7 @@ final class CairnPeers implements AutoCloseable {
         cluster.peer(number).kill();
     }
 
-    /** @param number 1-based, as in the peer's name; the call returns immediately */
+    /** Starts the peer with this 1-based number, without waiting for it to become ready. */
     void restart(int number) {
         cluster.peer(number).start();
     }

@@ -52,7 +52,8 @@ enum Difference {
                 return false;
             }
             if (requested.getRevision() == 0) {
-                // Revision 0 means the newest, but etcd returns the hash of a compaction at 0.
+                // Revision 0 means the newest revision. After a compaction at revision 0, however, etcd returns the
+                // hash from that compaction.
                 return cairn.message() instanceof HashKVResponse ours
                         && ours.getHashRevision() == theirs.getHeader().getRevision();
             }

@@ -31,7 +31,7 @@ class EtcdctlIT extends WithEtcdctl {
         both.assertSame(command);
     }
 
-    /** Non-terminating commands: compares their output once it stops growing. */
+    /** These commands never exit, so the test compares their output once they have printed the last event. */
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -58,7 +58,8 @@ class EtcdctlIT extends WithEtcdctl {
 
     private static String watched(Etcdctl etcdctl, String line, int attempt) throws IOException, InterruptedException {
         Path output = Files.createTempFile(directory, "watch", "");
-        // Unique to this run: a watch may also show other runs' markers, as previous values or as history.
+        // The end marker must be unique, because a watch may also print the markers of earlier runs, as previous values
+        // or as history.
         String last = "end-" + Integer.toHexString(line.hashCode()) + "-" + attempt;
         String end = line.contains("json")
                 ? Base64.getEncoder().encodeToString(last.getBytes(StandardCharsets.UTF_8))

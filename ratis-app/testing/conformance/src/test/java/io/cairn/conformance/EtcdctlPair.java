@@ -84,7 +84,10 @@ final class EtcdctlPair implements AutoCloseable {
         return etcdctl.run(Etcdctl.words(line), command.input());
     }
 
-    /** With an empty id, both runs would print the same error and the comparison would pass. */
+    /**
+     * Fails if the cell is missing. With an empty id, both runs would print the same error and the comparison would
+     * pass.
+     */
     private static String present(Optional<String> cell) {
         return cell.orElseThrow(() -> new AssertionError("nothing to put into the line"));
     }

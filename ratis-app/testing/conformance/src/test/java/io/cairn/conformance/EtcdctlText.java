@@ -28,7 +28,8 @@ final class EtcdctlText {
             new String[] {"took (= )?[0-9.]+(ns|µs|Âµs|ms|s)", "took T"},
             new String[] {"remaining\\(\\d+s\\)", "remaining(T)"},
             new String[] {"\"ttl\":[1-9]\\d*", "\"ttl\":1"},
-            // Last, because a short decimal id looks like this too. One random id in 250 million has fewer digits.
+            // This pattern for hexadecimal ids comes last, because it also matches short decimal ids. Only one random
+            // id in 250 million has fewer than ten digits.
             new String[] {"\\b[0-9a-f]{10,16}\\b", "ID"});
 
     /** Rows of endpoint status. Most columns are server-specific; the leader and learner flags are kept. */

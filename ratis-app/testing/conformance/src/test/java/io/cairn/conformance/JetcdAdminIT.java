@@ -145,7 +145,7 @@ class JetcdAdminIT {
         result(client.getKVClient().put(bytes("full"), bytes("1")));
     }
 
-    /** Each peer rejects writes based on its local state. */
+    /** Waits for the status of every peer, because each peer rejects writes based on its local state. */
     private static void awaitErrors(boolean some) throws Exception {
         for (ComparedServer endpoint : cairn.endpoints()) {
             Await.passes(
@@ -153,7 +153,7 @@ class JetcdAdminIT {
         }
     }
 
-    /** Each peer lists the members that it knows. */
+    /** Waits for every peer, because each peer lists the members from its local state. */
     private static void awaitMembers(int count) throws Exception {
         for (ComparedServer endpoint : cairn.endpoints()) {
             try (Client one = client(List.of(endpoint))) {

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class JetcdSessionsIT {
 
-    /** Longer than a loaded host stalls between two keep-alives. */
+    /** The TTL is longer than any stall of a loaded host, so that the lease survives between two keep-alives. */
     private static final long LEASE_SECONDS = 9;
 
     /** Keep-alives are a third of the TTL apart, so this many outlast the original lease. */
@@ -123,7 +123,7 @@ class JetcdSessionsIT {
         long first = result(kv.put(bytes("compacted"), bytes("1"))).getHeader().getRevision();
         long second = result(kv.put(bytes("compacted"), bytes("2"))).getHeader().getRevision();
         result(kv.compact(second));
-        // Ensures that every peer has applied it.
+        // Ensures that every peer has applied the compaction.
         cairn.endpoints().forEach(e -> e.awaitReady(cairn::tail));
         BlockingQueue<Throwable> errors = new LinkedBlockingQueue<>();
         WatchOption option = WatchOption.builder().withRevision(first).build();

@@ -111,7 +111,10 @@ class KubernetesFaultsIT {
         return next;
     }
 
-    /** The apiserver requires a leader so that it fails over to a peer that has one. Other watches are unaffected. */
+    /**
+     * The apiserver's watches require a leader, so that they fail over when their peer has none. Watches without this
+     * option stay open.
+     */
     @Test
     void shouldEndAWatchThatRequiresALeaderWhenThereIsNone() {
         ComparedServer left = cairn.endpoint(3);

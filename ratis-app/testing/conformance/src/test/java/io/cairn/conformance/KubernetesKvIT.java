@@ -77,7 +77,9 @@ class KubernetesKvIT {
         assertEquals(0, gone.getResponses(0).getResponseRange().getKvsCount());
     }
 
-    /** A resource version is the revision of one write: two objects that share one break every watcher. */
+    /**
+     * Kubernetes uses a write's revision as the resource version. Its watchers break if two objects share a version.
+     */
     @Test
     void shouldGiveEveryWriteARevisionOfItsOwn() {
         List<CompletableFuture<RpcResult>> writes = IntStream.range(0, 600)

@@ -130,7 +130,7 @@ class KubernetesWatchIT {
         return events.stream().map(e -> e.getKv().getModRevision()).toList();
     }
 
-    /** At least one watch per kind of object, all on the connection's single stream. */
+    /** The apiserver has at least one watch per kind of object, and all watches share a single stream. */
     @ParameterizedTest
     @MethodSource("both")
     void shouldCarryManyWatchesOnOneStream(String server) {

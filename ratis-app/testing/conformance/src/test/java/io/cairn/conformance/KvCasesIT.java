@@ -90,7 +90,7 @@ class KvCasesIT {
         assertTrue(different.isEmpty(), () -> tested.title() + ":\n" + different);
     }
 
-    /** Invariant: both servers are at the same revision when a case starts. */
+    /** Checks that both servers give the same response, which shows that they start the case at the same revision. */
     private static void alike(Message request) {
         Exchange exchange = pair.exchange(request, cairn.endpoint(1));
         assertTrue(exchange.same(), () -> "after what came before: " + exchange);

@@ -51,7 +51,7 @@ final class Normalizer {
         return fields(message, Normalizer::of);
     }
 
-    /** For responses to keys-only requests. */
+    /** Clears the lease of each key. Use it for responses to keys-only requests. */
     static RpcResult withoutLeases(RpcResult result) {
         return result.message() == null ? result : RpcResult.of(withoutLeases(result.message()));
     }
@@ -98,7 +98,7 @@ final class Normalizer {
                 .build();
     }
 
-    /** Time passes between the two responses, and a lease's keys are unordered. */
+    /** Masks the remaining TTL, which depends on timing, and sorts the keys, whose order is undefined. */
     private static LeaseTimeToLiveResponse lease(LeaseTimeToLiveResponse lease) {
         List<ByteString> keys = lease.getKeysList().stream()
                 .sorted(ByteString.unsignedLexicographicalComparator())

@@ -9,9 +9,12 @@ import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.List;
 
-/** Holds a lock until another client announces that it has taken it, then prints its own view of the lock. */
+/**
+ * Acquires a lock and waits until another client announces that it has taken the lock over. Then prints whether this
+ * process still considers the lock held, and whether a guarded write succeeds.
+ */
 final class PausedHolder {
-    /** The key that the other client writes to announce this. */
+    /** The key that the other client writes after it has taken over the lock. */
     static final String TAKEN = "taken";
 
     static final String HOLDS = "holds the lock\n";

@@ -18,7 +18,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RandomWatchIT {
     private static final int REQUESTS_PER_ROUND = 40;
 
-    /** Active watches: the average lifetime in rounds times the number created per round. */
+    /** The maximum number of watches that stay active from one round to the next. */
     private static final int WATCHES_MAX = 24;
 
     @ParameterizedTest(name = "{1} rounds with {0} peers")
@@ -47,7 +47,7 @@ class RandomWatchIT {
                 }
                 run.exchange(endOf(round));
                 run.finish();
-                // A follower may deliver events late. There are no writes from here on.
+                // Wait for the events, which a follower may deliver late. The rest of this round has no writes.
                 watches.compare(pair.revision());
                 for (int i = random.below(4); i > 0; i--) {
                     watches.create(request(random, kv, pair.revision()), kv.compacted());

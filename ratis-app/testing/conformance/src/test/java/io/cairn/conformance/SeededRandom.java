@@ -37,7 +37,9 @@ final class SeededRandom {
         return of.get(random.nextInt(of.size()));
     }
 
-    /** For failure messages, which are kept even when the test output is not. */
+    /**
+     * Returns the flag that repeats this run. It goes into failure messages, because the test output may not be kept.
+     */
     @Override
     public String toString() {
         return "-D" + SEED + "=" + seed;

@@ -23,7 +23,10 @@ final class SortTies {
 
     private SortTies() {}
 
-    /** The response with ties in key order. For a tie cut off by the limit, only the count is kept. */
+    /**
+     * Returns the response with tied keys in key order. If the limit may have cut off the last group of tied keys,
+     * those keys are replaced with placeholders, so that only their number is compared.
+     */
     static Message settled(Message request, Message response) {
         if (request instanceof RangeRequest range && response instanceof RangeResponse result) {
             return range(range, result);
@@ -77,7 +80,7 @@ final class SortTies {
                 .toList();
     }
 
-    /** Keys-only responses hide the values, so all keys count as one tie. */
+    /** Returns the field to sort by. A keys-only response has no values, so all its keys tie when sorted by value. */
     private static Object sortValue(RangeRequest request, KeyValue kv) {
         return switch (request.getSortTarget()) {
             case VERSION -> kv.getVersion();

@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.TreeMap;
 
 /**
- * Watch streams to a real etcd and to Cairn that get the same requests while there are no writes. A second stream to
- * each server watches all keys from the start and defines what every watch must deliver.
+ * Sends the same watch requests to a real etcd and to Cairn, at times when no write is in flight. A second stream to
+ * each server watches all keys from the start. Its events determine what every other watch must deliver.
  */
 final class WatchPair implements AutoCloseable {
     /**
@@ -47,7 +47,10 @@ final class WatchPair implements AutoCloseable {
 
     private static final long ALL = 7;
 
-    /** Watches per run on which etcd 3.4.23 may drop an event. With more, the comparison would prove little. */
+    /**
+     * The maximum number of watches per run on which etcd 3.4.23 may drop an event. With more, the comparison would
+     * prove little.
+     */
     private static final int LOST_BY_ETCD_MAX = 5;
 
     private final ObservedWatch etcd;
@@ -105,7 +108,7 @@ final class WatchPair implements AutoCloseable {
             a = etcd.await(fromEtcd, "compacted, for " + request, r -> r.getWatchId() == id && r.getCanceled());
             b = cairn.await(fromCairn, "compacted, for " + request, r -> r.getWatchId() == id && r.getCanceled());
             assertEquals(Normalizer.of(a), Normalizer.of(b), request::toString);
-            // Until it is cancelled, its id stays taken.
+            // The id of a compacted watch stays in use until the client cancels the watch.
             watches.put(id, new Watched(request, Long.MAX_VALUE, fromEtcd, fromCairn));
             return;
         }
@@ -129,7 +132,10 @@ final class WatchPair implements AutoCloseable {
         }
     }
 
-    /** Waits until both have delivered all events up to the revision, which must have one, and compares them. */
+    /**
+     * Waits until both servers have delivered all events up to the revision, and compares the events. The revision must
+     * have at least one event.
+     */
     void compare(long revision) {
         List<Event> history = upTo(allOfEtcd, revision);
         assertEquals(history, upTo(allOfCairn, revision), "all events");
@@ -152,7 +158,10 @@ final class WatchPair implements AutoCloseable {
         });
     }
 
-    /** etcd 3.4.23 sometimes omits an event from a historical watch that it delivers to another. */
+    /**
+     * Tolerates a few watches with missing events. etcd 3.4.23 sometimes omits an event from a watch that starts at a
+     * past revision, although it delivers that event to other watches.
+     */
     private void compareEtcd(long id, Watched watched, List<Event> expected) {
         if (lostByEtcd.contains(watched)) {
             return;

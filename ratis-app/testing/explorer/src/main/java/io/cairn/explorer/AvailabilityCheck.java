@@ -25,7 +25,7 @@ record AvailabilityCheck(
 
     /**
      * The pause between rounds of writes. Together with the size of the writes, it must produce more traffic than a
-     * thin link carries.
+     * {@link GrayFailure#THIN_LINK} carries.
      */
     private static final Duration ROUND = Duration.ofMillis(250);
 

@@ -19,7 +19,10 @@ enum Incident {
     REPLACE_ABSENT,
     /** A spare replaces an absent voter. */
     TAKEOVER,
-    /** The leader crashes when only one other voter knows that the absent voter was removed, before it has promoted the spare. */
+    /**
+     * The leader crashes after removing the absent voter, but before promoting the spare. Only one other voter knows of
+     * the removal.
+     */
     TAKEOVER_INTERRUPTED,
     /**
      * Replaying the Raft log becomes more expensive than installing a snapshot, so an absent peer is sent a snapshot
@@ -35,7 +38,8 @@ enum Incident {
     /** The new member is elected in the joint configuration, and is then cut off together with the previous leader. */
     JOINT_SPLIT,
     /**
-     * The leader crashes when one remaining voter has the joint configuration. That voter may then be elected in it.
+     * The leader crashes when one remaining voter has the joint configuration. That voter may then be elected while
+     * that configuration is in force.
      */
     JOINT_AT_OTHER,
     /**

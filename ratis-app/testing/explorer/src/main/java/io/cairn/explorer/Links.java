@@ -120,8 +120,8 @@ final class Links {
     }
 
     /**
-     * Returns a future that completes when the message arrives. Delays are timed on the given thread, which keeps their
-     * order.
+     * Returns a future that completes when the message arrives. Delays are timed on the given thread, so that delayed
+     * messages stay in order.
      */
     synchronized CompletableFuture<Void> carry(String from, String to, ScheduledExecutorService timer) {
         if (separates(from, to)) {

@@ -36,7 +36,7 @@ record MemberSteps(ExploredCluster cluster, PeerMonitor monitor, Observations ob
      */
     private static final Duration SPARE_AFTER = Duration.ofSeconds(1);
 
-    /** How long to wait for a takeover that Cairn is not required or not allowed to make. */
+    /** How long to wait for a takeover in cases where Cairn may, or must, decline to make it. */
     private static final Duration TAKEOVER_WAIT = Duration.ofSeconds(6);
 
     void add(String name, boolean learner) throws IOException {

@@ -10,7 +10,7 @@ import java.util.stream.Stream;
  * port.
  */
 final class PortBlock {
-    /** Five initial members and three peers that join later. */
+    /** The maximum number of peers, which allows for five initial members and three peers that join later. */
     static final int PEERS_MAX = 8;
 
     private final List<Integer> ports =

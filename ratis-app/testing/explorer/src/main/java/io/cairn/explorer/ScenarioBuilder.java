@@ -96,8 +96,8 @@ final class ScenarioBuilder {
     }
 
     /**
-     * Picks a learner, adding one if there is none. The learner may be absent, because a leader promotes a learner that
-     * has only just left.
+     * Picks a learner, adding one if there is none. The learner may be absent, because a leader still accepts the
+     * promotion of a learner that has only just become unreachable.
      */
     String learner() {
         if (learners.isEmpty()) {
@@ -202,8 +202,8 @@ final class ScenarioBuilder {
      * Adds the final steps of the scenario. All absent peers return, each affected peer leads, and the last leader
      * crashes.
      *
-     * @param leaderCrashesFirst whether the absent peers return to an election, in which they vote based on their
-     *     outdated state
+     * @param leaderCrashesFirst whether the leader also crashes before the absent peers return, so that they vote in
+     *     the election with their outdated state
      */
     Scenario end(String name, boolean leaderCrashesFirst) {
         if (leaderCrashesFirst) {

@@ -86,8 +86,8 @@ final class Scenarios {
     }
 
     /**
-     * Picks a learner after writing enough entries that it can be promoted. A learner that has only just left can be
-     * promoted if it has nine tenths of the Raft log.
+     * Picks a learner after writing enough entries that it can still be promoted just after becoming unreachable. A
+     * promotion requires the learner to have nine tenths of the Raft log.
      */
     private static String learnerInSync(ScenarioBuilder draft) {
         return draft.step(Verb.WRITE).learner();

@@ -280,8 +280,10 @@ class ArchitectureTest {
     }
 
     /**
-     * Every package counts on its own, including the root package of a module. The one exception is fixed by the stable API: {@code CairnClient}
-     * returns the types of {@code client.admin} and uses {@code client.internal}, and both of these use {@code Header} or {@code CairnException}.
+     * Each package is checked separately, including the root package of a module. One cycle is allowed, because
+     * removing it would change the stable API. {@code CairnClient} depends on {@code client.admin} and
+     * {@code client.internal}, and both of these use {@code Header} or {@code CairnException} from the client's root
+     * package.
      */
     @Test
     void shouldHaveNoCyclesBetweenPackages() {

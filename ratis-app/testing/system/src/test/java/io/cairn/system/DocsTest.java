@@ -30,7 +30,10 @@ class DocsTest {
     private static final Pattern DECLARED = Pattern.compile(
             "(?m)(?:\\b(?:class|interface|enum|record) (?=[A-Z])|^\\s*(?:service|rpc|message) |^package |^import [\\w.]*\\.)([\\w.]+)");
 
-    /** Names from etcd's Go code, java.lang, Ratis, Spring, Dropwizard Metrics and browsers, and those that shading makes. */
+    /**
+     * Names from etcd's Go code, java.lang, Ratis, Spring, Dropwizard Metrics and browsers, and the names of shaded
+     * packages.
+     */
     private static final Pattern FOREIGN = Pattern.compile(
             "io\\.cairn\\.shaded.*|Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
                     + "|Error|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl|EventSource");

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 
-/** Chaos mutates peer methods by name; this test fails if one of them is renamed. */
+/** The chaos tool finds the methods that it mutates by name. This test fails if one of them is renamed. */
 @Tag("thorough")
 class MutantsTest {
     @TestFactory

@@ -106,7 +106,7 @@ class TidyTest {
         assertEquals(List.of(), without);
     }
 
-    /** The test kit cannot depend on cairn-common. */
+    /** The test kit's {@code Directories} is exempt, because the test kit cannot depend on cairn-common. */
     @Test
     void shouldSyncRenameAndDeleteTreesOnlyInDurableFiles() throws IOException {
         Pattern byHand =

@@ -56,9 +56,9 @@ final class LogLineage {
     }
 
     /**
-     * Returns a cutoff time for the copy at this revision. The copy contains every append that returned before that
-     * time. Appends have no revisions, but an append that returned before a put was sent is in every copy that contains
-     * the put.
+     * Returns a time such that the copy at this revision contains every append that returned earlier. Appends have no
+     * revisions, so the time is derived from key writes. If an append returned before a put was sent, every copy that
+     * contains the put also contains the append.
      */
     private static long copiedUntil(List<Invocation> operations, long revision) {
         return operations.stream()

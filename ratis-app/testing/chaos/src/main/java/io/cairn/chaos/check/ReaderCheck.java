@@ -21,7 +21,7 @@ final class ReaderCheck {
     /** A lower bound of the log's first position over time. */
     private final RisingBound first = new RisingBound();
 
-    /** The highest position to which trims may have moved the log's first position over time. */
+    /** An upper bound, over time, of the position up to which the log has been trimmed explicitly. */
     private final RisingBound trimmed = new RisingBound();
 
     private final RisingBound retained = new RisingBound();

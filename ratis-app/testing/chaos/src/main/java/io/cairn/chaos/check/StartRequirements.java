@@ -21,9 +21,9 @@ final class StartRequirements {
     private static final Duration POLLS_FOR = Duration.ofSeconds(5);
 
     /**
-     * How long other peers must have served linearizable requests for a majority to count as available. Only the period
-     * of {@code POLLS_FOR} before the process's first response counts. A majority that served for less time may still
-     * have been forming.
+     * How long other peers must have served linearizable requests for a majority to count as available. A request
+     * counts only if it was sent at most {@code POLLS_FOR} before the starting process's first response. A majority
+     * that served for less time may still have been forming.
      */
     private static final Duration SEEN_FOR = Duration.ofSeconds(2);
 

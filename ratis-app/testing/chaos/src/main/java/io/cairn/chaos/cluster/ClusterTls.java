@@ -30,8 +30,9 @@ import java.util.stream.IntStream;
 import javax.net.ssl.SSLException;
 
 /**
- * Credentials for a secure cluster: a CA, a certificate shared by all peers, one for the root user, who sends all
- * recorded requests, and one for another user with the same rights. One thread modifies it, and any thread may connect.
+ * The credentials of a secure cluster. A CA issues one certificate that all peers share, one for the root user, and one
+ * for a second user with the same rights. The root user sends all recorded requests. One thread modifies this object,
+ * and any thread may use it to connect.
  */
 public final class ClusterTls {
     private static final String ROOT = "root";

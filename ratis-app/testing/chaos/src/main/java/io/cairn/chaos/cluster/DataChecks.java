@@ -17,7 +17,7 @@ public record DataChecks(ClusterUnderTest cluster) {
     /** Logged by a peer that has stopped to repair its store. */
     public static final String REPAIR = "repairing this peer";
 
-    /** Logged by a peer that finds different data and no majority. */
+    /** Logged by a peer that finds that the members' data differs and that no majority agrees. */
     public static final String ALARM = "raising the CORRUPT alarm";
 
     /** The time between checks. Most faults last longer, so they overlap with a check. */

@@ -27,7 +27,7 @@ public final class JournalJar {
         return FLAG + file;
     }
 
-    /** Replaces the jar that a flag names with a strict or a lenient build. */
+    /** Replaces the jar that the flag names. A strict build of {@link JournalMachine} rejects cancel commands. */
     public static void replace(String flag, boolean strict) {
         try {
             write(Path.of(flag.substring(FLAG.length())), strict);

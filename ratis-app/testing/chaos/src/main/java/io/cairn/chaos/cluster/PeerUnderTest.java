@@ -332,7 +332,9 @@ public final class PeerUnderTest implements AutoCloseable {
         return status().map(PeerStatusResponse::getReady).orElse(false);
     }
 
-    /** Records that the peer's files were altered. It may have lost state, so they count as a new directory. */
+    /**
+     * Records that the peer's files were altered. The peer may have lost state, so its data directory counts as new.
+     */
     public synchronized void markDataLost() {
         directories++;
     }

@@ -25,8 +25,8 @@ import java.util.stream.Stream;
  * Flips a bit in the oldest table of a running peer. A full check must detect the corruption, and the peer must repair
  * its store without exiting.
  *
- * @param inRows whether to corrupt a block of rows, which a compaction may read first. Otherwise the fault corrupts the
- *     table's properties, which only a check reads once the table is open.
+ * @param inRows whether to corrupt a block of rows, which a compaction may read before the full check does. Otherwise
+ *     the fault corrupts the table's properties. Once the table is open, only a full check reads those.
  */
 record BitRot(boolean inRows) implements Fault {
     /**

@@ -18,7 +18,7 @@ public enum CrashTrigger {
     BACKUP,
     /** The peer bootstraps or joins a cluster, which a fault in a running cluster cannot trigger. */
     BOOTSTRAP,
-    /** The peer's Raft log is filled, and the peer takes a snapshot and purges it. */
+    /** The peer's Raft log is filled, and the peer takes a snapshot and purges the Raft log. */
     SNAPSHOT,
     /** The peer starts after the others have purged the entries it needs. */
     INSTALL,

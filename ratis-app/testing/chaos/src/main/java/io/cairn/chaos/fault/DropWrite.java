@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Makes one peer silently drop a write. The cluster must detect the divergence and repair the peer automatically. The
- * dropped write adds a role rather than a key, because the workload would read a key in the second before the peer
- * stops.
+ * dropped write adds a role rather than a key, because the peer keeps serving for about a second, and the workload
+ * would notice a missing key in that time.
  */
 record DropWrite(Target target) implements Fault {
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(12);

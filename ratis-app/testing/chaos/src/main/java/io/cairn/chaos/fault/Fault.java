@@ -60,7 +60,8 @@ public sealed interface Fault
 
     /**
      * Returns whether the fault is a hostile client. Such a fault needs large keys to read. It also needs a healthy
-     * cluster, because the quiet client could otherwise fail for unrelated reasons.
+     * cluster, because the well-behaved client that runs alongside the attack could otherwise fail for unrelated
+     * reasons.
      */
     default boolean isHostileClient() {
         return false;

@@ -8,7 +8,7 @@ import java.time.Duration;
 
 /**
  * A client tries to exhaust the resources of one peer. No peer may stop, and the attacked peer must keep serving a
- * quiet client.
+ * well-behaved {@link QuietClient}.
  */
 record HostileClient(Attack attack, Target target, Duration duration) implements Fault {
     @Override

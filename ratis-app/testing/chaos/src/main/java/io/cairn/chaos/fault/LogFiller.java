@@ -25,7 +25,7 @@ final class LogFiller {
 
     /**
      * The size of a write that spans several disk pages and several packets. Ten such writes per second exceed the
-     * bandwidth of a thin link.
+     * bandwidth of an {@link Impairment.ThinLink}.
      */
     private static final int PAGES_BYTES = 16 << 10;
 

@@ -101,7 +101,7 @@ sealed interface ProcessFault extends Fault {
                 peer.environment("FAKETIME_TIMESTAMP_FILE", file(peer).toString());
                 // Reading the file on every clock access would slow peers to a crawl.
                 peer.environment("FAKETIME_CACHE_DURATION", CACHE_SECONDS);
-                // Not needed, because the monotonic clock is not faked.
+                // This libfaketime workaround is not needed, because the monotonic clock is not faked.
                 peer.environment("FAKETIME_FORCE_MONOTONIC_FIX", "0");
                 peer.environment("FAKETIME_DONT_FAKE_MONOTONIC", "1");
             }

@@ -22,7 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** Takes the copies of a cluster's state that one disaster restores from, under load. Not thread-safe. */
+/** Copies the state of a cluster under load, so that a {@link Disaster} can restore it. Not thread-safe. */
 final class RestoreSources {
     private static final Duration TIMEOUT = ClusterUnderTest.READY_TIMEOUT;
     private static final String RECOVER = "recover commit";

@@ -43,8 +43,8 @@ record TornPages(int pageBytes) implements Impairment {
     private static final Duration WRITE_INTERVAL = Duration.ofMillis(200);
 
     /**
-     * The divisor that limits the number of lost pages. For example, of 20 unsynced pages, between 1 and 6 are lost.
-     * Most tears therefore leave data on both sides of a lost page.
+     * Roughly one in this many unsynced pages is lost at most. For example, of 20 unsynced pages, between 1 and 6 are
+     * lost. Most tears therefore leave data on both sides of a lost page.
      */
     private static final int LOST_ONE_IN = 4;
 

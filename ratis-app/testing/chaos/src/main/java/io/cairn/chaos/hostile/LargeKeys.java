@@ -12,7 +12,10 @@ public final class LargeKeys {
     /** The number of keys, which is also their total size in MiB. This is an eighth of a peer's heap in these runs. */
     static final int COUNT = 32;
 
-    /** The value of each key. It consists of zeros, which take no space on the small disks of other faults. */
+    /**
+     * The value of each key. It consists of zeros, which compress well enough to fit on the small disks that disk
+     * faults use.
+     */
     private static final ByteString VALUE = ByteString.copyFrom(new byte[1 << 20]);
 
     private static final Duration TIMEOUT = Duration.ofSeconds(12);

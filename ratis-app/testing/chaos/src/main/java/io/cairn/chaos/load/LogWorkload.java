@@ -22,7 +22,8 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The clients of four logs. One log keeps all records, one is trimmed, one is the journal of the state machine, and one
- * receives bulk appends. The first log and the journal share a prefix, which two consumers copy through one cursor.
+ * receives bulk appends. The first log and the journal share a name prefix. Two consumers compete for one cursor, and
+ * copy the records under that prefix.
  */
 public final class LogWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);

@@ -24,9 +24,7 @@ final class PrefixConsumer implements Actor {
     private static final Duration PACE = Duration.ofMillis(200);
     private static final int RECORDS_MAX = 100;
 
-    /**
-     * After a failure, or after losing the cursor to the other consumer, one iteration in this many acquires it again.
-     */
+    /** A consumer that has failed or lost the cursor reacquires it with a chance of one in this many per iteration. */
     private static final int ACQUIRE_ONE_IN = 4;
 
     private final LogCaller caller;

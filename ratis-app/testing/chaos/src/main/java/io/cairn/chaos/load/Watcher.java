@@ -160,7 +160,10 @@ final class Watcher implements Actor {
         return request.build();
     }
 
-    /** Closes the watcher. A patient watcher must have received every event by the end of the run. */
+    /**
+     * Closes the watcher. If it is {@link Kind#patient patient}, it must have received every event by the end of the
+     * run.
+     */
     @Override
     public void close() {
         end(kind.patient() ? RecordedWatch::closeAtEndOfRun : RecordedWatch::close);

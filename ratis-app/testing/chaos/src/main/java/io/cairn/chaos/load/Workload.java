@@ -238,7 +238,7 @@ public final class Workload implements AutoCloseable {
         return LeaseClient.TTL_MAX;
     }
 
-    /** Returns whether every steady watcher has received all events up to this revision. */
+    /** Returns whether every watcher, except the restarting ones, has received all events up to this revision. */
     public boolean watchedUpTo(long revision) {
         return watching.stream().filter(Watcher::wantsAll).allMatch(watcher -> watcher.next() > revision);
     }

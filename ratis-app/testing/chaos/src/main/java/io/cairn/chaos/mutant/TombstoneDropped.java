@@ -6,7 +6,7 @@ import net.bytebuddy.asm.Advice;
 
 /**
  * Reproduces an etcd bug: https://github.com/etcd-io/etcd/issues/19179. Also forces watches to read from stored
- * history, because a peer would still deliver the event while it is in memory.
+ * history, because a peer would otherwise deliver the dropped delete event from memory.
  */
 final class TombstoneDropped {
     static final Mutant MUTANT = new Mutant(

@@ -23,7 +23,7 @@ final class Testbed implements AutoCloseable {
     private boolean over;
 
     /**
-     * Does not start the cluster.
+     * Creates a testbed without starting its cluster.
      *
      * @param first the first run's plan
      * @param rateMin operations per second below which a run is inconclusive
@@ -52,7 +52,7 @@ final class Testbed implements AutoCloseable {
         return !over
                 && !corrupted
                 && runs < RUNS_MAX
-                // Other faults must meet frequent snapshots, which a cluster with a long Raft log does not take.
+                // Other faults must run with frequent snapshots, which a cluster with a long Raft log does not take.
                 && first.faults().stream().noneMatch(Fault::needsLongRaftLog)
                 && plan.peers() == cluster.peers().size()
                 && plan.faults().stream().allMatch(fault -> fault.canInject(cluster));

@@ -82,7 +82,7 @@ class AgreementCheckTest {
         }));
     }
 
-    /** A response to an all-keys watch whose first revision another such watch also received. */
+    /** Returns a response to an all-keys watch. Another all-keys watch also received that response's first revision. */
     private static Optional<WatchReceived> toldTwice(MutatedHistory mutant) {
         Set<Long> everything = mutant.evidence.watches().stream()
                 .filter(WatchHistory::coversAllKeys)

@@ -23,7 +23,10 @@ class MatchingTest {
                 new Completion.Unknown("DEADLINE_EXCEEDED", ""));
     }
 
-    /** If an unknown-outcome delete is matched to a lease expiry, its own revision is left unexplained (seed 6). */
+    /**
+     * A delete with an unknown outcome may also match the revision of a lease expiry. If it were assigned to that
+     * revision, the revision that it really created would be left unexplained, as happened with seed 6.
+     */
     @Test
     void shouldGiveAContestedOperationToTheFirstRevision() {
         Invocation only = deletion(1);

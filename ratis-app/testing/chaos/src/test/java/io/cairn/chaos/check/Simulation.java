@@ -163,7 +163,8 @@ final class Simulation {
         SimRequests.Request request = request(client);
         boolean keepsItsTurn =
                 request.message() instanceof LeaseKeepAliveRequest || request.message() instanceof LeaseGrantRequest;
-        // An unacknowledged deletion could explain why a lease's keys are gone.
+        // Acknowledge every request if a lease is to expire early. Otherwise the checks could attribute the loss of the
+        // lease's keys to an unacknowledged deletion.
         boolean isHeard = keepsItsTurn || bug == Bug.ENDS_A_LEASE_EARLY;
         if (!isHeard && random.nextInt(10) == 0) {
             unheard(client, request);

@@ -28,7 +28,7 @@ class WatchCheckerTest {
     private final EventLog truth = new EventLog();
     private final List<WatchResponse> faultless = new ArrayList<>();
 
-    /** Revisions 2 to 8: a, b, then a and b together, other, delete of a, b, other. */
+    /** Creates revisions 2 to 8: put "a", put "b", put both, put "other", delete "a", put "b" and put "other". */
     @BeforeEach
     void happen() {
         truth.add(put("a", 2, 2));

@@ -41,7 +41,7 @@ final class WatchMutations {
         return all;
     }
 
-    /** An unfragmented response with events that is not its stream's last: the client noticed nothing at the time. */
+    /** Returns an unfragmented response with events that is followed by another such response on the same stream. */
     private static Optional<WatchReceived> followed(MutatedHistory mutant) {
         return mutant.any(
                 WatchReceived.class,

@@ -113,7 +113,8 @@ class WatcherIT {
                 return isOpen(STAYING);
             });
             int opened = streams(STAYING).size();
-            // By then the pinned watcher, which started earlier, has been idle for even longer.
+            // Wait until the moving watcher abandons a silent stream. By then the pinned watcher, which started
+            // earlier, has been idle for even longer.
             Await.until("the other has left a stream that was made", TIMEOUT, () -> {
                 boolean before = isOpen(MOVING);
                 int streams = streams(MOVING).size();

@@ -42,7 +42,10 @@ class PlanTest {
         }
     }
 
-    /** With the low thresholds of other runs, the victim needs a snapshot before the leader notices that it lags. */
+    /**
+     * With the low snapshot thresholds of other runs, the victim would need a snapshot before the leader noticed its
+     * lag.
+     */
     @Test
     void shouldRetainTheRaftLogForAVictimWithABadLink() {
         for (String kind : List.of("lasting-thin-link", "lasting-small-frames")) {

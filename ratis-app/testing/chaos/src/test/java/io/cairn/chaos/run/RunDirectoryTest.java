@@ -42,7 +42,7 @@ class RunDirectoryTest {
             RunDirectory played = RunDirectory.make(run);
             assertEquals(plays - 1, holding("history.jsonl").size());
             played.keep(failed, History.of(List.of()));
-            // Two runs never end in the same millisecond.
+            // Give each run a distinct time, because two real runs never end in the same millisecond.
             Files.setLastModifiedTime(run.resolve("history.jsonl"), FileTime.fromMillis(1_000L * plays));
         }
         assertEquals(2, holding("history.jsonl").size());

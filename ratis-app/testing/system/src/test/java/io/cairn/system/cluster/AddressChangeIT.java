@@ -84,7 +84,7 @@ class AddressChangeIT {
         }
         assertEquals(List.of(), writers.errors(), "no write fails");
         writers.assertExactlyOnce(followers.get(0).client(), before);
-        // A client with all endpoints may send the update to the peer that it moves.
+        // A client with all endpoints may send the update to the peer that is being moved.
         move(cluster, followers.get(0), followers.get(0));
         Cluster.assertSameState(cluster.peers());
 

@@ -139,7 +139,8 @@ class AllBudgetsIT {
                 attackers.put(
                         attack, clients.push(new Attacker(new PeerClient(victim.address(), null), victim.address())));
             }
-            // The stalled readers need watches, and the idle connections would keep all others out.
+            // The order matters. The stalled readers must open their watches before the watch budget is exhausted. The
+            // idle connections come last, because they would prevent the other attackers from connecting.
             attackers.remove(Attack.STALLED_READERS).begin(Attack.STALLED_READERS);
             exhaustWatches(clients.push(new PeerClient(victim.address(), null)));
             Attacker idle = attackers.remove(Attack.IDLE_CONNECTIONS);

@@ -43,7 +43,7 @@ class BackupIT {
     private static final Duration SAVE_TIMEOUT = Duration.ofMinutes(5);
     private static final long BUMP = 1_000_000;
 
-    /** Enough that tables outweigh the small files that are new in every backup. */
+    /** With this many keys, the table files are larger than the small files that every backup copies again. */
     private static final int KEYS = 200;
 
     private static final String VALUE = "v".repeat(4000);
@@ -165,7 +165,9 @@ class BackupIT {
         return directory.resolve(peer.name() + ".lost");
     }
 
-    /** Swaps the lost directory in for the restored one, and returns the latter. */
+    /**
+     * Moves the peer's restored directory aside and puts its old directory back. Returns the restored directory's path.
+     */
     private Path keepForLater(PeerProcess peer) throws IOException {
         Path restored = directory.resolve(peer.name() + ".restored");
         Files.move(peer.data(), restored);

@@ -90,7 +90,10 @@ class BackupResultsIT {
                 "--initial-cluster=n1=http://127.0.0.1:2380");
     }
 
-    /** Returns the files of the near archive, oldest first. */
+    /**
+     * Writes a key, waits until the schedule named "near" has archived it, and returns that archive's files, oldest
+     * first.
+     */
     private List<Path> awaitArchived(CairnClient client) throws IOException {
         long revision = client.kv().put("archived", "").header().revision();
         Path logs = directory.resolve("near/log");

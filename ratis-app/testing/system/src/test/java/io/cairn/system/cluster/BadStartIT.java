@@ -162,7 +162,7 @@ class BadStartIT {
         assertRecovers();
     }
 
-    /** A torn tail left by a power loss is truncated; entries that were once complete are not. */
+    /** A peer truncates a torn write left by a power loss, but does not start if a fully written entry is corrupt. */
     @Test
     @Tag("slow") // Covered in the push tier by OpenedStateTest, RaftLogReaderTest
     void shouldTruncateATornTailAndRefuseADamagedLog() throws IOException {

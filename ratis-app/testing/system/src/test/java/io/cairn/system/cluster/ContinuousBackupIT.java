@@ -127,7 +127,7 @@ class ContinuousBackupIT {
         schedule.process().resume();
         schedule.awaitOutput("were purged before they were archived");
         schedule.awaitOutput("\nsaved ");
-        // The archive, and not that backup, must hold the last writes.
+        // Keep writing, so that the last writes are only in the archive and not in the backup that was just saved.
         long saved = System.currentTimeMillis();
         Await.until("writes continue", () -> acknowledged.get() > saved + 2 * LOSS_MAX.toMillis());
     }

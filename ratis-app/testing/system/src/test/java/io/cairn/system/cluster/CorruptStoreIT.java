@@ -62,13 +62,15 @@ class CorruptStoreIT {
         }
         damaged.terminate();
         assertEquals(0, damaged.exitCode(Await.LONG));
-        // A leader that purged its Raft log would send a snapshot, which replaces the corrupt store before it is read.
+        // Take a snapshot only on the other follower. If the leader purged its Raft log, it would send a snapshot,
+        // which would replace the corrupt store before the corruption is read.
         List<PeerProcess> followers = new ArrayList<>(others);
         followers.remove(cluster.awaitLeader());
         followers.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
         damage(damaged.data());
 
-        // Its new snapshot is ahead of what the leader has sent it, and writes keep the leader sending heartbeats.
+        // The snapshot that the corrupt peer fetches is ahead of the entries that the leader has sent to that peer. The
+        // writes keep the leader sending heartbeats.
         try (Writers more = Writers.start(2, others)) {
             more.awaitMore(20);
             damaged.start();

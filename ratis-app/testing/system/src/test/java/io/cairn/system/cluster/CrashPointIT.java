@@ -85,7 +85,10 @@ class CrashPointIT {
         }
     }
 
-    /** After its restart the peer has a cluster, and the others, which were never notified, are initial members. */
+    /**
+     * After its restart, the deciding peer already belongs to a cluster. The other peers must still become initial
+     * members of that cluster, although they were never notified.
+     */
     @Test
     void shouldBootstrapWhenTheDecidingPeerCrashesBeforeNotifyingTheOthers() {
         Cluster cluster = clusters.of(3, directory, LONG_ELECTION_TIMEOUT);
@@ -97,7 +100,8 @@ class CrashPointIT {
     }
 
     /**
-     * From then on the others cannot commit without the joiner, so its restart must not depend on them.
+     * Once the joiner is a voter, the cluster cannot commit without it. The joiner's restart must therefore not depend
+     * on a commit.
      *
      * @param timeout the other peer's election timeout; with the longer one, the joiner is elected before it has finished its join
      */

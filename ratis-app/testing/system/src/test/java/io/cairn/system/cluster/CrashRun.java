@@ -21,10 +21,10 @@ final class CrashRun {
     /** Lets a few writes fill a log segment, since only whole segments are purged. */
     private static final String BALLAST = "x".repeat(64 << 10);
 
-    /** About as many entries as are written in a second or two. */
+    /** The maximum number of hits before a crash. About this many entries are written in a second or two. */
     private static final int HITS_MAX = 50;
 
-    /** Writes through the other peers after the crash. */
+    /** The number of writes to wait for after the crash. */
     private static final int WRITES = 50;
 
     private final Cluster cluster;
@@ -107,7 +107,7 @@ final class CrashRun {
         return among.get(random.nextInt(among.size()));
     }
 
-    /** Also starts the victim. */
+    /** Starts the victim with the crash point enabled. */
     void arm(PeerProcess victim) {
         victim.jvm("-D" + CrashPoint.PROPERTY + "=" + point + "@" + hits());
         victim.start();

@@ -41,7 +41,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class DiskFullIT {
     private static final long RESERVE = 16L << 20;
-    /** Below the threshold for rejecting writes, but enough for a snapshot: one that does not fit stops the peer. */
+    /**
+     * An amount of free space that is below the threshold for rejecting writes, but enough for a snapshot. A snapshot
+     * that does not fit would stop the peer.
+     */
     private static final long ALMOST = 24L << 20;
     /** Below the threshold at which a peer stops accepting entries. */
     private static final long TOO_LITTLE = 8L << 20;
@@ -54,7 +57,8 @@ class DiskFullIT {
     private static final String NEARLY_FULL = "the disk is nearly full";
 
     /**
-     * Nonexistent keys, as large as a request allows, so the log soon needs a new segment but the store does not grow.
+     * The size of the nonexistent keys that the tests delete. Such deletes quickly fill a Raft log segment, but do not
+     * grow the store.
      */
     private static final int LARGE_KEY = 1 << 20;
 
@@ -277,9 +281,9 @@ class DiskFullIT {
     }
 
     /**
-     * Keeps filling the disk, including the reserve, until the log has no space for its next segment. The third peer
-     * has barely more space; otherwise the other two would form a majority with space, and the full peer would be
-     * spared.
+     * Keeps filling the full peer's disk, including its reserve, until its Raft log has no space for the next segment.
+     * The third peer's disk is kept almost full too. Otherwise the other two peers could commit on their own, and the
+     * full peer would stop accepting entries instead of running out of space.
      */
     private void exhaustSpace(PeerProcess full, PeerProcess other, PeerProcess third) {
         for (int i = 0; i < LARGE_KEYS_MAX && !hasStopped(full); i++) {

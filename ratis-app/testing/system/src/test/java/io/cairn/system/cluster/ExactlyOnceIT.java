@@ -123,7 +123,10 @@ class ExactlyOnceIT {
                 .build();
     }
 
-    /** If a duplicate were executed, its comparison would fail and the update would increment again. */
+    /**
+     * Increments the counter with a compare-and-swap. If the cluster executed a retried transaction twice, the second
+     * comparison would fail, and the client would increment the counter again.
+     */
     private void write(CairnClient client, String key) {
         try {
             while (true) {

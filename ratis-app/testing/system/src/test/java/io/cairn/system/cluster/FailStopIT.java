@@ -60,7 +60,8 @@ class FailStopIT {
     void shouldExitSoonWhenItsLogIsDeletedWhileIdle() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
-        // An auth command syncs the commit index immediately. A pending sync would stop the peer with another message.
+        // Send an auth command, which syncs the commit index immediately. A sync that was still pending would fail
+        // after the deletion, and stop the peer with a different message.
         AuthGrpc.newBlockingStub(broken.client().channel())
                 .withDeadlineAfter(SOON)
                 .roleAdd(AuthRoleAddRequest.newBuilder().setName("any").build());
@@ -91,7 +92,7 @@ class FailStopIT {
         }
     }
 
-    /** Writes until it fails: the peer is writing too, so the free space is not known in advance. */
+    /** Writes until the disk is full. The free space is not known in advance, because the peer is writing too. */
     private static void fill(Path disk) {
         Shell.tryRun("dd if=/dev/zero bs=64k of='" + disk.resolve("full") + "'");
     }
@@ -115,7 +116,7 @@ class FailStopIT {
         assertOneLine(broken);
     }
 
-    /** Checks stderr; library output belongs in the log. */
+    /** Checks that stderr has only the line with the reason, and returns it. Library output belongs in the log file. */
     private static String assertOneLine(PeerProcess broken) {
         List<String> lines =
                 broken.errors().lines().filter(l -> !l.startsWith("WARNING: ")).toList();

@@ -16,7 +16,10 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The leader dies while clients write through the followers: writes succeed late, with no errors or duplicates. */
 class FailoverIT {
-    /** The guarantee is seven seconds (compare the printed time); four times that is enough on any host. */
+    /**
+     * The time limit for a write. Cairn guarantees seven seconds, and the rest is a margin for slow hosts. The test
+     * prints the actual time.
+     */
     private static final Duration WRITE_MAX = Duration.ofSeconds(30);
 
     @RegisterExtension

@@ -40,12 +40,12 @@ class FlippedBitIT {
     /** The first startup detects the corruption, and the second repairs it. */
     private static final int STARTS_MAX = 2;
 
-    /** Fills the first log segment and part of the second. */
+    /** The number of large writes, which fill the first Raft log segment and part of the second. */
     private static final int LARGE = 150;
 
     private static final String BALLAST = "x".repeat(64 << 10);
 
-    /** Writes through the other peers while the bit is flipped. */
+    /** The number of writes through the other peers to wait for after the victim has restarted. */
     private static final int WRITES = 20;
 
     private static final RangeRequest EVERYTHING = RangeRequest.newBuilder()
@@ -168,7 +168,9 @@ class FlippedBitIT {
         victim.awaitReady();
     }
 
-    /** Whether the peer is ready and all its data is readable; otherwise it exits. */
+    /**
+     * Waits until the peer either is ready with all its data readable, or has exited. Returns false if it has exited.
+     */
     private boolean runs() {
         Await.until(
                 () -> victim.name() + " runs or ends\n" + victim.tail(),

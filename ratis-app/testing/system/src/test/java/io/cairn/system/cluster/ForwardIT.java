@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Writes through a follower work as well as writes through the leader. */
 @Tag("slow")
 class ForwardIT {
-    /** Half the heartbeat interval, which writes would wait for if followers were not notified of commits. */
+    /** Half the heartbeat interval. Writes would wait for a heartbeat if followers were not notified of commits. */
     private static final Duration WAITS_MAX = Duration.ofMillis(250);
 
     /** How many times slower a write may be through a follower than through the leader, on a slow host. */
@@ -103,7 +103,10 @@ class ForwardIT {
         return nanos[nanos.length / 4];
     }
 
-    /** A host stall of an election timeout can also depose the leader, but not on every attempt. */
+    /**
+     * Large requests must not cause a leader change. The test makes several attempts, because a host that stalls for an
+     * election timeout can also cause one.
+     */
     @Test
     void shouldForwardTheLargestRequests() {
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {

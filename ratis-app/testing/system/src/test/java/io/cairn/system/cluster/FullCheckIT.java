@@ -335,7 +335,10 @@ class FullCheckIT {
         awaitReady(i);
     }
 
-    /** Changes the last letter of the key's value. Checksums stay valid, the running one included. */
+    /**
+     * Changes the last letter of the key's value. Neither RocksDB's checksums nor the store's running checksum reveal
+     * the change.
+     */
     private void forge(int i, char last) throws IOException, RocksDBException {
         ForgedRow.write(data(i), "latest", "key", before -> last);
     }

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The peers' JVMs cache DNS lookups forever, so a peer that does not override this setting fails deterministically. */
+/**
+ * Tests that peers resolve host names again. The test configures their JVMs to cache DNS lookups forever, so it fails
+ * deterministically unless the peers override that setting.
+ */
 @Tag("slow")
 class HostNameIT {
     @RegisterExtension

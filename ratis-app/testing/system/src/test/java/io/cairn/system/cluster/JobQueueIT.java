@@ -58,7 +58,8 @@ class JobQueueIT {
     void shouldFireATimerOnTimeAfterAnOutageAndAfterARestore() throws Exception {
         build(Map.of());
         cluster.start();
-        // A slow worker can finish a job that is ready again. Unless that removes it, "again" is taken before "late".
+        // A slow worker may finish a job that has already been requeued. "done" must then remove the job from the
+        // queue, or the next "take" would return "again" instead of "late".
         submit("add again", "done again", "add late");
         Instant taken = Instant.now();
         assertThat(submit("take")).isEqualTo("late");
@@ -258,7 +259,10 @@ class JobQueueIT {
         assertThat(cairn.ok("machine reload")).contains("Activated");
     }
 
-    /** Starts a cluster of one peer, which has no jar, on the directory that the command creates. Returns its output. */
+    /**
+     * Starts a cluster of one peer, which has no jar, on the directory that the command creates. Returns the command's
+     * output.
+     */
     private String replaceCluster(String command) throws IOException {
         cluster.close();
         cluster = clusters.of(1, directory.resolve("new"));

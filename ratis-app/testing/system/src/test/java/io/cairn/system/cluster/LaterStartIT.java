@@ -22,7 +22,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer started as k3s starts etcd: from a file in its data directory, which later has no --initial- settings. */
+/**
+ * Starts a peer as k3s starts etcd, with a configuration file in its data directory. After the first startup, that file
+ * no longer has any --initial- settings.
+ */
 @Timeout(300)
 class LaterStartIT {
     private final ServerAddress address = ServerAddress.onLoopback();

@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Leases on real peers always expire, and never early, whatever happens to leaders. */
 @Tag("slow")
 class LeaseIT {
-    /** Longer than a loaded host stalls between two renewals. */
+    /** The TTL is longer than any stall of a loaded host, so that a lease survives between two renewals. */
     private static final long TTL_SECONDS = 6;
 
     private static final Duration TTL = Duration.ofSeconds(TTL_SECONDS);
@@ -42,7 +42,10 @@ class LeaseIT {
 
     private static final Duration BETWEEN_RENEWALS = Duration.ofMillis(500);
 
-    /** The target is two seconds (compare the printed time); ten times that is enough on any host. */
+    /**
+     * How late a lease may expire. The target is two seconds, and the rest is a margin for slow hosts. The test prints
+     * the actual time.
+     */
     private static final Duration LATE_MAX = Duration.ofSeconds(20);
 
     private static final int TXN_OPERATIONS = 100;
@@ -265,7 +268,7 @@ class LeaseIT {
             this.seconds = seconds;
         }
 
-        /** If granting and renewing them all takes longer than the TTL, some expire; retries with a longer TTL. */
+        /** Grants and renews the leases. If that takes so long that some of them expire, retries with a longer TTL. */
         static LeaseBatch granted(PeerProcess through, int count, long seconds) {
             for (int i = 0; i < ATTEMPTS; i++) {
                 LeaseBatch many = new LeaseBatch(count, seconds * (long) Math.pow(LONGER, i));

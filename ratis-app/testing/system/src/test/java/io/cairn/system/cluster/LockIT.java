@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Locks and elections across peers: a holder that dies loses them when its lease expires, not before. */
 @Tag("slow")
 class LockIT {
-    /** Longer than a loaded host stalls while acquiring a lock. */
+    /** The TTL of a holder that dies. It is long enough to acquire a lock, even if a loaded host stalls. */
     private static final Duration DYING = Duration.ofSeconds(5);
 
     /** Outlasts the test. */

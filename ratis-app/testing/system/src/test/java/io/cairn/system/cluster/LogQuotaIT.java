@@ -78,7 +78,8 @@ class LogQuotaIT {
             kept.trim(kept.info().next());
             Await.until("the alarm clears", () -> peer.client().alarms().isEmpty());
             kept.append("again");
-            // Up to 18 MiB of dead rows are not worth a rewrite of the 2 MiB that are live.
+            // The store need not shrink fully. Up to 18 MiB of dead rows may remain, because reclaiming them is not
+            // worth rewriting the 2 MiB of live rows.
             Await.until("the store shrinks", () -> peer.status().getDbBytes() < 0.7 * QUOTA);
         }
     }

@@ -20,7 +20,8 @@ record LogTail(Path file, RaftLogContents contents, long offset) {
         Path group = file.getParent().getParent();
         long cluster = UUID.fromString(group.getFileName().toString()).getMostSignificantBits();
         byte[] bytes = Files.readAllBytes(file);
-        // Trailing garbage is reported at the offset where the next entry should start.
+        // To find the end of the last entry, append a garbage byte. The reader then reports corruption at the offset
+        // where the next entry should start.
         byte[] followed = Arrays.copyOf(bytes, bytes.length + 1);
         followed[bytes.length] = 1;
         Files.write(file, followed);
