@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The methods that all tests use to wait. Tests can wait for a condition, a value, assertions, a future, a latch or a
- * thread, or while a condition must keep holding. Every wait has a deadline that is generous enough for a loaded
- * machine. Thread-safe.
+ * thread. They can also check that a condition stays true. Every wait has a deadline that is generous enough for a
+ * loaded machine. Thread-safe.
  */
 public final class Await {
     /**
-     * The timeout for anything that takes a second or two on an idle machine. A shorter timeout would prove nothing.
+     * The timeout for anything that takes a second or two on an idle machine. A shorter timeout could expire only
+     * because the machine is busy.
      */
     public static final Duration LONG = Duration.ofMinutes(3);
 

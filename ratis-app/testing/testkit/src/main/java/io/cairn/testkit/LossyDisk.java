@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 public final class LossyDisk implements AutoCloseable {
     /**
      * The mount options. By default, ext4 syncs every 5 s. The long commit interval ensures that a power cut loses the
-     * data that was not fsynced, however late it happens. Errors remount the disk read-only, as on most systems.
+     * data that was not fsynced, even if it was written minutes earlier. Errors remount the disk read-only, as on most
+     * systems.
      */
     private static final String OPTIONS = "loop,commit=600,errors=remount-ro";
 

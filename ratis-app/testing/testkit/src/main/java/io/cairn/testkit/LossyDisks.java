@@ -10,8 +10,8 @@ import org.junit.jupiter.api.extension.BeforeEachCallback;
 import org.junit.jupiter.api.extension.ExtensionContext;
 
 /**
- * Creates a test's lossy disks and unmounts them afterwards. Register it before {@link Clusters}, so that it is cleaned
- * up later.
+ * Creates a test's lossy disks and unmounts them afterwards. Register it before {@link Clusters}, so that the peers are
+ * killed before their disks are unmounted.
  */
 public final class LossyDisks implements BeforeEachCallback, AfterEachCallback {
     /** The size of a disk, which is many times what a peer writes in a test. */

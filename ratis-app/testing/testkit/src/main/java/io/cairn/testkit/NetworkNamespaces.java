@@ -193,7 +193,8 @@ public final class NetworkNamespaces implements Network {
     }
 
     /**
-     * Returns an address of this process under which a proxy acts for a peer. Filters treat its packets as that peer's.
+     * Returns the address that a proxy in this process uses on behalf of a peer. Filters treat packets from that
+     * address as coming from the peer.
      */
     public String standIn(int number) {
         return net + (STAND_INS + number);

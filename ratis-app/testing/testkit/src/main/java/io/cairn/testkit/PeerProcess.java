@@ -32,7 +32,10 @@ public final class PeerProcess implements AutoCloseable {
     private static final int TAIL_LINES = 60;
     private static final int SUMMARY_LINES = 3;
 
-    /** Makes file permissions apply to root. The process stays root, so the class path stays readable. */
+    /**
+     * A command prefix that keeps root from bypassing file permissions. The process stays root, so the class path stays
+     * readable.
+     */
     private static final String WITHOUT_PRIVILEGE =
             "setpriv --inh-caps=-dac_override,-dac_read_search --bounding-set=-dac_override,-dac_read_search";
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The command line against a cluster whose member n3 has no client port, which is the default of an embedded peer. */
+/** Runs the CLI against a cluster whose member n3 has no client port, which is the default for an embedded peer. */
 @Tag("slow")
 class NoClientPortIT {
     @RegisterExtension
@@ -76,7 +76,7 @@ class NoClientPortIT {
 
     @Test
     void shouldChangeMembersAndSaveABackupWhileItLeads() throws IOException {
-        // The transfer succeeds until n3 leads, which it may do already.
+        // Repeat the transfer until n3 is the leader, which it may already be. Only then does the command fail.
         Await.passes(() -> assertThat(cairn(1, "leader transfer n3")).contains("the leader, n3, has no client port"));
 
         cairn(0, "backup save " + directory.resolve("backups"));

@@ -135,7 +135,10 @@ final class OperatorShell implements AutoCloseable {
                 Pattern.compile(regex, Pattern.MULTILINE).asPredicate());
     }
 
-    /** Returns the first command line that begins with these words among those that the text quotes in backticks. */
+    /**
+     * Returns the arguments of the first {@code cairn} command that the text quotes in backticks and that begins with
+     * these words.
+     */
     static String advice(String text, String words) {
         return find(text, "`cairn (" + words + "[^`]*)`");
     }

@@ -19,14 +19,15 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * Clients that each continuously overwrite their own key. Values derive from the key and the write's sequence number,
- * so the clients can run indefinitely without storing them. Part of each value (initially none) is incompressible: the
- * log holds the whole value, a table little more than that part.
+ * so the clients can run indefinitely without storing them. A configurable part of each value, initially none, is
+ * incompressible. The Raft log holds the whole value, whereas a compressed RocksDB table holds little more than that
+ * part.
  */
 final class Overwriters implements AutoCloseable {
     /** How long a peer retries a write, across leader changes, before giving up. */
     private static final Duration TRIED_FOR = Duration.ofSeconds(7);
 
-    /** One client; its thread writes, any thread reads. */
+    /** One client. Only its own thread writes its fields, and any thread may read them. */
     private static final class Client {
         private final PeerProcess peer;
         private final String key;
@@ -42,7 +43,7 @@ final class Overwriters implements AutoCloseable {
         }
     }
 
-    /** Retries after the first attempt. No stall lasts that many timeouts. */
+    /** The maximum number of retries of a write. Their timeouts add up to more than any stall of the host. */
     private static final int TRIES_MAX = 4;
 
     private final int valueBytes;
@@ -71,7 +72,10 @@ final class Overwriters implements AutoCloseable {
         return writers;
     }
 
-    /** Makes {@code bytes} per second incompressible, given a total write rate of {@code ofBytes}. */
+    /**
+     * Sets the incompressible part of each value, so that the clients write {@code bytes} of incompressible data per
+     * second if they write {@code ofBytes} per second in total.
+     */
     void freshBytesPerSecond(long bytes, long ofBytes) {
         freshBytes = (int) Math.min(valueBytes, valueBytes * bytes / ofBytes);
     }
@@ -83,7 +87,7 @@ final class Overwriters implements AutoCloseable {
         return (fresh + rest).substring(0, valueBytes);
     }
 
-    /** Letters that a table cannot compress; deterministic for a given seed. */
+    /** Returns letters that RocksDB cannot compress. The same seed gives the same letters. */
     static String incompressible(long seed, int letters) {
         byte[] bytes = new byte[letters];
         new Random(seed).nextBytes(bytes);
@@ -153,7 +157,7 @@ final class Overwriters implements AutoCloseable {
 
     /**
      * Checks that no write failed permanently, was lost or was applied twice, and that each key holds its last write.
-     * To tolerate host stalls, a write may have hit the peer's timeout and been retried.
+     * Accepts a write that hit the peer's timeout and was retried, because the host may stall.
      */
     void assertKept(EtcdClient reader) {
         assertEquals(List.of(), List.copyOf(errors), "writes that failed");

@@ -16,7 +16,7 @@ import java.util.stream.Stream;
 
 /** Gives each peer an independent wall clock with libfaketime. */
 final class OwnClocks {
-    /** Generous, since the tests move clocks by much more. */
+    /** The tolerated error of a clock offset. It can be generous, because the tests move clocks by much more. */
     private static final Duration TOLERANCE = Duration.ofMinutes(1);
 
     private OwnClocks() {}

@@ -59,7 +59,8 @@ class PartitionIT {
                 // The old leader may still believe it leads.
                 Readers readers = Readers.start(4, old, "k");
                 try (readers) {
-                    // It receives writes continuously, which keeps Ratis from noticing on its own.
+                    // The old leader receives writes continuously, which keeps Ratis' own check from detecting that it
+                    // has lost its majority.
                     Await.until(old.name() + " steps down", () -> old.status().getRole() != Role.LEADER);
                     writers.awaitMore(100);
                     readers.awaitTries(8);

@@ -158,7 +158,7 @@ class PeerTlsIT {
         return socket;
     }
 
-    /** The port sends its preface once it has accepted the certificate. */
+    /** Returns whether the port accepts the certificate. A port sends its connection preface only if it does. */
     private static boolean opens(PeerProcess peer, TestCertificates certificates, @Nullable Issued shown)
             throws IOException {
         try (SSLSocket socket = connect(peer, certificates, shown)) {

@@ -46,7 +46,10 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("storage")
 class PowerLossIT {
-    /** A round lasts as long as a client waits for dead peers; raise this for manual runs. */
+    /**
+     * The number of power cuts. Each is slow, because the clients wait for the dead peers until they time out. Raise
+     * the number for manual runs.
+     */
     private static final int ROUNDS = Integer.getInteger("cairn.powerloss.rounds", 1);
 
     private static final Duration WRITTEN_TIMEOUT = Duration.ofMinutes(4);
@@ -58,7 +61,7 @@ class PowerLossIT {
     /** These disks are slow on a busy host, which must not trigger an election. */
     private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2s";
 
-    /** The disks are smaller than the thresholds at which a peer rejects writes. */
+    /** The disks are too small for the default thresholds at which a peer rejects writes, so these flags lower them. */
     private static final String[] FLAGS = {
         LONG_ELECTION_TIMEOUT,
         "--snapshot-raft-log-bytes=1MiB",
@@ -68,7 +71,7 @@ class PowerLossIT {
         "--disk-reserve-bytes=0"
     };
 
-    /** Together with small writes, makes log segments roll and snapshots happen constantly. */
+    /** Padding for large values, which makes the peers roll Raft log segments and take snapshots constantly. */
     private static final String BALLAST = "x".repeat(64 << 10);
 
     @RegisterExtension
@@ -93,7 +96,7 @@ class PowerLossIT {
         return cluster.start();
     }
 
-    /** Tests the tool itself: it must lose unsynced data. */
+    /** Tests {@link LossyDisk} itself, which must lose unsynced data. */
     @Test
     void shouldLoseWhatWasNotSynced() throws IOException {
         LossyDisk disk = disks.on(directory.resolve("disk"));

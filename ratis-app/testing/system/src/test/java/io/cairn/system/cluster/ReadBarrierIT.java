@@ -19,8 +19,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class ReadBarrierIT {
     /**
-     * The leader has a longer timeout than the others, so when it resumes they have elected a new leader while it still
-     * believes it leads. Only the read barrier prevents a stale response.
+     * The leader has a longer election timeout than the other peers. When it resumes after a pause, they have elected a
+     * new leader, but it still believes that it leads. Only the read barrier prevents a stale response.
      */
     private static final String LONG_ELECTION_TIMEOUT = "--election-timeout=2500ms";
 
@@ -58,11 +58,12 @@ class ReadBarrierIT {
         PeerProcess next = cluster.awaitLeader(cluster.others(old).toArray(PeerProcess[]::new));
         next.client().put("k", "new");
 
-        // Started before the resume, so the reads wait in the old leader's socket and are handled first.
+        // Start the readers before the old leader resumes, so that their reads wait in its socket and are handled
+        // first.
         Readers readers = Readers.start(READERS, old, "k");
         try (readers) {
             readers.awaitTries(READERS);
-            // After a network round trip, the reads have reached the socket too.
+            // This put takes a network round trip, which gives the reads time to reach the old leader's socket.
             next.client().put("other", "v");
             old.resume();
             readers.awaitResponses(100);

@@ -49,7 +49,7 @@ final class RecordedLoad {
         this.random = random;
     }
 
-    /** Ends with a compaction. Returns a random revision of this round. */
+    /** Runs one round of writes, and then compacts. Returns a random revision of this round. */
     long round() throws ExecutionException {
         long id = grants.size() + 1;
         long first = put("round", id);
@@ -116,7 +116,7 @@ final class RecordedLoad {
         return found.isEmpty() ? 0 : CountingMachine.count(found.get(0).value());
     }
 
-    /** Afterwards the state changes only if the caller writes. */
+    /** Waits until all timers have fired. Afterwards the state changes only if the caller writes. */
     void awaitTimers() {
         Await.until(
                 "all timers have fired",

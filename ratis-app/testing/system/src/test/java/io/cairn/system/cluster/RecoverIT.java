@@ -54,7 +54,7 @@ class RecoverIT {
         try (writers) {
             writers.awaitMore(200);
         }
-        // Entries the survivor never received would be lost undetectably along with the other peers.
+        // Wait until the survivor has all entries. Any that it lacked would be silently lost with the other peers.
         PeerProcess other = cluster.others(behind, left).get(0);
         long end = Math.max(left.status().getIndex(), other.status().getIndex());
         Await.until("it has all", () -> left.status().getIndex() >= end);
@@ -102,7 +102,7 @@ class RecoverIT {
         return peer.client().members().stream().map(Member::getID).collect(Collectors.toSet());
     }
 
-    /** Runs the old peer at a new peer's address; the two share everything except their ids. */
+    /** Runs a peer of the old cluster in place of a peer of the new cluster. Only their IDs tell them apart. */
     private void assertCannotJoin(PeerProcess at, Path old) throws IOException {
         at.terminate();
         assertEquals(0, at.exitCode(Await.LONG));

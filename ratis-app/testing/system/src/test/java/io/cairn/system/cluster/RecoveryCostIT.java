@@ -23,11 +23,14 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Guards the speed of recovery with counts, which unlike times do not depend on the host. */
+/** Detects a slower recovery by counting entries and bytes. Unlike durations, counts do not depend on the host. */
 class RecoveryCostIT {
     private static final int PUTS = 1000;
 
-    /** An idle peer flushes everything after a burst of writes. Only the cluster's own entries may follow. */
+    /**
+     * The maximum number of entries that a restart may replay. An idle peer flushes everything after a burst of writes,
+     * so only the cluster's internal entries can remain unflushed.
+     */
     private static final int REPLAYED_MAX = 10;
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
@@ -46,7 +49,8 @@ class RecoveryCostIT {
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess follower = cluster.others(leader).get(0);
 
-        // A pause of this test would split the burst, and its last part could be too short to be flushed.
+        // Retry, because a pause of this JVM can split the burst, and its last part may be too short to trigger a
+        // flush.
         Await.until("the idle peer has flushed a burst", () -> isFlushedAfterBurst(leader, follower));
         follower.kill();
         follower.start();
@@ -60,7 +64,7 @@ class RecoveryCostIT {
         assertTransferCost(cluster, leader, follower, follower.bytesRead());
     }
 
-    /** A follower without disk space receives no entries, so its purge must not depend on one. */
+    /** A follower without disk space receives no entries, so it must be able to purge without a new entry. */
     @Test
     @Tag("slow")
     @Tag("storage")

@@ -156,7 +156,8 @@ class ReplacementIT {
         }
         writers.assertNoneFailed();
         writers.assertExactlyOnce(leader.client(), before);
-        // Only a leader notifies the dead peer of its removal, and that peer knows only the initial members.
+        // The leader must be an initial member, because the dead peer knows no other members, and only a leader
+        // notifies it of its removal.
         moveLeadership(cluster, leader);
         dead.start();
         assertEquals(EXIT_REMOVED, dead.exitCode(Await.LONG), "exit code of the one replaced");

@@ -21,10 +21,16 @@ import org.junit.jupiter.api.io.TempDir;
 /** Peers are killed or stopped cleanly, then restarted. */
 @Tag("slow")
 class RestartIT {
-    /** Long, so that the outage after a leader simply exits cannot be mistaken for a slow host. */
+    /**
+     * The followers' election timeout. It is long, so that a slow host cannot be mistaken for a leader that exited
+     * without a leadership transfer.
+     */
     private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
-    /** More writes than the old leader can have acknowledged without their being counted yet. */
+    /**
+     * The number of writes that proves that there is a new leader. It exceeds the number of writers, each of which may
+     * still count one write that the old leader acknowledged.
+     */
     private static final int WRITERS_AND_SOME = 20;
 
     @RegisterExtension
@@ -49,7 +55,7 @@ class RestartIT {
         cluster.assertSameState();
     }
 
-    /** Otherwise the followers would wait a long time before starting an election. */
+    /** Without the transfer, the followers would wait a long time before starting an election. */
     @Test
     void shouldTransferLeadershipOnSigterm() {
         Cluster cluster = clusters.of(3, directory).start();

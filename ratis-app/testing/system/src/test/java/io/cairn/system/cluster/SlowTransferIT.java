@@ -17,8 +17,9 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A snapshot is sent so slowly that continuous writes fill the log before it arrives. It is then useless, because the
- * entries after it have been purged. A second snapshot is sent with writers throttled, and that transfer succeeds.
+ * A snapshot is sent so slowly that continuous writes fill the log before it arrives. The snapshot is then useless,
+ * because the entries after it have been purged. A second snapshot is sent with writers throttled, and that transfer
+ * succeeds.
  */
 @Tag("slow")
 @Tag("storage")
@@ -32,19 +33,28 @@ class SlowTransferIT {
     private static final int VALUE_BYTES = 20 << 10;
     private static final int BALLAST_BYTES = 64 << 10;
 
-    /** Number of growth steps; each ends with a snapshot. */
+    /** The number of steps in which the test grows the store. Each step ends with a snapshot. */
     private static final int GROWN_IN = 16;
 
-    /** The log grows from one 8 MiB segment until only three segments' worth of space is left. */
+    /**
+     * The bytes that can be written before the Raft log must be purged. It begins with one 8 MiB segment, and is purged
+     * when it is within three segments of its bound.
+     */
     private static final long WRITTEN_UNTIL_PURGE = BOUND - 4 * (8 * MIB);
 
-    /** Transfer time as a multiple of the log's retention time, at the most recently measured write rate. */
+    /**
+     * The snapshot is sized so that its transfer takes this many times as long as the Raft log retains an entry, at the
+     * most recently measured write rate.
+     */
     private static final int TIMES_TOO_SLOW = 3;
 
-    /** Applies however fast the host is: the work before and after the transfer also takes a few seconds. */
+    /**
+     * The minimum snapshot size. It applies even on a fast host, because the work before and after the transfer also
+     * takes a few seconds.
+     */
     private static final long SNAPSHOT_BYTES_MIN = 2 * MIB;
 
-    /** More than one may be needed if the writers happen to slow down sharply. */
+    /** More than one attempt may be needed if the writers happen to slow down sharply. */
     private static final int ATTEMPTS = 4;
 
     private static final Duration CATCH_UP_TIMEOUT = Duration.ofMinutes(10);
@@ -78,7 +88,7 @@ class SlowTransferIT {
                 .getBytes();
     }
 
-    /** Runs concurrently with writes; a read may fail on a stalled host. */
+    /** Compares the peers while writes continue. Retries, because a read may fail on a stalled host. */
     private static void awaitSameState(Cluster cluster) {
         Await.until("the same state", () -> {
             cluster.assertSameState();
@@ -108,7 +118,7 @@ class SlowTransferIT {
             double keptForSeconds = WRITTEN_UNTIL_PURGE / (double) pace;
             long bytes = (long) (attempt * TIMES_TOO_SLOW * keptForSeconds * SENT_PER_SECOND);
             growSnapshotTo(Math.max(SNAPSHOT_BYTES_MIN, bytes), live.get(0));
-            // Either peer may be the leader, whose Raft log must be purged.
+            // Take a snapshot on the other peer too. The leader's Raft log must be purged, and either peer may lead.
             snapshotBytes(live.get(1));
             behind.start();
             awaitCaughtUp(behind);

@@ -30,7 +30,7 @@ class SpareIT {
     private static final int VALUES = 40;
     private static final int VALUE_BYTES = 512 << 10;
 
-    /** Twice as long as a takeover takes to begin. */
+    /** Twice the time after which a spare would begin to replace a failed voter. */
     private static final Duration NOTHING_HAPPENS_FOR = Duration.ofSeconds(12);
 
     @RegisterExtension

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A peer's first response after startup, to clients that send requests from the very start. */
+/** Tests that a peer's first response is not stale, even if a client sends requests while the peer is starting. */
 @Tag("slow")
 class StartupBarrierIT {
     private static final int MISSED = 200;

@@ -82,7 +82,7 @@ class StatusIT {
             "grpc_server_started_total{",
             "process_resident_memory_bytes ");
 
-    /** What the page at / shows. */
+    /** Returns the overview that the peer's status page, at the path {@code /}, shows. */
     private static ClusterOverview overview(PeerProcess peer) {
         ClusterOverview.Builder overview = ClusterOverview.newBuilder();
         try {
@@ -105,7 +105,10 @@ class StatusIT {
         return status.getCode() + " " + status.getDescription();
     }
 
-    /** A JVM exits with its last non-daemon thread; without one, a peer would exit after an idle minute. */
+    /**
+     * A JVM exits when its last non-daemon thread ends. Without a permanent non-daemon thread, a peer would exit after
+     * an idle minute.
+     */
     @Test
     void shouldKeepRunningWhenIdle() throws IOException {
         PeerProcess alone = clusters.of(1, directory).start().peer(1);

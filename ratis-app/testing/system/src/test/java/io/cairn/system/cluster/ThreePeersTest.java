@@ -11,7 +11,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Cairn's main job on real peers, ports and disks. It is the only test of the quick tier that starts a cluster. */
+/** Tests replication on real peers, ports and disks. No other test of the quick tier starts a cluster. */
 class ThreePeersTest {
     private static final String MIB = "x".repeat(1 << 20);
 

@@ -93,7 +93,7 @@ class TrafficIT {
     @Test
     void shouldReportOnlyTheUsersWhoChangedTheKey() {
         long put = root.kv().put("e/key", "1").header().revision();
-        // The responses to these two carry the revision of root's put.
+        // The next two calls change nothing, so their responses carry the revision of root's put.
         eve.kv().delete("e/missing");
         eve.kv()
                 .commit(Txn.when(Compare.missing("e/key"))

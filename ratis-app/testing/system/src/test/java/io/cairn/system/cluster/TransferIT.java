@@ -29,7 +29,7 @@ class TransferIT {
         "--raft-log-max-bytes=128MiB", "--snapshot-raft-log-bytes=8MiB", "--transfer-max-rate=4MiB"
     };
 
-    /** Does not compress: tables are as large as what was written. */
+    /** An incompressible value, so that RocksDB's tables are as large as the data that was written. */
     private static final String BALLAST = ballast();
 
     @RegisterExtension
@@ -124,7 +124,8 @@ class TransferIT {
         assertTrue(receivedFromFollower(cluster, behind), "no leader kept its log for a follower's snapshot");
         cluster.assertSameState();
 
-        // The same when the leader, whose log the peer would resume from, dies.
+        // The peer must also catch up if the leader, which retains the entries after the snapshot, dies during the
+        // transfer.
         behind.kill();
         behind.wipe();
         behind.start();

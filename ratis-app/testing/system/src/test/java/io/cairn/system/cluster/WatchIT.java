@@ -33,7 +33,10 @@ import org.junit.jupiter.api.io.TempDir;
 class WatchIT {
     private static final int VALUE_BYTES = 64 << 10;
 
-    /** Entries a leader may have in flight to a paused peer, delivered when it resumes: 32 requests of a few each. */
+    /**
+     * The maximum number of entries that a leader has in flight to a paused peer, in 32 requests of a few entries each.
+     * The peer receives them when it resumes.
+     */
     private static final int IN_FLIGHT_MAX = 150;
 
     @RegisterExtension
@@ -118,7 +121,9 @@ class WatchIT {
         }
     }
 
-    /** The expected events, from the leader's history, which must reproduce the state its clients read. */
+    /**
+     * Returns the expected events, from the leader's history. Checks that they reproduce the state that clients read.
+     */
     private static EventLog truth(PeerProcess leader, long from, long last) {
         EventLog truth = new EventLog();
         try (WatchClient watch = WatchClient.of(leader.client().channel())) {

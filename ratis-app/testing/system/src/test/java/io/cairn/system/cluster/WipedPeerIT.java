@@ -115,7 +115,8 @@ class WipedPeerIT {
         Cluster cluster = clusters.of(3, directory, SHORT_ELECTIONS).start();
         cluster.awaitLeader().client().put("x", "v");
         Await.until("the third has x", () -> serializable(cluster.peer(3)) == 1);
-        // Stop cleanly: a lone peer cannot know that entries only in its log are committed, and does not serve them.
+        // Stop n3 cleanly, so that it flushes x to its store. Without a majority, a restarted peer cannot know whether
+        // the entries in its Raft log are committed, and does not serve them.
         cluster.peer(3).terminate();
         assertEquals(0, cluster.peer(3).exitCode(Await.LONG));
         cluster.peer(1).kill();

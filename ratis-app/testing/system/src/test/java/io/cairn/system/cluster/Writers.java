@@ -114,7 +114,7 @@ final class Writers implements AutoCloseable {
         return List.copyOf(errors);
     }
 
-    /** To tolerate a host stall, each writer may have had one write hit its peer's timeout. */
+    /** Asserts that no write failed. Allows one timed-out write per writer, because the host may stall. */
     void assertNoneFailed() {
         assertNoneFailedBut(List.of());
     }

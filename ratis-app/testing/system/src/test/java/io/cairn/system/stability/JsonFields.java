@@ -149,7 +149,10 @@ final class JsonFields {
         return classes.get(className);
     }
 
-    /** Traces a value through local variables to the instructions that produced it. A parameter counts as a cast. */
+    /**
+     * Traces a value through local variables to the instructions that produced it. No instruction produces a parameter,
+     * so it is represented by a cast to its declared type.
+     */
     private static final class Origins extends SourceInterpreter {
         Origins() {
             super(Opcodes.ASM9);
