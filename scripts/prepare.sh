@@ -74,7 +74,8 @@ make_certificate() {
   shared+=(--{,peer-}cert-file="$dir/peer.pem" --{,peer-}key-file="$dir/peer.key" --peer-trusted-ca-file="$dir/ca.pem")
 }
 
-# make_state_machine: builds a jar if a JDK is available. A peer that compiled the source would archive the compiler.
+# make_state_machine: builds a jar if a JDK is available. If the peer compiled the source itself, its archive would
+# include the compiler's classes.
 make_state_machine() {
   [[ -x $JAVA_HOME/bin/javac && -r $CAIRN_HOME/conf/examples/Bank.java ]] || return 0
   "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CAIRN_DIST/lib/*" -d "$dir/bank" "$CAIRN_HOME/conf/examples/Bank.java" \
@@ -142,7 +143,8 @@ use_logs() {
   kill "$subscriber" 2>/dev/null
 }
 
-# start_recorded_cli: a backup loads nearly all classes that other commands need. The image has no archive for the command line.
+# start_recorded_cli: creates the command line's archive by saving a backup, which loads nearly all classes that other
+# commands need. The image has no archive for the command line.
 start_recorded_cli() {
   [[ -z $image ]] || return 0
   env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" CAIRN_SAVE_CLASSES="$dir/cli-archive" \
@@ -196,7 +198,7 @@ run() {
   kill -TERM "${pids[0]}"
   await_exit 0 || return 1
   [[ -s $dir/archive ]] || return 1
-  # A running peer keeps the old file open.
+  # Replacing the archive is safe, because a running peer keeps the old file open.
   mv "$dir/archive" "$PEER_ARCHIVE"
 }
 

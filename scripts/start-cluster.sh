@@ -98,7 +98,8 @@ select_machine() {
   local name
   if [[ -z $machine ]]; then
     [[ ! -r $MACHINE_FILE ]] || machine=$(<"$MACHINE_FILE")
-    # The cluster keeps the code, but a wiped or new peer would fail to start if the file no longer exists.
+    # Drop a remembered file that no longer exists, because a wiped or new peer would fail to start with it. The cluster
+    # has its own copy of the code.
     [[ -f $machine ]] || machine=
   else
     for name in "${names[@]}"; do

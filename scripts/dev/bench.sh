@@ -87,7 +87,7 @@ group_distance() {
   require_toxiproxy
   delay_peers 50
   each start_cluster
-  # Network latency lowers the entry rate, so the JIT warm-up takes longer.
+  # With network latency, the peers commit fewer entries per second, so the JIT warm-up takes longer.
   warm_seconds=$((warm_seconds * 2)) warm put --clients=256
   row "put, 64 clients*" rate generate 2000 put --clients=64
   row "put, 16 clients at 50 per second: p50*" p50 generate 150 put --clients=16 --rate=50

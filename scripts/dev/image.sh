@@ -53,8 +53,9 @@ add_java() {
   ((JAVA_MAJOR >= 25)) || "$root/usr/lib/java/bin/java" -Xshare:dump -Xlog:disable
 }
 
-# This platform's native libraries go next to the jars, where the JVM loads them: nothing is unpacked at startup, so the
-# root file system can be read-only. Those for other platforms, over half the size of all jars, are dropped.
+# Moves this platform's native libraries from the jars to lib/native, where the JVM loads them. Nothing is then unpacked
+# at startup, so the root file system can be read-only. Drops the other platforms' libraries, which make up over half
+# the size of all jars.
 add_jars() {
   local lib=$home/lib jar unpacked=$work/jar
   mkdir -p "$lib/native"

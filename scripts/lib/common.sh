@@ -105,8 +105,8 @@ is_current() {
 
 # ---- Building ----
 
-# Builds are too short for the optimizing compiler to pay off. Huge pages avoid page faults while the heap
-# grows, and the JVM need not warn on a system that has none.
+# Builds are too short for the optimizing compiler to pay off. Huge pages avoid page faults while the heap grows. The
+# last flag suppresses the JVM's warning on a system without huge pages.
 readonly MAVEN_FLAGS=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseTransparentHugePages -Xlog:pagesize=off)
 
 require_build() {
@@ -168,8 +168,8 @@ build() {
   touch -d "@$began" "$CAIRN_DIST/.built"
 }
 
-# build_module DIRECTORY: builds a module and the modules that it depends on, without tests or packages.
-# It runs in a subshell, so that the JDK that builds does not decide which Java runs.
+# build_module DIRECTORY: builds a module and the modules that it depends on, without tests or packages. It runs in a
+# subshell, so that the JAVA_HOME chosen for the build does not affect which Java runs Cairn.
 build_module() (
   require_maven
   say "building with JDK $JAVA_MAJOR (the first build downloads dependencies and takes a few minutes) ..."
@@ -238,8 +238,8 @@ pid_with_argument() {
   printf '%s\n' "${BASH_REMATCH[0]}"
 }
 
-# stop_peer NAME PID: requests a clean stop. The supervisor script must get the signal, which it forwards; otherwise it
-# would restart the peer after a failed shutdown.
+# stop_peer NAME PID: requests a clean stop. Signals the supervisor script if there is one, which forwards the signal.
+# If only the peer were signalled, the supervisor would restart it after a failed shutdown.
 stop_peer() {
   local parent
   parent=$({ awk '$1 == "PPid:" { print $2 }' "/proc/$2/status"; } 2>/dev/null) || true

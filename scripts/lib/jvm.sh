@@ -13,7 +13,7 @@ source "${BASH_SOURCE[0]%/*}/memory.sh"
 # collected in the young generation.
 # With 4 MiB regions, an entry of up to 2 MiB is not a humongous object, which only a marking cycle would free.
 # A peer has no classes to unload, and searching for them lengthens each marking pause from 1 ms to 15 ms.
-# With the default of 40% free, a small heap stays so full that marking cycles run continuously.
+# With the default MinHeapFreeRatio of 40, a small heap stays so full that marking cycles run continuously.
 # A peer modifies few old objects, so it needs no refinement thread, which would wake 15 times per second even when the
 # peer is idle.
 readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:-ClassUnloadingWithConcurrentMark -XX:MinHeapFreeRatio=65 -XX:G1ConcRefinementThreads=0'
@@ -44,19 +44,21 @@ readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 
 # frequently called methods with C1 and none with C2. Later runs would repeat C2's work at startup, when CPU time is
 # scarcest.
 readonly NEVER=2000000000
-# The scaling of 0.2 records code that runs once per request after a fifth of the usual number of calls.
+# The scaling of 0.2 compiles these packages after a fifth of the usual number of calls, so that the cache also lists
+# code that runs only once per request.
 readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200
   -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2'
   -XX:Tier4{Invocation,MinInvocation,Compile,BackEdge}Threshold="$NEVER")
 
-# A Java agent or remote JMX adds its module, and the JVM drops an archive that was created with other modules.
+# A Java agent or remote JMX adds a module to the JVM, which then ignores an archive that was created without that
+# module. Always adding both modules keeps the archive usable.
 readonly AGENT_MODULES=--add-modules=java.instrument,jdk.management.agent
 
 # Speeds up startup. The JVM does not search every jar for an SLF4J provider, load Netty's Flight Recorder events, or
 # generate classes for reflective calls.
 readonly QUICK_START=(-Dslf4j.provider=ch.qos.logback.classic.spi.LogbackServiceProvider -Dslf4j.internal.verbosity=WARN
   -Dio.netty.jfr.enabled=false -Djdk.reflect.useNativeAccessorOnly=true)
-# Netty would record a stack trace for one buffer in 128.
+# Netty's leak detection would record a stack trace for one buffer in 128.
 readonly NO_LEAK_DETECTION=-Dio.netty.leakDetection.level=disabled
 
 # Sets QUIET_FLAGS. Java 24 and later warn about the use of Unsafe by Netty and Maven unless it is explicitly allowed.

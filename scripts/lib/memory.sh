@@ -3,7 +3,7 @@
 # MemoryPlan). Source this file. It runs no external programs.
 
 readonly MEMORY_MIN_MIB=256 MEMORY_DEFAULT_MIB=1024
-# Below this, the JVM runs without G1 and the optimizing compiler, whose own memory would not fit.
+# Below this limit, the JVM uses neither G1 nor the optimizing compiler, because they need too much native memory.
 readonly MEMORY_SMALL_MIB=512
 # A larger heap would need wider pointers, and could not use the class archive.
 readonly HEAP_MAX_MIB=30720
@@ -82,7 +82,7 @@ memory_flags() {
   # default has two arenas per core.
   MEMORY_FLAGS=(-Xms48m "-Xmx${heap}m" "-XX:MaxDirectMemorySize=$((MEMORY_MIB - heap))m"
     "-Dio.netty.allocator.numDirectArenas=$((MEMORY_MIB / MEMORY_MIN_MIB))")
-  # glibc cannot reuse memory that was freed in one arena for another, and by default it has eight arenas per core.
+  # Limit glibc's arenas. By default it has eight per core, and one arena cannot reuse memory that was freed in another.
   export MALLOC_ARENA_MAX=${MALLOC_ARENA_MAX:-$((MEMORY_MIB / 128))}
   if ((MEMORY_MIB < MEMORY_SMALL_MIB)); then
     MEMORY_FLAGS+=(-XX:TieredStopAtLevel=1)

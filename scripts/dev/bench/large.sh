@@ -15,7 +15,8 @@ source "$CAIRN_HOME/scripts/dev/bench/restarts.sh"
 source "$CAIRN_HOME/scripts/dev/lib/cgroup.sh"
 
 readonly LIMIT_MIB=1024 VALUE_BYTES=4000 PUTS_PER_SECOND=200
-# A single client falls behind that rate when a put takes 5 ms, and its backlog would count as the cluster's latency.
+# The load needs many clients. A single one would fall behind PUTS_PER_SECOND when a put takes 5 ms, and its backlog
+# would count as the cluster's latency.
 readonly CLIENTS=32
 export CAIRN_MEMORY_LIMIT=${LIMIT_MIB}MiB
 

@@ -52,7 +52,8 @@ generate_exactly() {
 
 cairn() { timeout --foreground "$TURN_SECONDS_MAX" "$CAIRN_HOME/scripts/cairn" "$@"; }
 
-# from_json: turns a report of `cairn bench` into figures. The servers' CPU time includes the client's warm-up.
+# from_json: turns a report of `cairn bench` into figures. The request count includes the client's warm-up, because the
+# servers' CPU time does too.
 from_json() {
   tr ',{}' '\n' | awk -F: -v seconds="$seconds" -v warmup="$CLIENT_WARMUP_SECONDS" '
     /"requests"/ { print "rate", rate = $2 / seconds; print "requests", rate * (seconds + warmup) }
@@ -127,7 +128,8 @@ catch_up() {
 write_without() {
   local others port server value_bytes=65536
   others=$(tr , '\n' <<<"${ENDPOINTS[$1]}" | grep -vxF "$2" | paste -sd ,)
-  # Otherwise the proxy would buffer the writes for the suspended server, which would receive them without latency.
+  # Cut the peer connections. Otherwise the proxy would buffer the writes for the suspended server, which would receive
+  # them without latency.
   for port in $(peer_ports "$1"); do
     cut_connections "$port" || return
   done

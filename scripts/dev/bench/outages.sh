@@ -4,7 +4,7 @@
 # Each outage is called as OUTAGE SYSTEM and prints figures, like a load. Sourced after drivers.sh.
 # shellcheck disable=SC2154 # shrink is set in turns.sh
 
-# The writes that each system has to recover.
+# The number of puts before a kill, which each system has to recover.
 readonly PUTS_BEFORE_KILL=8000
 readonly AWAY_SECONDS=15 AWAY_PUTS_PER_SECOND=500
 # etcd drops a request that arrives before it has a leader, so the next attempt must follow soon.
@@ -46,7 +46,8 @@ responds() {
   fi
 }
 
-# pause SECONDS: like sleep, but starts no process. Fifty processes per second would take an eighth of a core from the servers.
+# pause SECONDS: like sleep, but starts no process. Starting sleep fifty times per second would take an eighth of a core
+# from the servers.
 pause() {
   [[ -n ${silence:-} ]] || exec {silence}<> <(:)
   read -r -t "$1" -u "$silence" || true

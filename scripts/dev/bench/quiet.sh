@@ -21,7 +21,7 @@ export CAIRN_DATA=$DIR/cairn
 readonly USAGE="usage: bench.sh quiet [--floods LIST] [--systems LIST] [--short]"
 declare -Ar ENDPOINTS=([cairn]="127.0.0.1:2379,127.0.0.1:22379,127.0.0.1:32379" [etcd]="$ETCD_ENDPOINTS")
 
-# Arguments of `cairn bench`. A flooder has 16 connections.
+# The `cairn bench` arguments of each flood. The flooding client has 16 connections.
 declare -Ar FLOODS=(
   [none]=""
   [ranges]="range --clients=100 --key-space=1000 --val-size=10000 --key-prefix=large/"

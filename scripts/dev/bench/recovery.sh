@@ -24,7 +24,7 @@ readonly KEY_BYTES=14 VALUE_BYTES=256
 readonly CLIENT_WARMUP_SECONDS=8
 keys=(10k 1M 10M)
 rounds=3
-# Duration and puts per second of one load: heavy for one disk, but leaving CPU to spare on two cores.
+# The duration and the puts per second of one load. This rate keeps one disk busy, but does not saturate two cores.
 seconds=20 rate=1000 warm_seconds=40
 
 while (($# > 0)); do
@@ -178,7 +178,7 @@ finish_row() {
 
 # ---- etcd ----
 
-# retry COMMAND...: retries until success. After a membership change, etcd rejects the next for a few seconds.
+# retry COMMAND...: retries until success. After a membership change, etcd rejects further changes for a few seconds.
 retry() {
   local deadline=$((SECONDS + 60))
   until "$@" >"$DIR/etcdctl.out" 2>&1; do

@@ -18,7 +18,7 @@ readonly FAILURES=$DIR/failures PLOTTED=$DIR/plotted
 # Cairn comes first.
 systems=()
 rounds=3
-# The duration of a measurement, the duration of a warm-up, and a divisor for the key and request counts.
+# The durations of a measurement and of a warm-up. Key and request counts are divided by "shrink", which --short raises.
 # shellcheck disable=SC2034 # for the loads
 seconds=2 warm_seconds=8 shrink=1
 rows=()

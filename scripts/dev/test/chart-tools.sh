@@ -19,7 +19,7 @@ fetch() {
   python3 -m pip install --quiet --disable-pip-version-check --target "$1/python" "$VALIDATE" || return 1
   mkdir "$1/modules"
   for module in "${MODULES[@]}"; do
-    # The module is downloaded even if it needs a newer Go.
+    # Ignore the exit code. If a module needs a newer Go, the command fails but still downloads it.
     zip=$(cd "$1" && go mod download -json "$module" | sed -n 's/^\t"Zip": "\(.*\)",$/\1/p') || true
     cp "$zip" "$1/modules/$(basename "${module%@*}").zip" || return 1
   done

@@ -78,7 +78,8 @@ archive_ends_with_its_jars() {
   rm -r "$archive" "$jars"
 }
 
-# A script takes the place of java. It prints its flags, and on its first run it outdates the archive and fails.
+# A shell script replaces java, and prints its flags. Its first run makes the class archive older than the jar, and then
+# fails.
 supervisor_checks_the_archive_again() {
   local home=$CAIRN_DATA/installation starts
   mkdir -p "$home"/{bin,lib}

@@ -65,7 +65,7 @@ os.chmod(sys.argv[1], 0o666)
 print(listener.recv(4096).decode())
 PYTHON
 eventually test -S "$root/run/notify"
-# No shell function here: the peer itself must be the child process.
+# Do not use the function "inside" here, because $! must be the pid of the peer and not of a subshell.
 chroot "$root" env -i PATH="$PATH" "${environment[@]}" NOTIFY_SOCKET=/run/notify \
   setpriv --reuid="$(of_unit User)" --regid="$(of_unit Group)" --init-groups "${command[@]}" >"$work/peer.out" 2>&1 </dev/null &
 peer=$!

@@ -68,7 +68,8 @@ size_mib() { du -sm "$directory/$1" 2>/dev/null | cut -f1 || true; }
 
 ready_or_larger() { ready "$1" || (($(size_mib "$1") > $2)); }
 
-# The amount of data depends on the machine's speed, so the overall deadline is long. A shorter one detects a stall.
+# The amount of data depends on the machine's speed, so the overall deadline is long. The test fails sooner if the
+# peer's data directory stops growing.
 await_catch_up() {
   local deadline=$((SECONDS + CATCH_UP_SECONDS))
   until ready "$1"; do

@@ -24,7 +24,9 @@ final class CommandLoad {
     private static final int COMMAND_BYTES = 256;
     private static final int TIMEOUT_SECONDS = 10;
 
-    /** Submits a command. The result is complete once a majority has synced it and the leader has applied it. */
+    /**
+     * Submits a command. The result is complete once a majority has synced the command and the leader has applied it.
+     */
     interface Leader {
         CompletableFuture<?> submit(byte[] command);
     }

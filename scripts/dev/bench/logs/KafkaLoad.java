@@ -14,8 +14,8 @@ import org.apache.kafka.common.serialization.ByteArrayDeserializer;
 import org.apache.kafka.common.serialization.ByteArraySerializer;
 
 /**
- * Kafka's Java client, on one partition of three replicas that are synced before they acknowledge. The argument is the
- * endpoints.
+ * Kafka's Java client, which writes to one partition. Each of its three replicas fsyncs a record before acknowledging
+ * it. The argument is the endpoints.
  */
 final class KafkaLoad implements LogLoad.Client {
     private static final TopicPartition PARTITION = new TopicPartition("bench", 0);

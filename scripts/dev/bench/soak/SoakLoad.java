@@ -109,7 +109,10 @@ final class SoakLoad {
         require("the commands", commands.incrementAndGet(), Codec.LONG.decode(client.machine().submit("alarm " + number)));
     }
 
-    /** Each key has a new name, and is deleted when its lease expires. A grant has no session, so a fault may lose its response. */
+    /**
+     * Writes a new key with a new lease, which is left to expire. Tolerates an unknown outcome, because client sessions
+     * do not deduplicate lease grants, and a fault may lose the response.
+     */
     private void lease(long number) {
         try {
             long lease = client.leases().grant(LEASE_SECONDS).id();

@@ -90,7 +90,8 @@ final class ZooKeeperLoad {
             return;
         }
         if (workload.equals("get")) {
-            // The closest that ZooKeeper has to a linearizable read; the leader does not check that it still leads.
+            // A sync before the read is ZooKeeper's closest equivalent of a linearizable read. It is weaker, because
+            // the leader does not check that it still leads.
             connection.sync(key, (code, path, context) -> {}, null);
         }
         connection.getData(key, false, (code, path, context, data, stat) -> onResponse(code, connection), null);

@@ -20,7 +20,7 @@ for flag in "$@"; do
     *) ;; # Cairn-only flags
   esac
 done
-# A joining Cairn peer is given only the other members.
+# A joining Cairn peer is given only the other members, but etcd must also find itself in the list.
 [[ ",$members" == *",$name="* ]] || members+=",$name=$peer_url"
 # Same election timeout as a Cairn peer.
 exec "$CONTROL_BIN/etcd" --name="$name" --listen-peer-urls="$peer_url" --initial-advertise-peer-urls="$peer_url" \

@@ -27,7 +27,7 @@ final class JoinProbe {
         });
     }
 
-    /** A member that has stopped halfway through joining can be removed once the leader has given up on it. */
+    /** Retries, because a member that stopped while joining can be removed only after the leader has given up on it. */
     private static void remove(CairnClient client, long id) {
         for (int attempt = 1; ; attempt++) {
             try {

@@ -3,7 +3,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 
-/** Runs a peer, writes its endpoint to one file, and exits when another exists: Server ENDPOINT_FILE STOP_FILE */
+/**
+ * Runs a peer, writes its endpoint to one file, and exits when a second file appears: Server ENDPOINT_FILE STOP_FILE
+ */
 final class Server {
     public static void main(String[] args) throws Exception {
         try (CairnCluster cluster = CairnCluster.builder().stateMachine(new Register()).start()) {

@@ -3,7 +3,10 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import java.time.Instant;
 
-/** Adds up its commands, and keeps a timer. It uses no library, which would be stored with its code. */
+/**
+ * Adds up its commands, and keeps a timer. It uses no library, because the cluster would store the library with the
+ * code.
+ */
 public final class Sum implements StateMachine {
     private static final Bytes SUM = Bytes.utf8("sum");
 

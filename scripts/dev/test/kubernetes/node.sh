@@ -13,7 +13,8 @@ daemon() { "${@:2}" >"$work/logs/$1.log" 2>&1 </dev/null & }
 start_network() {
   hostname node
   ip link set lo up
-  # Without a fixed MAC address, a bridge uses the address of a port, and changes it when that pod is deleted.
+  # Without a fixed MAC address, a bridge uses the address of one pod's interface, and changes it when that pod is
+  # deleted.
   ip link add pods address 02:00:00:00:00:01 type bridge
   ip address add "$NODE/24" dev pods
   ip link set pods up

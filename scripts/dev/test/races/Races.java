@@ -26,7 +26,9 @@ import org.pastalab.fray.core.randomness.ControlledRandomProvider;
  * any race reports a violation. Usage: {@code Races DIRECTORY FIRST_SEED COUNT}.
  */
 public final class Races {
-    /** The step of Fray's clock per clock read and per operation. It is too small to trigger a timeout. */
+    /**
+     * The time by which Fray's clock advances on each read and each operation. It is too short to trigger a timeout.
+     */
     private static final long NANOS_PER_OPERATION = 4000;
 
     private static final int SECONDS_PER_RACE_MAX = 600;

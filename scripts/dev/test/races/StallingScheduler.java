@@ -36,7 +36,8 @@ final class StallingScheduler extends Scheduler {
     private static final int LOCKING_LINES = 20;
 
     /**
-     * The same count, including lines that access a volatile field. Few runs use it, because most races involve locks.
+     * Like {@link #LOCKING_LINES}, but also counts lines that access a volatile field. Few runs stall at such lines,
+     * because most races involve locks.
      */
     private static final int SHARING_LINES = 60;
 

@@ -10,7 +10,7 @@ import java.util.List;
  * write.
  */
 public final class Load {
-    /** More than one segment holds, so that the Raft log can be purged and a wiped peer needs a snapshot. */
+    /** This exceeds one segment, so that the Raft log can be purged and a wiped peer needs a snapshot. */
     private static final int FILLER_MEGABYTES = 12;
 
     public static void main(String[] args) throws InterruptedException {
