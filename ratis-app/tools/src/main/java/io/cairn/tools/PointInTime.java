@@ -38,7 +38,7 @@ public sealed interface PointInTime {
     /**
      * Returns the revision that corresponds to this point in time in a cluster.
      *
-     * @param listener the listener that receives the revision that a time resolved to
+     * @param listener is told which revision a time resolved to
      * @throws ToolException if the cluster cannot resolve the time to a revision
      */
     long revisionIn(CairnClient client, ToolListener listener);

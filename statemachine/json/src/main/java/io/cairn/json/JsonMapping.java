@@ -97,9 +97,9 @@ final class JsonMapping {
         private static final long serialVersionUID = 1L;
 
         /**
-         * Rejects a class that has fields but would be written as an empty object. This is the only such check for the
-         * result of a {@link JsonMachine}, which has no declared type and is not stored. A result may hide some of its
-         * fields, but hiding all of them indicates a bug.
+         * Rejects a class that has fields but would be written as an empty object. The result of a {@link JsonMachine}
+         * has no declared type and is not stored, so nothing else checks it for omitted fields. A result may hide some
+         * of its fields, but hiding all of them indicates a bug.
          */
         @Override
         public List<BeanPropertyWriter> changeProperties(

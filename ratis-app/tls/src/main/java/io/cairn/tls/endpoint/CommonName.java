@@ -29,7 +29,7 @@ public final class CommonName {
     static String of(X509Certificate certificate) {
         String last = "";
         try {
-            // The loop runs in certificate order, which differs from the order in the string.
+            // The loop visits the subject's components in the certificate's order. The string lists them in reverse.
             for (Rdn part : new LdapName(certificate.getSubjectX500Principal().getName()).getRdns()) {
                 Attribute name = part.toAttributes().get("CN");
                 last = name == null ? last : String.valueOf(name.get(name.size() - 1));

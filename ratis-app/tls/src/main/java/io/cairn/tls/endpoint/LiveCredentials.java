@@ -35,7 +35,7 @@ public final class LiveCredentials implements AutoCloseable {
     private static final Duration DUE_BEFORE_EXPIRY = Duration.ofDays(14);
 
     /**
-     * The divisor of a short-lived certificate's lifetime that gives the remaining validity at which it is overdue.
+     * A short-lived certificate is overdue when its remaining validity falls below its lifetime divided by this value.
      * Tools renew such a certificate when a half or a third of its lifetime is left, so renewal has failed if only a
      * quarter is left. For example, a certificate for 24 hours is overdue 6 hours before it expires.
      */

@@ -247,8 +247,8 @@ public final class TlsEndpoint {
     }
 
     /**
-     * Returns the cipher suites to enable. As in Go, the TLS 1.3 suites are all secure and not configurable. Only older
-     * suites name a key exchange.
+     * Returns the cipher suites to enable. As in Go, the TLS 1.3 suites are all secure and not configurable. Their
+     * names lack {@code _WITH_}, which in older suites follows the name of the key exchange.
      */
     private List<String> cipherSuites() {
         if (protocols.cipherSuites().isEmpty()) {

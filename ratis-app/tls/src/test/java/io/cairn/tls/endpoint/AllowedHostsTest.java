@@ -57,7 +57,10 @@ class AllowedHostsTest {
         assertTrue(why.contains("CN=n1"), why);
     }
 
-    /** Peers compare such names themselves, and scripts/dev/test/host-names.sh runs a cluster with them. */
+    /**
+     * The JDK rejects host names with an underscore, so peers verify such names themselves.
+     * scripts/dev/test/host-names.sh runs a cluster with such names.
+     */
     @Test
     void shouldVerifyAPeerWhoseNameHasAnUnderscore(@TempDir Path directory) throws Exception {
         TestCertificates files = new TestCertificates(directory);

@@ -41,7 +41,7 @@ class PeerCertificateCheckTest {
         pollManually(LiveCredentials.forPeers(files, HOST));
     }
 
-    /** The trusted CA is named test, and a CA that is created again often keeps its name. */
+    /** In one case the new CA has the name of the trusted CA, "test", because a recreated CA often keeps its name. */
     @ParameterizedTest
     @ValueSource(strings = {"test", "next"})
     void shouldUseACertificateOfANewAuthorityOnlyOnceThatIsTrusted(String name) throws IOException {

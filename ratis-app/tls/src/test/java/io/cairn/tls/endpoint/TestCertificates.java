@@ -38,7 +38,7 @@ public final class TestCertificates {
         return authority;
     }
 
-    /** Switches to a new CA; the file lists both, as during a CA rotation. */
+    /** Switches to a new CA; ca.pem then lists the old and the new CA, as during a CA rotation. */
     public void changeAuthority() throws IOException {
         Authority next = Authority.create("next", VALID);
         trust(next, authority);
@@ -138,7 +138,7 @@ public final class TestCertificates {
         return shown == null ? builder : builder.keyManager(shown.key(), shown.certificate());
     }
 
-    /** The same for JDK clients. */
+    /** Like {@link #forClient}, for clients that use the JDK's TLS API. */
     public SSLContext context(@Nullable Issued shown) throws IOException {
         return ((JdkSslContext) forClient(shown).build()).context();
     }

@@ -60,14 +60,14 @@ final class BackupLoop {
     private static final Duration RANGE_KEPT_FOR = Duration.ofDays(1);
 
     /**
-     * The maximum number of restorable ranges that are kept before gaps. It is bounded because an archiver that cannot
-     * keep up leaves many gaps.
+     * The maximum number of outdated backups that are kept because they begin a {@link RestorableRange}. It is bounded
+     * because an archiver that cannot keep up leaves many gaps, and a new range begins after each gap.
      */
     static final int KEPT_RANGES_MAX = 24;
 
     /**
-     * The divisor that gives the part of the interval in which a backup counts as due soon. For example, an hourly
-     * backup is due soon during the last 6 minutes.
+     * A backup counts as due soon when the time until it is due is at most the interval divided by this value. For
+     * example, an hourly backup is due soon during the last 6 minutes.
      */
     private static final int SOON = 10;
 
@@ -102,8 +102,8 @@ final class BackupLoop {
         boolean needsBackup();
 
         /**
-         * Lists the archive files after the newest backup. A file that is missing or known to be corrupt counts as a
-         * gap.
+         * Checks the list of archive files after the newest backup for gaps. A file that is missing or known to be
+         * corrupt counts as a gap.
          */
         default void audit(BackupStore backups) throws IOException {}
 

@@ -23,8 +23,8 @@ final class CopiedLeases implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
     /**
-     * The divisor that gives the renewal interval from a lease's TTL. For example, a lease of 30 s is renewed every 10
-     * s. The shortest TTLs are a few seconds.
+     * A lease is renewed at intervals of its TTL divided by this value. For example, a lease of 30 s is renewed every
+     * 10 s. The shortest TTLs are a few seconds.
      */
     private static final int RENEW_AT_PART = 3;
 

@@ -21,7 +21,7 @@ public record Migration(MigrationEndpoints clusters, Duration quiet, Duration ho
     /** How often leases without keys are synced. Other leases are copied with their keys. */
     private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
 
-    /** The auth revision that stands for a cluster that reports none, such as etcd before 3.5. */
+    /** The placeholder for the auth revision of a cluster that does not report one, such as etcd before 3.5. */
     private static final long NOT_REPORTED = 0;
 
     /** Receives progress updates. */

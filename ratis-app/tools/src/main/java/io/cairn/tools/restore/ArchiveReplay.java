@@ -42,7 +42,7 @@ record ArchiveReplay(
     /** The number of history rows that one garbage collection step examines, which bounds its memory. */
     private static final int COLLECTED_ROWS = 10_000;
 
-    /** The replay does not pass through the position that it is to stop at. */
+    /** Thrown if the target position lies before the backup or after the replayed archive files. */
     static final class MissedException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -51,7 +51,7 @@ record ArchiveReplay(
         }
     }
 
-    /** The replay needs a state machine that it was not given, or may not run. */
+    /** Thrown if the replay needs a state machine that it was not given, or is not allowed to run. */
     static final class MissingCodeException extends IOException {
         private static final long serialVersionUID = 1L;
 
@@ -179,8 +179,8 @@ record ArchiveReplay(
     }
 
     /**
-     * Fails if the replayed state differs from the state that the file records. A store that is already past the entry
-     * of that state is accepted, because the file may overlap the backup or another file.
+     * Fails if the replayed state differs from the state that the file records. Skips the check if the store has
+     * already applied later entries, because the file may overlap the backup or another file.
      */
     private static void requireSameResult(CommittedEntries file, Store store) {
         try (View view = store.view()) {

@@ -150,7 +150,7 @@ final class NewDataDirectories implements AutoCloseable {
                     group.submit(() -> DurableFiles.sync(file));
                 }
             });
-            // RocksDB may replace files as soon as it has opened them.
+            // Finish syncing the first copy before it is opened, because RocksDB may then replace its files.
             firstSyncs.finish();
             return copied;
         }

@@ -26,8 +26,8 @@ final class PositionCheck {
     private final Path scratch;
 
     /**
-     * The logs of that name that have contained the position, by log ID. Each value is the time at which the record was
-     * appended, or empty if no archive contains that append.
+     * The logs that have had the requested name and a record at the requested position, by log ID. Each value is the
+     * time at which the record was appended, or empty if no archive contains that append.
      */
     private final SortedMap<Long, Optional<Instant>> candidates = new TreeMap<>();
 

@@ -55,8 +55,8 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
     }
 
     /**
-     * Fails if a peer applied entries beyond the end of the most advanced Raft log, since the two cannot share a
-     * history.
+     * Fails if a peer applied entries beyond the end of the most advanced Raft log, because the directories then cannot
+     * come from the same history.
      */
     private void requireConsistent(Survivor chosen) {
         if (request.loseEntries() == 0 && chosen.end().index() < survivors.committedIndex()) {

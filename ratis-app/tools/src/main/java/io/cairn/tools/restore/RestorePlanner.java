@@ -192,8 +192,9 @@ final class RestorePlanner {
     }
 
     /**
-     * Fails if the cluster's time was stalled at this point in time. If a clock was ahead, only later archive files
-     * record the stall, so the last file is read.
+     * Fails if the target falls into a period in which the cluster's time did not advance, which makes it ambiguous.
+     * Reads the last archive file, because a stall that was caused by a clock being ahead is recorded only in later
+     * files.
      */
     void requireMovingTime(StoredBackup backup, PointInTime target) throws IOException {
         if (!(target instanceof PointInTime.Time given)) {
@@ -241,7 +242,7 @@ final class RestorePlanner {
         return backup.state().value("sequence").map(Long::parseLong).orElse(0L);
     }
 
-    /** The content of the last intact file after a backup that the filter accepts; empty if there is none. */
+    /** Reads the last intact archive file that follows the backup and passes the filter; empty if there is none. */
     private CommittedEntries lastFile(StoredBackup backup, Predicate<ArchiveFile> filter) throws IOException {
         Archive archive = store.archive(backup.clusterId().orElseThrow());
         Deque<ArchiveFile> files = new ArrayDeque<>();

@@ -36,8 +36,8 @@ public record Archive(long clusterId, BackupStore store) {
     private static final String CORRUPT_SUFFIX = ".damaged";
 
     /**
-     * The name of an empty marker file, which records when the archive up to an index expired. The marker sorts after
-     * the files that it covers.
+     * The name of an empty marker file, which consists of an index and the time at which the files up to that index
+     * expired. The marker sorts after the files that it covers.
      */
     private static final Pattern EXPIRY = Pattern.compile("(0\\d{18})_expired_(\\d{1,18})");
 

@@ -62,8 +62,8 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
 
     /**
      * Returns the backups to delete, oldest first. A backup that is not {@linkplain StoredBackup#isGood good} never
-     * causes a good backup to be deleted. It may still be repaired, so it is kept as long as it would be if it were
-     * good. It is also kept for at least a day, because its verification may be in progress.
+     * causes a good backup to be deleted. Such a backup may still be repaired, so it is kept for as long as a good
+     * backup would be. It is also kept for at least a day, because its verification may be in progress.
      *
      * @param rule selects the backups that are not to be kept
      */

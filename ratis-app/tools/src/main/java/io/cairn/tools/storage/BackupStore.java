@@ -10,8 +10,8 @@ import java.util.function.Consumer;
 
 /**
  * A directory or a bucket that holds the backups and archives of any number of clusters. See
- * docs/reference/backup-format.md. Only the methods for single files, which take a path below the location, are
- * thread-safe. Every failure is an {@link IOException} with a one-line message for the operator.
+ * docs/reference/backup-format.md. The only thread-safe methods are those that access individual files by a path
+ * relative to the location. Every failure is an {@link IOException} with a one-line message for the operator.
  */
 public interface BackupStore extends AutoCloseable {
     /**
@@ -51,13 +51,14 @@ public interface BackupStore extends AutoCloseable {
     Path stage(Path staging) throws IOException;
 
     /**
-     * Adds a verified backup from the directory of {@link #stage}, and repairs the corrupt files that it shares.
+     * Adds a verified backup from the directory of {@link #stage}, and repairs other backups' corrupt copies of its
+     * files.
      *
      * @param steps receives a line for each repair
      */
     Added add(Path backup, Consumer<String> steps) throws IOException;
 
-    /** Identifies the stored copy of a file: equal for all backups that share it. */
+    /** Returns an identifier of the stored copy of a file. Backups that share the copy get equal identifiers. */
     Object copyOf(StoredBackup backup, DataFile file);
 
     /** Reads a file and returns what is wrong with it; empty if it is intact. */

@@ -82,8 +82,8 @@ public record DirectoryBackups(Path root) implements BackupStore {
                     .map(path -> directory.relativize(path).toString())
                     .findFirst();
         } catch (IOException | UncheckedIOException goneOrUnreadable) {
-            // A deleted or unreadable directory is reported as a missing part, and deleting it would fail in the same
-            // way.
+            // The error can be ignored. The listing already reports the parts of such a backup as missing or
+            // unreadable, and an attempt to delete the backup would fail with the same error.
             return Optional.empty();
         }
     }

@@ -21,8 +21,8 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
     static final ScrubRecord LOST = new ScrubRecord(Optional.empty(), Optional.of(Instant.EPOCH), Map.of());
 
     /**
-     * The key for corruption that cannot be attributed to a single file. Only opening the backup clears such
-     * corruption.
+     * The key for corruption that cannot be attributed to a single file. The entry is removed only when a verification
+     * opens the backup successfully.
      */
     static final String ALL_FILES = DataFile.DIRECTORY;
 

@@ -30,8 +30,8 @@ public record StagingDirectory(Path path, FileChannel lock) implements AutoClose
     private static final String PREFIX = "cairn-staging-";
 
     /**
-     * The permissions of a directory that only its owner can access. Backups contain clients' secrets and data from
-     * which passwords can be guessed.
+     * The permissions of a directory that only its owner can access. Backups contain clients' secrets and password
+     * hashes.
      */
     static final FileAttribute<Set<PosixFilePermission>> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rwx------"));

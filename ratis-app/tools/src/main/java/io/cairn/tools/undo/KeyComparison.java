@@ -5,7 +5,7 @@ import java.io.IOException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the keys that differ between two states, by merging them.
+ * Finds the keys that differ between two states, by iterating over both in key order.
  *
  * @param sameHistory whether equal modification revisions prove that a key is unchanged; false for a backup, which may
  *     come from another cluster

@@ -79,7 +79,7 @@ class BackupLoopTest {
         private long id = SampleBackups.CLUSTER;
         private String fails = "";
 
-        /** The next calls fail with these. */
+        /** The errors with which the next calls fail, in order. */
         private final Deque<Kind> errors = new ArrayDeque<>();
 
         /** The time at which a restored cluster with a lower revision replaces this cluster. */

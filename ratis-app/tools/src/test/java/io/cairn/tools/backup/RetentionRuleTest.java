@@ -46,7 +46,7 @@ class RetentionRuleTest {
         assertEquals(Set.of(first, evening), kept(new RetentionRule(0, 2, 0), first, morning, evening));
     }
 
-    /** The week of New Year's Day begins in the old year, and there are two weeks 1 in one calendar year. */
+    /** The week of New Year's Day begins in the old year, so that year contains days of two weeks numbered 1. */
     @Test
     void shouldKeepTheLastOfEachWeekOverNewYear() {
         BackupName monday = BackupNames.of(1, "2025-12-29T01:00:00Z");

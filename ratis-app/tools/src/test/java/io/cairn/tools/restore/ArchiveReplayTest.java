@@ -86,7 +86,7 @@ class ArchiveReplayTest {
         log.add(CommittedEntry.newBuilder().setTerm(1).setCommands(commands).build());
     }
 
-    /** Each file begins with the first entry, so they overlap. */
+    /** Each file begins with the first entry, so the files overlap. */
     private void archive(long revision, long millis) throws IOException {
         try (View view = peer.view()) {
             archive(revision, millis, view.checksum());
@@ -137,7 +137,7 @@ class ArchiveReplayTest {
         assertRefused(ToolException.class, 1999, "specify an earlier one");
     }
 
-    /** Members that stopped at different entries could not bootstrap a cluster. */
+    /** If the members' replays stopped at different entries, the members could not bootstrap a cluster together. */
     @Test
     void shouldStopAtTheEntryOfTheRevisionWhateverFollows() throws Exception {
         entry(1000, PUT, PUT, PUT);

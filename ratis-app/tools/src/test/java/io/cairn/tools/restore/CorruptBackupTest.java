@@ -32,7 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Any corruption in a backup is detected and reported, and nothing is restored from it. */
 @Tag("thorough")
 class CorruptBackupTest {
-    /** Positions flipped per file: all of a small file, a sample of a large one. */
+    /** The number of positions to corrupt in each file. This covers all of a small file, and samples a large one. */
     private static final int PLACES = 64;
 
     @TempDir

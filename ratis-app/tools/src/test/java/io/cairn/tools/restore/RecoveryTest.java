@@ -37,7 +37,7 @@ class RecoveryTest {
     private static final String TOKEN = "t";
     private static final Recovery RECOVERY = new Recovery(ToolListener.NONE);
 
-    /** More file numbers than RocksDB has assigned in a store this new. */
+    /** An upper bound on the file numbers that RocksDB has assigned in a newly created store. */
     private static final int TABLES = 100;
 
     @TempDir

@@ -72,7 +72,10 @@ class RestoreBackupTest {
         }
     }
 
-    /** One pass copies the files to all members, one checks the blocks, and two compute hashes. Version 1.0.0 made 13 passes for three members. */
+    /**
+     * A restore reads the data four times. One pass copies the files to all members, one checks the blocks, and two
+     * compute hashes. Version 1.0.0 made 13 passes for three members.
+     */
     @Test
     void shouldNotReadTheDataAgainForEachMember() throws Exception {
         Path large = SampleBackup.make(
@@ -172,7 +175,9 @@ class RestoreBackupTest {
         assertTrue(Files.notExists(folder.resolve("a/n1")));
     }
 
-    /** Checksums cannot detect that the files hold a different state; opening them does. */
+    /**
+     * Intact files may hold a different state than the peer had. Only opening them detects this, not their checksums.
+     */
     @Test
     void shouldRejectAnotherStateThanThePeerHad() throws Exception {
         Files.write(

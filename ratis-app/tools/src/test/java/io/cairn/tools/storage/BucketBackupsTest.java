@@ -22,7 +22,9 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The bucket's contents at each step. S3BackupIT covers the same against real object stores. */
+/**
+ * Checks the bucket's contents after each step of an operation. S3BackupIT covers the same against real object stores.
+ */
 class BucketBackupsTest {
     private static final S3Address ADDRESS = S3Address.parse("s3://bucket/cairn");
     private static final long OTHER_CLUSTER = 0xcd;
@@ -68,7 +70,7 @@ class BucketBackupsTest {
         };
     }
 
-    /** Runs the action once, before that request. */
+    /** Runs the action once, before the request with the given verb and key. */
     private void before(String awaitedVerb, String awaitedKey, MemoryBucket.Hook action) {
         bucket.hook = (verb, key) -> {
             if (verb.equals(awaitedVerb) && key.equals(awaitedKey)) {

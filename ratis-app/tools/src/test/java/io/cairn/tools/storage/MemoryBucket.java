@@ -40,7 +40,7 @@ public class MemoryBucket implements Bucket {
         return List.copyOf(objects.keySet());
     }
 
-    /** Flips a bit, which changes neither size nor time. */
+    /** Flips a bit, without changing the object's size or modification time. */
     void corrupt(String key) {
         Objects.requireNonNull(objects.get(key), key).bytes()[0] ^= 1;
     }
