@@ -26,7 +26,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Store directories: opening, checkpoints, installs, and database lifetimes. */
+/** Tests opening a store, writing checkpoints, installing snapshots, and closing databases. */
 class LifecycleTest {
     private static final Range ALL = Range.of(KeyRange.all());
 
@@ -133,7 +133,10 @@ class LifecycleTest {
         assertThrows(FaultException.class, () -> Store.open(directory, StoreOptions.DEFAULTS));
     }
 
-    /** A flip that yields a non-ASCII byte must also count as corruption. A disk error would never be repaired. */
+    /**
+     * A flipped bit that yields a non-ASCII byte must also count as corruption. If it were reported as an I/O error,
+     * the peer would never repair its store.
+     */
     @Test
     void shouldTreatEveryFlippedBitOfThePointerAsCorruption() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
@@ -208,7 +211,10 @@ class LifecycleTest {
         }
     }
 
-    /** Guards against overcounting: 125 MiB of values filling a 256 MiB quota, or an empty store counting as 2 MB. */
+    /**
+     * The store must not overstate its size. For example, 125 MiB of values must not fill a quota of 256 MiB, and an
+     * empty store must not count as 2 MB.
+     */
     @Test
     void shouldCountEachValueOnce() throws Exception {
         int written = 4_000_000;

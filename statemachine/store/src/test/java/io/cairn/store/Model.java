@@ -305,7 +305,10 @@ public final class Model {
         return kvs;
     }
 
-    /** CRC-32C over "key" and the rows up to a revision that would survive a compaction at that revision. */
+    /**
+     * Computes etcd's HashKV, a CRC-32C over the word "key" and the rows up to a revision. Omits superseded rows and
+     * tombstones up to the compacted revision.
+     */
     public int hash(long at) {
         boolean anyLive = newestAt(at).values().stream().anyMatch(row -> !row.tombstone());
         Map<Bytes, Row> keep = newestAt(anyLive ? at : compacted);

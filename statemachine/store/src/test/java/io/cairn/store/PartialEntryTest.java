@@ -19,7 +19,10 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** An entry whose two timers and three puts make the revisions 2 to 6, with appends between them. */
+/**
+ * Tests replays that stop partway through an entry. The entry's two timers and three puts create revisions 2 to 6, with
+ * appends between them.
+ */
 class PartialEntryTest {
     private static final StateMachine MACHINE = new StateMachine() {
         @Override

@@ -59,7 +59,7 @@ public final class RandomCommands {
         }
     }
 
-    /** Few lease ids, so that most puts refer to an existing lease. */
+    /** Returns one of only a few lease IDs, so that most puts refer to an existing lease. */
     long lease() {
         return oneIn(10) ? -1 : 1 + random.nextInt(4);
     }

@@ -49,7 +49,10 @@ import org.junit.jupiter.api.io.TempDir;
 class UserDataTest {
     private static final int RECORD_BYTES = 100_000;
 
-    /** Stores a command under its first byte; an empty value deletes. Each command also sets a timer for a second later. */
+    /**
+     * Stores each command with its first byte as the key. A one-byte command deletes that key instead. Each command
+     * also sets a timer that is due one second later.
+     */
     private static final StateMachine MACHINE = new StateMachine() {
         @Override
         public Bytes apply(Bytes command, Transaction transaction) {

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
-/** Random unions of ranges, compared with a brute-force check at every boundary. */
+/** Compares random unions of ranges with a brute-force check at every boundary. */
 class AccessModelTest {
     private static final int RUNS = 20_000;
     private static final int GRANTS_MAX = 6;
@@ -21,7 +21,10 @@ class AccessModelTest {
         return Bytes.utf8(BOUNDS[random.nextInt(BOUNDS.length)]);
     }
 
-    /** A range as clients send it: a single key, open-ended, or with any end, even one before the start. */
+    /**
+     * Returns a range that a client could send. It is a single key, an open-ended range, or a range with a random end,
+     * which may precede its start.
+     */
     private static KeyRange range(Random random) {
         Bytes start = bound(random);
         return switch (random.nextInt(4)) {

@@ -139,7 +139,9 @@ class AccessTest {
         assertNull(reason(new DeleteUser("root")));
     }
 
-    /** Such commands were proposed before authentication was enabled, or by a peer that did not know yet. */
+    /**
+     * Such commands were proposed before authentication was enabled, or by a peer that had not yet applied that change.
+     */
     @Test
     void shouldRejectUnauthenticatedClientCommands() {
         fixture.applyOne(ENABLE);
@@ -334,7 +336,8 @@ class AccessTest {
     }
 
     /**
-     * One peer restarts after each entry and one installs the other's files. Both must match a peer that did neither.
+     * One peer restarts after each entry, and another installs a checkpoint. Both must match a third peer that did
+     * neither.
      */
     @Test
     void shouldDecideAlikeOnPeersThatRestartAndInstall() throws Exception {

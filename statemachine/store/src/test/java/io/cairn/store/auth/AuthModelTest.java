@@ -31,7 +31,10 @@ import java.util.TreeSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Random changes to a few users and roles, in multi-command entries, compared with plain collections. */
+/**
+ * Applies random changes to a few users and roles, several per entry, and compares the store with a model made of plain
+ * collections.
+ */
 class AuthModelTest {
     private static final int ENTRIES = 1500;
     private static final String[] NAMES = {"a", "b", "ab", "root"};

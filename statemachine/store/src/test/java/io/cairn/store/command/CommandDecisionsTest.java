@@ -29,9 +29,11 @@ import org.junit.jupiter.params.provider.MethodSource;
  */
 class CommandDecisionsTest {
     /**
-     * The columns are the command, its {@link GrowthEstimate}, whether the {@link AlarmRules} reject it during a NOSPACE and a CORRUPT alarm, whether
-     * a {@link WriteSet} fences it, its {@link RequiredPermission}, and the {@link ClusterVersion} that it requires. A transaction or wrapper contains a put.
-     * The two wrappers are removed before the alarms, the fence and the permission of the inner command are checked.
+     * The columns are the command, its {@link GrowthEstimate}, whether the {@link AlarmRules} reject it during a
+     * NOSPACE and a CORRUPT alarm, whether a {@link WriteSet} fences it, its {@link RequiredPermission}, and the
+     * {@link ClusterVersion} that it requires. The sample transaction, user command and session write each contain a
+     * put. The last two are wrappers, which are removed before the alarms, the fence and the permission of the inner
+     * command are checked.
      */
     private static final String DECISIONS = """
             Put                    grows    NOSPACE  CORRUPT  fenced  Execute     6

@@ -33,7 +33,7 @@ class FlushTest {
     private Path directory;
 
     /**
-     * By default a flush waits until it would not stall writers. Under load that never happens, and the log keeps
+     * By default a flush waits until it would not stall writers. Under load that never happens, and the Raft log keeps
      * growing. Here every flush stalls writers, because only one memtable is allowed, and waiting cannot help, because
      * compaction is due but disabled.
      */
@@ -78,9 +78,9 @@ class FlushTest {
     }
 
     /**
-     * One column family has data only in the earlier flush, and RocksDB then waits for that family's memtable number in
-     * the other family. The later memtable is large, so that it is still being written when the earlier flush
-     * completes.
+     * If one column family has data only in the earlier flush, RocksDB mixes up the families' memtable numbers and
+     * waits for the wrong memtable. The later memtable is large, so that it is still being written when the earlier
+     * flush completes.
      */
     @Test
     void shouldWaitForItsOwnMemtablesWhileAnEarlierFlushIsRunning() throws Exception {

@@ -24,7 +24,10 @@ class HistoryCollectorTest {
     @TempDir
     Path directory;
 
-    /** etcd treats consecutive puts as consecutive versions of the same key. */
+    /**
+     * If a delete were collected before the put that precedes it, etcd would treat that put and the key's next put as
+     * consecutive versions.
+     */
     @Test
     void shouldNeverLeaveAPutWithoutTheDeletionThatEndedIt() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {

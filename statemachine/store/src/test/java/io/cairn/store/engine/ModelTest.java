@@ -193,7 +193,7 @@ class ModelTest {
         while (store.tables().collectGarbage(50) > 0) {
             assertTrue(++calls <= model.history.size(), where);
         }
-        // The next published state reflects the collection.
+        // Apply an empty batch, because views show the garbage collection only after the next entry.
         store.apply(new EntryId(1, nextIndex()), new Batch(1, 1, 5, log.size() + 1, List.of()));
         List<Model.Row> expected = model.collected();
         try (PinnedView view = (PinnedView) store.view();

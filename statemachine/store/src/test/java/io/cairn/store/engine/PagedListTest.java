@@ -60,7 +60,10 @@ class PagedListTest {
         }
     }
 
-    /** Rows without a snapshot cannot count a range, so the count must come from the cursor that found the key. */
+    /**
+     * A {@link Rows} instance without a snapshot cannot count a range, so the count must come from the cursor that
+     * found the key.
+     */
     @Test
     void shouldCountAFewKeysWithTheCursorOfTheFirst(@TempDir Path directory) throws IOException {
         try (Fixture fixture = new Fixture(directory);

@@ -107,7 +107,7 @@ class RangeCounterTest {
         return Bytes.utf8("%05d".formatted(number));
     }
 
-    /** Has only keys, and counts how many its cursors visit. */
+    /** A set of keys without values. Counts how many keys its cursors visit. */
     private static final class Keys implements Function<KeyRange, State.Cursor> {
         final NavigableSet<Bytes> keys = new TreeSet<>();
         long visited;

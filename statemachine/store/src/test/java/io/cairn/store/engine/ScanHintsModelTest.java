@@ -50,7 +50,7 @@ class ScanHintsModelTest {
     private static final int VIEWS = 4;
     private static final long LEASE = 5;
 
-    /** A command is a sign and a key. */
+    /** The command "+KEY" puts a key, and "-KEY" deletes it. */
     private static final StateMachine MACHINE = (command, transaction) -> {
         Bytes key = Bytes.utf8(command.text().substring(1));
         if (command.text().startsWith("+")) {
@@ -109,7 +109,9 @@ class ScanHintsModelTest {
         }
     }
 
-    /** The records of logs come right after the keys of the state machine. */
+    /**
+     * A log's head row sorts right after the state machine's keys, so it falls into the gap that their deletion leaves.
+     */
     @Test
     void shouldReadALogThatBeginsInAGap() throws IOException {
         open(directory);

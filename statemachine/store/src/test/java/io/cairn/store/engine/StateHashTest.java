@@ -74,7 +74,10 @@ class StateHashTest {
         };
     }
 
-    /** After garbage collection, every remaining row affects reads, including the index and the compacted revision. */
+    /**
+     * After garbage collection, every remaining row affects reads. That includes index rows and rows from up to the
+     * compacted revision.
+     */
     @Test
     void shouldChangeWithTheLossOfAnyRowThatIsNotLocal() throws IOException, RocksDBException {
         try (Fixture peer = new Fixture(directory)) {

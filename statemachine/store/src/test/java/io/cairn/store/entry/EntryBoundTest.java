@@ -196,7 +196,7 @@ class EntryBoundTest {
                         .size());
     }
 
-    /** A permission that makes up half of an oversized role row. */
+    /** Returns a grant so large that a role with two such permissions exceeds the entry limit. */
     private static GrantPermission permission(String role, String first) {
         Bytes key = Bytes.utf8(first + "k".repeat(500));
         return new GrantPermission(role, new Permission(Permission.Type.READ, key, Bytes.EMPTY));

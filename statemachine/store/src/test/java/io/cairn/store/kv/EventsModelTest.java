@@ -24,7 +24,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Events of a store against the plain list of {@link Model}, with compactions, garbage collection and installs. */
+/**
+ * Compares the events of a store with those of {@link Model}, across compactions, garbage collection and snapshot
+ * installs.
+ */
 @Tag("thorough")
 class EventsModelTest {
     private static final int STEPS = 1500;
@@ -77,7 +80,7 @@ class EventsModelTest {
         for (int n = dice.random.nextInt(4); n >= 0 && !done; n--) {
             done = store.tables().collectGarbage(1 + dice.random.nextInt(20)) == 0;
         }
-        // The next published state reflects the collection.
+        // Apply an empty batch, because views show the garbage collection only after the next entry.
         sequence++;
         store.apply(new EntryId(1, 1 + sequence), new Batch(1, 1, 5, sequence, List.of()));
         collected |= done;

@@ -73,7 +73,7 @@ class HistoryHashTest {
         fixture.close();
     }
 
-    /** Keys that were live at the compacted revision but deleted by the hashed revision are still there. */
+    /** The hash still covers the keys that were live at the compacted revision and were deleted afterwards. */
     @Test
     void shouldHashAsEtcdWhenNothingIsLive() {
         fixture.apply(new Compact(4));

@@ -79,7 +79,7 @@ class LogReaderTest {
         }
     }
 
-    /** A reader that must get exactly these records, or else a gap. */
+    /** A reader that must either receive exactly the expected records or fail with a gap error. */
     private static final class Reader {
         final LogSelector logs;
         final Deque<Stored> due;
@@ -87,7 +87,8 @@ class LogReaderTest {
         boolean mustStop;
 
         /**
-         * Whether the reader may stop at a gap, because a log that lost records before the reader began was deleted.
+         * Whether the reader may stop at a gap. This is allowed if a log lost records before the reader began, and that
+         * log has since been deleted.
          */
         boolean mayStop;
 

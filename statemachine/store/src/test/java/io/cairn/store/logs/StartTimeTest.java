@@ -38,7 +38,10 @@ class StartTimeTest {
         fixture.close();
     }
 
-    /** The positions that are read, or the kind of the gap. The log and its prefix must agree. */
+    /**
+     * Returns the positions that are read, or the kind of gap that stops the read. Reading by name and by prefix must
+     * give the same result.
+     */
     private String since(long millis, boolean skipsRemoved) {
         Set<String> seen = new HashSet<>();
         for (LogSelector logs : List.of(LogSelector.log("o/1"), LogSelector.prefix("o/"))) {

@@ -29,7 +29,7 @@ class StoreSeederTest {
     private static final StoreSeeder.NewCluster BEGINNING =
             new StoreSeeder.NewCluster(List.of(), Fixture.configuration(7), RESTORE, true);
 
-    /** More file numbers than RocksDB has allocated in a store this new. */
+    /** An upper bound on the file numbers that RocksDB uses in this test's small store. */
     private static final int TABLES = 100;
 
     @TempDir
@@ -93,7 +93,7 @@ class StoreSeederTest {
             for (int number = 1; number <= TABLES; number++) {
                 Path table = live.resolve(String.format("%06d.sst", number));
                 if (!Files.exists(table)) {
-                    // Use a directory: RocksDB would delete a file as obsolete some time after opening.
+                    // Block the table's name with a directory, because RocksDB would delete a regular file as obsolete.
                     Files.createDirectory(table);
                 }
             }

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.io.TempDir;
 class RecordFilesTest {
     private static final int RECORD_BYTES = 16 << 10;
 
-    /** The number of records per append, which is just enough for a bulk entry. */
+    /** The number of records per append, which is just enough for the append to go to a record file. */
     private static final int RECORDS = 8;
 
     private final Random random = new Random(0);

@@ -112,7 +112,7 @@ class RocksManifestTest {
         return files.resolve(Files.readString(files.resolve("CURRENT")).strip());
     }
 
-    /** Flips in place, since a compaction may append to the file concurrently. */
+    /** Corrupts the file in place, since a compaction may append to the file concurrently. */
     private static void flip(Path path, long at) throws IOException {
         try (RandomAccessFile file = new RandomAccessFile(path.toFile(), "rw")) {
             file.seek(at);

@@ -18,7 +18,7 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.Options;
 import org.rocksdb.RocksDB;
 
-/** scripts/dev/test/class-paths.sh runs peers on the real versions. */
+/** Simulates other RocksDB versions. The script scripts/dev/test/class-paths.sh runs peers on the real versions. */
 class RocksVersionTest {
     private static final RocksVersion OF_KAFKA_3 = new RocksVersion(7, 9);
     private static final RocksVersion OF_FLINK_2 = new RocksVersion(8, 10);

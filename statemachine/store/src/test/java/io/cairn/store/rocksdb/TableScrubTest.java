@@ -19,10 +19,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class TableScrubTest {
-    /** Of the footer, only some fields have a checksum; the rest is padding. */
+    /** The size of a table's footer. The test skips the footer, because its padding has no checksum. */
     private static final int FOOTER_BYTES = 53;
 
-    /** Shorter than any block with its trailer. */
+    /** The distance between corrupted bytes. Every block with its trailer is longer, so no block is missed. */
     private static final int STEP = 11;
 
     @TempDir
@@ -41,7 +41,10 @@ class TableScrubTest {
         peer.store.tables().defragment();
     }
 
-    /** The fixture's tables have partitioned indexes and filters, and all their blocks are cached by then. */
+    /**
+     * The fixture's tables have partitioned indexes and filters, and all their blocks are cached before a bit is
+     * flipped.
+     */
     @Test
     void shouldFindAFlippedBitInAnyBlockOfAnOpenStore() throws IOException {
         try (Fixture peer = new Fixture(directory)) {

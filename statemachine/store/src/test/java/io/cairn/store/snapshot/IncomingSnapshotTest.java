@@ -320,7 +320,7 @@ final class IncomingSnapshotTest {
         }
     }
 
-    /** The beginning of the file was not checksummed by this attempt. */
+    /** The resumed transfer did not receive the beginning of the file, so it must verify that part from disk. */
     @Test
     void shouldFindDamageInThePartOfAFileThatAnEarlierAttemptWrote() throws Exception {
         try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {

@@ -21,7 +21,7 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
-/** Checkpoints of real RocksDB files: hard links, reused file numbers, and opening a copy. */
+/** Tests checkpoints of real RocksDB files, including hard links, reused file numbers, and opening a copy. */
 final class RocksCheckpointTest {
     @TempDir
     Path parent;

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import org.junit.jupiter.api.Test;
 
-/** The step that resolves a race between pinning and retiring a snapshot. */
+/** Tests the atomic step that resolves a race between pinning and retiring a snapshot. */
 final class SnapshotIndexTest {
     private final Snapshot snapshot = new Snapshot(Path.of("none"), new Manifest(Samples.info(1, 1), List.of()));
 

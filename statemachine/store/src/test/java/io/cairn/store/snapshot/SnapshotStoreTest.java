@@ -22,7 +22,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Snapshot creation: which claims are accepted, and that a failure leaves nothing behind. */
+/** Tests creating, reading and quarantining snapshots. A failed creation must leave no files behind. */
 final class SnapshotStoreTest {
     @TempDir
     Path parent;
