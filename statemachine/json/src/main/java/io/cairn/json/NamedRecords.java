@@ -30,8 +30,8 @@ final class NamedRecords {
     }
 
     /**
-     * @throws IllegalArgumentException if {@link JsonCodec#of} rejects the record or its result, or if its name is
-     *     taken
+     * @throws IllegalArgumentException if {@link JsonCodec#of} rejects the record or its result type, or if another
+     *     record has the same name
      */
     void add(Class<?> type) {
         JsonCodec<?> codec = RequestCodecs.of(type).own().strict();

@@ -264,9 +264,9 @@ final class TypeCheck {
     }
 
     /**
-     * Rejects a class that has more fields than properties that survive a round trip. The check compares counts,
-     * because a getter and a setter may be named differently from their field. The names only identify the lost field
-     * in the message.
+     * Rejects a class that has a field that would not survive a round trip. The check compares the number of fields
+     * with the number of properties that survive, because a getter and a setter may be named differently from their
+     * field. The names only identify the lost field in the message.
      */
     static void requireAllFields(BeanDescription bean, List<String> kept, String path) {
         Class<?> type = bean.getBeanClass();

@@ -10,8 +10,8 @@ import tools.jackson.databind.ValueSerializer;
 import tools.jackson.databind.jsontype.TypeSerializer;
 
 /**
- * Support for variants. A variant is a class that implements an application's sealed interface. It is wrapped in an
- * object with its simple name as the only key.
+ * Support for variants. A variant is a class that implements an application's sealed interface. Its JSON is wrapped in
+ * an object whose only key is the simple name of the class.
  */
 final class Variants {
     private Variants() {}
@@ -46,8 +46,8 @@ final class Variants {
     }
 
     /**
-     * Makes a serializer always write the variant's name. By default, Jackson writes the name only where the declared
-     * type has variants, which is not known for the elements of a list that a state machine returns.
+     * Makes a serializer always write the variant's name. By default, Jackson writes the name only if the declared type
+     * has variants. If a state machine returns a list, the declared type of its elements is unknown.
      */
     @SuppressWarnings("unchecked")
     static ValueSerializer<?> named(Class<?> type, ValueSerializer<?> serializer) {

@@ -284,10 +284,11 @@ final class Execution {
         if (command instanceof MachineControl.Resume
                 && rules.machineRules().state().agreedIndex()
                         == entry.metadata().lastEntry().index()) {
-            // A full check may have raised an alarm for the same divergence, which is now resolved.
+            // A full corruption check may have raised an alarm for the same divergence, which is now resolved.
             change(new ClusterCommand.SetAlarm(CheckStatus.DISPUTE, false));
             if (before != null && before.fence().equals(WriteSet.ALL)) {
-                // The discarded copies may have allocated sequence numbers that the chosen copy has not.
+                // The operator has chosen one peer's copy of the data. Skip the sequence numbers that the discarded
+                // copies may have allocated.
                 Sequences.restore(state.userData(), entry.metadata().timeMillis());
             }
         }

@@ -108,8 +108,8 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
     }
 
     /**
-     * Applies a write to a log. During a NOSPACE alarm, a retention may still be set because it frees space, but it
-     * must not create a log.
+     * Applies a write to a log. During a NOSPACE alarm, a client may still set the retention of an existing log,
+     * because that can free space. Setting the retention of a missing log would create the log, and is rejected.
      */
     private Outcome write(Operation.LogWrite write) {
         if (write instanceof Operation.Retain

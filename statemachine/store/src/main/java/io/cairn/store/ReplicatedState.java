@@ -83,8 +83,8 @@ public interface ReplicatedState extends AutoCloseable {
     void writeCheckpoint(Path directory) throws IOException;
 
     /**
-     * Returns the CRC-32C, by file name, of each file in the last checkpoint that was checksummed while it was written
-     * and is already synced. Thread-safe.
+     * Returns the known CRC-32C checksums of the last checkpoint's files, by file name. These files were checksummed
+     * while they were written, and are already synced. Thread-safe.
      */
     default Map<String, Integer> knownChecksums() {
         return Map.of();

@@ -94,7 +94,10 @@ public final class Store implements ReplicatedState {
         return open(directory, options, EntryLimit.BYTES_MIN);
     }
 
-    /** For tests: assumes {@code entryBytesMax} as the {@link EntryLimit} of members that have not published a limit. */
+    /**
+     * Opens the store for a test, with {@code entryBytesMax} as the {@link EntryLimit} of members that have not
+     * published a limit.
+     */
     static Store open(Path directory, StoreOptions options, long entryBytesMax) throws IOException {
         LiveDatabase database = LiveDatabase.open(directory, options);
         try {
@@ -235,8 +238,8 @@ public final class Store implements ReplicatedState {
     }
 
     /**
-     * Creates an attempt to execute the entry. The attempt has its own reference to the state, because its thread may
-     * outlive the entry.
+     * Creates an attempt to execute the entry. The attempt has its own reference to the state, because the thread of an
+     * abandoned attempt may still be running after the entry has been applied.
      */
     private EntryAttempt<Execution> attempt(Execution.Context entry, List<Batch> batches, boolean timersDue) {
         ReadSnapshot pin = publisher.current().pin();

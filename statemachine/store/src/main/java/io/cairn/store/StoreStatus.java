@@ -27,7 +27,7 @@ public sealed interface StoreStatus permits PublishedState {
     /** Returns the active alarms. */
     List<Alarm> alarms();
 
-    /** Returns the status of the full checks. */
+    /** Returns the status of the full corruption checks. */
     CheckStatus checks();
 
     /** Returns the key that signs tokens, or null if authentication is disabled. */

@@ -113,9 +113,9 @@ public final class Tables {
      * Deletes the record files whose chunks have been trimmed. Only one call may run at a time, but it may run
      * concurrently with any other method.
      *
-     * @param pause called repeatedly while a view of an older state, which may still read those chunks, is open. To
-     *     keep waiting for that view, it sleeps briefly and returns true. If it returns false, the collection proceeds
-     *     and skips the files that the view can read.
+     * @param pause a callback that is called repeatedly while an older view is open, because that view may still read
+     *     the trimmed chunks. To keep waiting, the callback sleeps briefly and returns true. If it returns false, the
+     *     collection proceeds and skips the files that the view can read.
      */
     public RecordFileCollector.Result collectRecordFiles(RecordFileCollector.Scope scope, BooleanSupplier pause) {
         try (PinnedView view = store.pinned()) {
@@ -178,8 +178,8 @@ public final class Tables {
 
     /**
      * Verifies the checksum of every block, and throws a {@link io.cairn.store.model.FaultException} if a block is
-     * corrupt. Bypasses the block cache and, for tables on a file system that allows it, the page cache. Does not keep
-     * obsolete rows or tables from being deleted.
+     * corrupt. Bypasses the block cache. Tables are also read with direct I/O if the file system supports it. Does not
+     * keep obsolete rows or tables from being deleted.
      *
      * @param throttle a callback that receives the number of bytes that were read. It may block, or throw to abort.
      */

@@ -64,7 +64,8 @@ public interface View extends AutoCloseable {
 
     /**
      * Reads a range. Returns an {@link Outcome.Range}, or {@link Outcome.Rejected} for a compacted or future revision.
-     * Holds up to twice the result on the heap; use {@link #scan} where a client controls the size of the result.
+     * Needs up to twice the size of the result in heap memory. Use {@link #scan} where a client controls the size of
+     * the result.
      */
     Outcome range(Range range);
 
@@ -181,8 +182,8 @@ public interface View extends AutoCloseable {
     Versions versions();
 
     /**
-     * Returns the events between two revisions, up to the limits. The cost is proportional to the result. If the range
-     * includes the compacted revision, those of its events that a later change has superseded may be missing.
+     * Returns the events between two revisions, up to the limits. The cost is proportional to the result. An event of
+     * the compacted revision itself may be missing if a later change has superseded it.
      *
      * @param from the first revision; yields {@link Events.Compacted} if some of its events may already be deleted
      * @param to the last revision, inclusive; capped at {@link #revision}
@@ -226,7 +227,7 @@ public interface View extends AutoCloseable {
     /** Returns the last report of each backup schedule. */
     List<BackupStatus> backups();
 
-    /** Returns the status of the full checks. */
+    /** Returns the status of the full corruption checks. */
     CheckStatus checks();
 
     /**

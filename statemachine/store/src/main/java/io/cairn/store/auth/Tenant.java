@@ -16,14 +16,14 @@ public record Tenant(Kind kind, String user) {
     public static final Tenant ANONYMOUS = new Tenant(Kind.ANONYMOUS, "");
 
     /**
-     * The divisor that gives the part of a limit that is reserved for administrators, such as 128 of 1,024.
-     * Unauthenticated callers may together hold at most the same amount.
+     * An eighth of each limit is reserved for administrators, such as 128 of 1,024. Unauthenticated callers may
+     * together hold at most the same amount.
      */
     private static final int RESERVE_DIVISOR = 8;
 
     /**
-     * The divisor that gives the part of the available amount that a user must leave for other users. For example, if
-     * 896 are available, a user must leave 224.
+     * A user must leave a quarter of the available amount for other users. For example, if 896 are available, a user
+     * must leave 224.
      */
     private static final int HEADROOM_DIVISOR = 4;
 

@@ -8,7 +8,8 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * A stored user, without its name: {@code flags:byte hash count role*}; flags: 1 no password.
+ * A stored user, without its name: {@code flags:byte hash count role*}. The flags are 1 if the user has no password,
+ * and 0 otherwise.
  *
  * @param roles the names of the user's roles, in ascending order
  */

@@ -21,8 +21,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * A backup directory: a snapshot ({@code manifest} and {@code files/}), {@code state}, and {@code verified} once it
- * has passed verification. Not thread-safe.
+ * A backup directory. It contains a snapshot ({@code manifest} and {@code files/}) and the file {@code state}. The file
+ * {@code verified} is added once the backup has passed verification. Not thread-safe.
  *
  * @param verifiedMillis time of the last successful verification, in epoch milliseconds; -1 if never
  */
@@ -88,7 +88,8 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
     public void checkState(Path copy) throws IOException {
         try (Store store = Store.open(copy, StoreOptions.DEFAULTS);
                 View view = store.view()) {
-            // The hash reads only the keys, and a table may have been corrupted before its checksum was taken.
+            // The hash covers only the key-value store, and a table may already have been corrupt when the manifest's
+            // checksum was computed. RocksDB's own block checksums detect such corruption.
             store.verify();
             compare((HashResult.Hash) view.hash(0));
         } catch (FaultException e) {

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * Cluster metadata: members, invitations, active alarms, spares, and the status of backups and checks. Immutable.
  *
- * @param members one row per participant, possibly more during a configuration change; sorted by unsigned ID
+ * @param members one row per peer in the Raft configuration, sorted by unsigned ID. During a configuration change, the
+ *     rows of departing members are kept too
  * @param invitations the invitations of members that were announced before they joined, in the order of announcement
  * @param alarms the alarms in the order they were raised
  */
@@ -47,8 +48,8 @@ public record ClusterMetadata(
     /**
      * Returns the metadata with a row for every participant of the old and the new configuration. Existing rows keep
      * their published data. Rows are not removed during Raft's joint consensus, because that configuration change can
-     * still be rolled back. A departing member's invitation and alarms are removed too, as nothing else would clear
-     * them.
+     * still be rolled back. Once a member has left, its row is removed together with its invitation and its alarms,
+     * which nothing else would clear.
      */
     public ClusterMetadata with(Configuration next) {
         Map<Long, Participant> participants = new LinkedHashMap<>();

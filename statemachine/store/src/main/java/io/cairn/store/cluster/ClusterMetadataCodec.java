@@ -46,7 +46,8 @@ public final class ClusterMetadataCodec {
         out.writeVarint(clusterMetadata.backups().size());
         clusterMetadata.backups().forEach(schedule -> schedule.write(out));
         write(out, clusterMetadata.checks());
-        // Cluster version 6 has no such section, and members of both builds must write the same row at that version.
+        // An empty spare table is omitted. Cairn 1.0 has no spare table, and at cluster version 6 this build must write
+        // the same row as Cairn 1.0.
         if (!clusterMetadata.spareTable().equals(SpareTable.NONE)) {
             clusterMetadata.spareTable().write(out);
         }

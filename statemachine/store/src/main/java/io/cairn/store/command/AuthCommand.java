@@ -8,8 +8,9 @@ import io.cairn.store.model.TokenKey;
 /** A change to users or roles. Each effective change increments the auth revision, except {@link EnableAuth}. */
 public sealed interface AuthCommand extends Command {
     /**
-     * Enables authentication: every later command needs an authorized user. Requires a user root with the role root, so
-     * that users can still be managed. A no-op if already enabled; issued tokens stay valid.
+     * Enables authentication, after which every client command needs an authorized user. The user root must exist and
+     * have the role root, so that users can still be managed. If authentication is already enabled, nothing changes and
+     * issued tokens stay valid.
      */
     record EnableAuth(TokenKey key) implements AuthCommand {}
 

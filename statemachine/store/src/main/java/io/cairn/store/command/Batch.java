@@ -7,7 +7,7 @@ import java.util.List;
  * executed at most once, however often it appears in the Raft log.
  *
  * @param origin Raft ID of the proposing peer
- * @param incarnation the number of times that the origin's data directory has been started, which only increases
+ * @param incarnation the number of times that a peer has started on the origin's data directory. It never decreases
  * @param nonce random ID of the origin's process; two processes with the same incarnation indicate a cloned directory
  * @param sequence number of the batch within the incarnation, from 1
  */

@@ -25,12 +25,13 @@ import java.util.List;
  * batch    = version:byte origin:fixed64 incarnation:varint nonce:fixed64 sequence:varint count:varint command*
  * command  = 1 put | 2 deleteRange | 4 txn | 5 revision:varint | 6 publish           (tag byte first)
  *          | 7 grant | 8 revoke | 9 expire
- *          | 10 revision:varint | 11 user password:fixed64 command      (no other 11 in it)
- *          | 12 body | 13 body                                  (13: may not put)
+ *          | 10 revision:varint | 11 user password:fixed64 command      (tag 11 cannot be nested)
+ *          | 12 body | 13 body                                  (13 must not add data)
  *          | 14 member:fixed64 bytes:varint
- *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (no range)
- *          | 20..28, 40, 41: see AuthCodec | 30..38: see ClusterCodec
- *          | 60 upgrade | 61 | 68 | 62..67, 80..84 as operations | 70..74: see MachineControlCodec
+ *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (not a range read)
+ *          | 20..28, 40, 41: see AuthCodec | 30..38, 90..92: see ClusterCodec
+ *          | 60 upgrade | 61 | 68 | 69 millis:varint | 62..67, 80..84 as operations
+ *          | 70..76: see MachineControlCodec
  * operation= 1 put | 2 deleteRange | 3 range | 4 txn
  *          | 62..64, 80..84: see LogCodec | 65 body
  *          | 66 body key | 67 count (body key)*              (no 67 in a txn)

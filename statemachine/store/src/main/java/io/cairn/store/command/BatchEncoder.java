@@ -19,7 +19,7 @@ import io.cairn.store.command.Operation.Txn;
 import io.cairn.store.model.ByteWriter;
 import java.util.List;
 
-/** Writes a batch: the format is described at {@link BatchCodec}. */
+/** Writes a batch in the format that {@link BatchCodec} describes. */
 final class BatchEncoder {
     /** An upper bound on the encoded size of a batch without its commands. */
     private static final int HEADER_BYTES_MAX = 64;

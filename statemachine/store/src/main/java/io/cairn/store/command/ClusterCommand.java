@@ -6,8 +6,9 @@ import io.cairn.store.model.CheckStatus;
 import java.util.List;
 
 /**
- * Changes cluster metadata: invitations, addresses, alarms, backups, checks. Never affects keys or the revision. An
- * invitation is the record that {@code member add} creates, which allows a new peer to join.
+ * Changes cluster metadata, such as invitations, addresses, alarms, and the status of backups and corruption checks.
+ * Never affects keys or the revision. An invitation is the record that {@code member add} creates, which allows a new
+ * peer to join.
  */
 public sealed interface ClusterCommand extends Command {
     /**
@@ -66,9 +67,11 @@ public sealed interface ClusterCommand extends Command {
     sealed interface SpareCommand extends ClusterCommand {}
 
     /**
-     * Makes a learner a spare. Rejected for a voter. A spare cannot be withdrawn during a takeover.
+     * Makes a learner a spare. Rejected for a voter. While a voter is being replaced, a spare that could replace it
+     * cannot become an ordinary learner again.
      *
-     * @param afterMillis how long a voter must be down before the spare replaces it; 0 makes it an ordinary learner again
+     * @param afterMillis how long a voter must be down before the spare replaces it, or 0 to make the spare an ordinary
+     *     learner again
      */
     record SetSpare(long id, long afterMillis) implements SpareCommand {}
 

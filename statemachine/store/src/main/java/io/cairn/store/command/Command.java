@@ -50,7 +50,7 @@ public sealed interface Command
      *
      * @param id the lease ID, never 0; if the client does not choose an ID, it is assigned before the command is
      *     proposed
-     * @param ttlSeconds at least 1, already raised to the server's minimum
+     * @param ttlSeconds the TTL, at least 1. The server has already raised a short TTL to its minimum
      */
     record LeaseGrant(long id, long ttlSeconds) implements Command {}
 
@@ -104,7 +104,9 @@ public sealed interface Command
      */
     record Tick() implements Command {}
 
-    /** Ends the {@link io.cairn.store.timer.RestorePause} of a restore. */
+    /**
+     * Resumes the retention and the timers that a restore has paused. See {@link io.cairn.store.timer.RestorePause}.
+     */
     record ReleaseHold() implements Command {}
 
     /** Sets how long idempotency keys are remembered, including those that exist already. */

@@ -16,8 +16,8 @@ public sealed interface MachineControl extends Command {
     record StoreCode(Bytes digest, int chunk, Bytes content) implements MachineControl {}
 
     /**
-     * Activates code whose chunks are all stored. If an operator activates the code, this also ends a suspension that a
-     * stalled call caused.
+     * Activates code whose chunks are all stored. If the state machine was suspended because a call stalled, an
+     * activation by an operator also resumes it.
      *
      * @param automatic whether a peer initiated the activation, in which case it never replaces stored code that is
      *     already active
@@ -35,7 +35,7 @@ public sealed interface MachineControl extends Command {
     record Suspend(long index, String reason, WriteSet fence) implements MachineControl {}
 
     /**
-     * Chooses the copy of the data that all peers continue from.
+     * Chooses the copy of the data that all peers continue from after their data has diverged.
      *
      * @param suspension the index of the entry that began the suspension
      * @param fingerprint the fingerprint that the copy had when the suspension began

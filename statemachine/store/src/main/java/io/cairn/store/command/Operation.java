@@ -23,7 +23,8 @@ public sealed interface Operation {
      * Reads a range at one revision, by the rules of etcd's Range.
      *
      * @param limit maximum number of keys; 0 or less for no limit
-     * @param revision the revision to read; 0 for the current revision, as is a negative value outside a transaction
+     * @param revision the revision to read, or 0 for the current revision. Outside a transaction, a negative value also
+     *     means the current revision
      * @param minModRevision 0 for no bound, as with the other three bounds
      */
     record Range(
@@ -146,8 +147,8 @@ public sealed interface Operation {
         public Append {
             LogInfo.checkName(log);
             if (records.count() == 0) {
-                // An empty append would create a log without allocating a sequence number, so the next log would get
-                // the same ID.
+                // A log's ID is the sequence number at which it was created. An empty append would create a log without
+                // allocating that number, so the next new log would get the same ID.
                 throw new IllegalArgumentException("an append needs at least one record");
             }
         }

@@ -71,7 +71,8 @@ public sealed interface Outcome {
     record Trimmed(long revision, LogInfo log) implements Outcome {}
 
     /**
-     * An append or a trim did not match the end of its log. The command changed nothing.
+     * An append expected its log to end elsewhere, or a trim went beyond the end of its log. The command changed
+     * nothing.
      *
      * @param next the log's next position at the time of the append or trim
      */
@@ -86,7 +87,10 @@ public sealed interface Outcome {
      */
     record Cursor(long revision, long epoch, long after) implements Outcome {}
 
-    /** The cursor was acquired by another consumer, deleted, or restored. The command changed nothing. */
+    /**
+     * Another consumer has acquired the cursor, the cursor was deleted, or the cluster was restored. The command
+     * changed nothing.
+     */
     record Fenced(long revision) implements Outcome {}
 
     /**
@@ -128,7 +132,7 @@ public sealed interface Outcome {
      */
     record SessionExpired(long revision) implements Outcome {}
 
-    /** An earlier copy of this write was applied, and its outcome was too large to keep. */
+    /** An earlier attempt of this write was applied, and its outcome was too large to keep. */
     record AlreadyApplied(long revision) implements Outcome {}
 
     /** A command that has no result of its own succeeded, such as an update of the cluster metadata. */
@@ -154,7 +158,8 @@ public sealed interface Outcome {
      * The lease has more keys than one entry may delete. The first keys are deleted; the lease and the rest remain, so
      * the revoke must be repeated.
      *
-     * @param revision the revision at which those keys were deleted, if any fit
+     * @param revision the revision at which those keys were deleted, or the current revision if the entry had no room
+     *     to delete any key
      */
     record Revoking(long revision, long id) implements Outcome {}
 
@@ -213,7 +218,10 @@ public sealed interface Outcome {
         MACHINE_SUSPENDED,
         /** The state machine's code or suspension has changed since the {@link MachineControl} was created. */
         MACHINE_CHANGED,
-        /** A bug that every peer hits identically. The command was rolled back; later commands still run. */
+        /**
+         * The command failed because of a bug that affects every peer identically. It was rolled back, and later
+         * commands still run.
+         */
         INTERNAL,
         /** Only a learner can be a spare. */
         MEMBER_VOTES,

@@ -36,7 +36,10 @@ public final class Records implements Iterable<Bytes> {
         return unpack(ByteBuffer.wrap(out.toArray()));
     }
 
-    /** Shares the buffer's remaining bytes. Propagates the exceptions of {@link ByteReader} if they are malformed. */
+    /**
+     * Wraps the buffer's remaining bytes without copying them. Propagates the exceptions of {@link ByteReader} if the
+     * bytes are malformed.
+     */
     public static Records unpack(ByteBuffer packed) {
         return first(packed.slice(), Integer.MAX_VALUE, Integer.MAX_VALUE);
     }

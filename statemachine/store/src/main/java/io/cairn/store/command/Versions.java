@@ -6,7 +6,8 @@ import io.cairn.store.model.ByteWriter;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The versions that are active in a cluster. They never decrease.
+ * The versions that are active in a cluster. An upgrade never lowers them, but activating older stored code can lower
+ * the state machine's version.
  *
  * @param cluster see {@link ClusterVersion}
  * @param machine null until a state machine has been activated

@@ -12,9 +12,10 @@ import java.util.Objects;
 import java.util.stream.Stream;
 
 /**
- * The shared keys and the logs that the state machine has written. As in permissions, a log counts as the key with the
- * same name. The set may cover more keys than were added, because it merges neighboring ranges to stay small. For
- * example, it may replace the keys {@code seat/1A} and {@code seat/2B} with the prefix {@code seat/}. Immutable.
+ * The keys of the key-value store and the logs that the state machine has written. As in permissions, a log counts as
+ * the key with the same name. The set may cover more keys than were added, because it merges neighboring ranges to stay
+ * small. For example, it may replace the keys {@code seat/1A} and {@code seat/2B} with the prefix {@code seat/}.
+ * Immutable.
  *
  * @param ranges sorted and disjoint
  */

@@ -65,7 +65,8 @@ public final class BatchWriter implements AutoCloseable {
     /**
      * Appends the entry's large, incompressible chunks of log records to a record file, and returns the pointers to
      * store instead of those chunks. Appends nothing before cluster version 7, because Cairn 1.0 cannot read record
-     * files. Also appends nothing for a change outside an entry, which has no new index to name a file after.
+     * files. Also appends nothing for a change outside an entry, because a new file is named after the index of its
+     * entry.
      */
     private Map<Bytes, byte[]> appendBulkChunks(
             Database database, Overlay state, StoreMetadata before, StoreMetadata after) throws RocksDBException {

@@ -16,8 +16,8 @@ record Counts(Spans spans) {
 
     /**
      * The maximum number of keys in a joined span, as a multiple of the mean per span. For example, with a mean of 256
-     * keys, adjacent spans are joined up to 1,024 keys. This at least halves the number of spans in a contiguous
-     * sequence.
+     * keys, adjacent spans are joined up to 1,024 keys. If the spans are contiguous, joining at least halves their
+     * number.
      */
     private static final int JOINED_MEANS = 4;
 

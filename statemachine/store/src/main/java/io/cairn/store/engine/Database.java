@@ -254,7 +254,7 @@ public final class Database {
     /** Rewrites the files of these families to drop deleted data, concurrently with reads and writes. */
     public void compact(Set<Family> families) {
         try (CompactRangeOptions options = new CompactRangeOptions()
-                // Otherwise this would block RocksDB's automatic compactions and eventually stall writes.
+                // An exclusive compaction would block RocksDB's automatic compactions and eventually stall writes.
                 .setExclusiveManualCompaction(false)
                 .setBottommostLevelCompaction(RocksVersion.loaded().fullCompaction())) {
             for (Family family : families) {
@@ -274,8 +274,8 @@ public final class Database {
     }
 
     /**
-     * Copies the live records of all blob files to new ones. Call after {@link #compact}. Otherwise the records would
-     * be copied once for each RocksDB level that their references are compacted through.
+     * Copies the live records of all blob files to new ones. Call after {@link #compact}. Otherwise each record would
+     * be copied again whenever the compaction moves its reference down one level.
      */
     public void rewriteBlobFiles() {
         try {

@@ -16,8 +16,8 @@ final class DeletedRuns {
     private static final int DELETES_MIN = 128;
 
     /**
-     * The number of skips that a gap search may spend per deleted row. A deleted row leaves a tombstone and its old
-     * versions, of which RocksDB visits at most nine.
+     * The number of tombstones and old versions that a gap search may step over, per deleted row. A deleted row leaves
+     * a tombstone and its old versions, of which RocksDB visits at most nine.
      */
     private static final int SKIPS_PER_DELETE = 12;
 

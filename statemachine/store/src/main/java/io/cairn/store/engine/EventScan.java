@@ -21,9 +21,9 @@ public final class EventScan {
     private static final int EVENT_OVERHEAD_BYTES = 64;
 
     /**
-     * The size above which a revision is reported as {@link Events.Large} instead of being returned in a page. It is
-     * larger than the default request size limit. A higher byte limit of the call takes precedence, and a revision with
-     * a single event is always returned in a page.
+     * The size above which a revision is reported as {@link Events.Large} instead of being returned in a page. This
+     * size exceeds the default request size limit. If the caller's byte limit is higher, that limit applies instead. A
+     * revision with a single event is always returned in a page.
      */
     private static final long REVISION_BYTES_MAX = 2 << 20;
 

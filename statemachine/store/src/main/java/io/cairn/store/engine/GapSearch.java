@@ -11,9 +11,9 @@ import org.jspecify.annotations.Nullable;
  */
 record GapSearch(ReadSnapshot snapshot, Family family) {
     /**
-     * The number of consecutive tombstones and old versions that count as a gap, which equals about 32 deleted rows.
-     * Stepping over the run costs as much as a few seeks. Overwritten rows stay below this limit, since RocksDB itself
-     * seeks after eight versions.
+     * The number of consecutive tombstones and old versions that count as a gap. About 32 deleted rows leave that many,
+     * and stepping over them costs as much as a few seeks. The old versions of an overwritten row never reach this
+     * limit, because RocksDB seeks past the rest after eight versions.
      */
     static final long SKIPS_MAX = 64;
 
@@ -46,7 +46,7 @@ record GapSearch(ReadSnapshot snapshot, Family family) {
 
     /**
      * Looks for a gap that begins at a deleted row. The search seeks over known gaps, and stops where it would have to
-     * skip more than {@code skipsMax} tombstones and old versions in a row.
+     * skip more than {@code skipsMax} consecutive tombstones and old versions.
      */
     void explore(Bytes deleted, long skipsMax) {
         KeyRange gap = measure(new KeyRange(deleted, null), skipsMax);

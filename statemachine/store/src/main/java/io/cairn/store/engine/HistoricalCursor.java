@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Iterates over the keys of a range as they were at a revision, using the index. A key that has changed since is looked
- * up in the history. The other keys, usually the majority, come from a scan of the latest versions, which saves the
- * lookup of small values.
+ * up in the history. The other keys, usually the majority, come from a scan of the latest versions, whose rows contain
+ * small values directly and so save that lookup.
  */
 public final class HistoricalCursor implements State.Cursor {
     private final Rows rows;

@@ -9,7 +9,7 @@ import io.cairn.store.row.RowKeys.IndexValue;
 /**
  * Estimates the cost for a {@link HistoricalCursor} to read the first page of a range, in units of reading one change
  * from the history. That cursor visits every key in the index, including keys that were deleted long ago. The estimate
- * examines only as many keys as each comparison needs, so that estimating costs no more than it can save.
+ * examines only as many keys as each call of {@link #reaches} needs, so that estimating costs no more than it can save.
  */
 final class HistoricalReadCost implements AutoCloseable {
     /** The cost of one key for a {@link HistoricalCursor}, in units of reading one change. */
@@ -18,9 +18,9 @@ final class HistoricalReadCost implements AutoCloseable {
     private static final int PAGE_KEYS = RecentCursor.CHANGES_MAX / CHANGES_PER_KEY;
 
     /**
-     * The number of live keys after which the estimate stops if the revision is old. At such a revision, the cursor is
-     * the more expensive choice only if it has to visit many deleted keys. Finding this many live keys shows that
-     * deleted keys do not dominate.
+     * The number of live keys after which the estimate stops if the revision is old. At such a revision, a
+     * {@link HistoricalCursor} costs more than a {@link RecentCursor} only if it has to visit many deleted keys.
+     * Finding this many live keys shows that deleted keys do not dominate.
      */
     private static final int SAMPLE_KEYS = 16;
 

@@ -10,8 +10,8 @@ import java.util.Objects;
 import java.util.function.UnaryOperator;
 
 /**
- * The value of a row in the latest family. It is either a copy of the key's newest row in the history, or a
- * reference to that row with all that a write needs to know about the key.
+ * The value of a row in the latest family. It is either a copy of the key's newest row in the history, or a reference
+ * to that row. A reference also holds the key's metadata, so that most writes need not read the history.
  *
  * <pre>
  * copy      = see {@link KeyValueRow}; never begins with 0

@@ -16,7 +16,7 @@ final class OpenSnapshots {
         open.remove(snapshot);
     }
 
-    /** Returns the highest RocksDB sequence number of any open snapshot that is below the given number. */
+    /** Returns the RocksDB sequence number of the newest open snapshot before the given sequence number. */
     OptionalLong newestBefore(long sequence) {
         return open.stream()
                 .mapToLong(ReadSnapshot::sequence)

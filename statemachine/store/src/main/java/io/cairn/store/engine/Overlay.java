@@ -71,7 +71,7 @@ public final class Overlay implements State {
     /** A rollback point for a command. */
     public record Savepoint(int changes, int leaseEdits, long revision, long compactedRevision) {}
 
-    /** Begins a command: its changes share the next revision, if there are any. */
+    /** Begins a command. If the command changes any keys, all of those changes get the next revision. */
     public Savepoint begin() {
         nextSub = 0;
         meta.begin();

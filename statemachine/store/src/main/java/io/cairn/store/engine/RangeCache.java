@@ -16,13 +16,14 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Caches the current keys and values of ranges that are read repeatedly. They are kept in decoded form, in pages that
- * do not overlap. Without the cache, each key costs a RocksDB step over each of its recent versions and a lookup of its
+ * do not overlap. Without the cache, RocksDB has to step over all recent versions of each key, and then look up its
  * value.
  *
  * <p>The first read of a range only reserves its page, which records the range but no keys. As a result, listing a
  * range that does not fit into the cache creates little garbage. The second read fills the page. Each entry is applied
  * to the pages before its state is published, so a page is valid for every published state from the page's revision on.
- * Reserved pages are updated too, so they show whether the keys that a reader offers are still current.
+ * An entry also updates the revision of a reserved page, which prevents a reader from filling that page with outdated
+ * keys.
  *
  * <p>Thread-safe and non-blocking.
  */

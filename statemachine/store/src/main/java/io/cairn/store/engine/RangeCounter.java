@@ -9,7 +9,10 @@ import java.util.Objects;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
-/** Counts the keys of one range: adds up the known {@link Counts}, scans the rest, and reports what it has found. */
+/**
+ * Counts the keys of one range. Adds up the known {@link Counts}, scans the rest of the range, and reports the new
+ * counts so that they can be cached.
+ */
 final class RangeCounter {
     /** The number of keys in a new span, about half of a Kubernetes list page. Smaller ranges are simply scanned. */
     static final int STRIDE = 256;
@@ -21,14 +24,16 @@ final class RangeCounter {
     private static final int SPANS_PER_REPORT = 128;
 
     /**
-     * The maximum length of a key at which a range is divided into spans, so that a few long keys cannot displace all
-     * other spans. A span begins at a longer key only if the requested range does.
+     * The maximum length of a key that serves as the boundary between two spans. A span stores its boundaries, so a few
+     * long keys could otherwise use up the memory for all spans. A span begins at a longer key only if the requested
+     * range does.
      */
     static final int BOUNDARY_BYTES_MAX = 8 << 10;
 
     /**
-     * The maximum number of keys at the start of a span that are counted in order to subtract them. For example, if a
-     * range begins at the fourth key of a span of 256 keys, the counter steps over 3 keys instead of 253.
+     * If a range begins at most this many keys into a span, the keys before the range are counted and subtracted from
+     * the span's count. For example, if a range begins at the fourth key of a span of 256 keys, the counter steps over
+     * 3 keys instead of 253.
      */
     private static final int SKIPPED_MAX = 16;
 

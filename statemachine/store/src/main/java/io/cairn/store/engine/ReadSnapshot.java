@@ -78,8 +78,8 @@ public final class ReadSnapshot {
     }
 
     /**
-     * Returns an iterator that steps over gaps of any length and does not fill the block cache, which is left to
-     * clients' reads.
+     * Returns an iterator that steps over any number of tombstones. It does not fill the block cache, so it cannot
+     * evict the blocks that clients read.
      */
     RowIterator backgroundIterator(Family family, @Nullable Bytes end) {
         byte[] bound = end == null ? null : end.unsafeArray();

@@ -29,7 +29,7 @@ final class RecentCursor implements State.Cursor {
     /** The number of bytes that cost as much to read as one more change. */
     private static final int BYTES_PER_CHANGE = CHANGES_BYTES_MAX / CHANGES_MAX;
 
-    /** The heap for an element of a set, without the key's bytes. */
+    /** The heap overhead of each key in the set of changed keys, in bytes. */
     private static final int KEY_OVERHEAD = 80;
 
     private final Rows rows;

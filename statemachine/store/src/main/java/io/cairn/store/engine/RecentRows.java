@@ -15,7 +15,7 @@ final class RecentRows {
 
     /**
      * The maximum size of the cached rows. It is small because each view may hold its own set of rows, outside any
-     * budget. A larger entry gains little, because lookups are a small part of its cost.
+     * budget. Caching a larger entry would gain little, because lookups are a small part of its cost.
      */
     static final int BYTES_MAX = 4 << 10;
 

@@ -14,7 +14,10 @@ import java.util.Map;
 import java.util.RandomAccess;
 import org.jspecify.annotations.Nullable;
 
-/** The rows that one entry added to and deleted from the families of a {@link ScanHints}, each in ascending order. */
+/**
+ * The rows that one entry added and deleted in the families that {@link ScanHints} tracks. Each list is in ascending
+ * order.
+ */
 final class RowChanges {
     /**
      * The heap overhead of an instance, including its link in a {@link ScanHintsCache}. The next constant is the

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 
-/** Reads a database, either at a RocksDB snapshot or, before the database has a snapshot, directly. */
+/** Reads a database at a RocksDB snapshot, or reads its live state if no snapshot is given. */
 public final class Rows implements State {
     private final Database database;
     private final ReadOptions options;

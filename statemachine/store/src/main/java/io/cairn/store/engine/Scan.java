@@ -20,8 +20,8 @@ public final class Scan implements AutoCloseable {
     private static final int STEPS_BEFORE_SEEK = 2;
 
     /**
-     * The number of gaps after which a scan doubles the minimum length of a gap. Recording a short gap costs more than
-     * stepping over it.
+     * Each time that a scan has found this many gaps, it doubles the minimum length of the gaps that it records.
+     * Recording a short gap costs more than stepping over it.
      */
     private static final int GAPS_BEFORE_DOUBLING = 16;
 
@@ -82,7 +82,7 @@ public final class Scan implements AutoCloseable {
         return gaps != null && gaps.isKnown(from) ? seek(from.unsafeArray()) : moved(rows.gaveUp() && cross(from));
     }
 
-    /** Moves to the end of a gap of which at least a part is unknown. */
+    /** Moves to the first row after a gap whose end is not known yet, and records the gap. */
     private boolean cross(Bytes from) {
         GapSearch search = Objects.requireNonNull(gaps);
         Bytes row = search.cross(new KeyRange(from, end));

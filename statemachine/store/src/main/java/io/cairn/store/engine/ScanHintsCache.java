@@ -6,8 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The {@link ScanHints} of one snapshot. Readers add the hints that they find, and the next snapshot inherits them. A
- * reader may finish many entries later, so each cache links to its successor, with the changes between the two
- * snapshots. Thread-safe.
+ * reader may find a hint when newer snapshots already exist. Each cache therefore links to its successor and records
+ * the changes in between, so that such a hint can be updated and passed on. Thread-safe.
  */
 final class ScanHintsCache {
     private final AtomicReference<ScanHints> known = new AtomicReference<>(ScanHints.UNKNOWN);
@@ -49,7 +49,7 @@ final class ScanHintsCache {
     static final class Chain {
         /**
          * The heap limit for the changes in all links, enough for about 20,000 puts. Beyond this limit the oldest links
-         * are dropped, so hints that readers of those snapshots find no longer reach the newest snapshot.
+         * are dropped. Hints that are found in those old snapshots then no longer reach the newest snapshot.
          */
         static final long BYTES_MAX = 4 << 20;
 

@@ -32,7 +32,7 @@ public final class StateHash {
     private final CRC32C crc = new CRC32C();
     private final ByteBuffer number = ByteBuffer.allocate(Long.BYTES);
 
-    /** The last key in the scan of the index that had a change up to the compacted revision. */
+    /** The key of the most recently scanned index row whose revision is at or before the compacted revision. */
     private @Nullable Bytes compactedKey;
 
     private StateHash(ReadSnapshot snapshot, long compacted, LongConsumer throttle) {

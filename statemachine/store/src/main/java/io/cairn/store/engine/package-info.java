@@ -55,15 +55,15 @@
  * <p>Each range reports its number of keys, and each page of a list reports how many keys are left. etcd counts them in
  * an in-memory index. Counting on disk would make a paginated list take quadratic time. After startup,
  * {@code KeyPrecounter} therefore divides the keys into spans of 256 in the background, and spans are merged when there
- * are too many. A read that comes earlier does the same for its own range. The apply thread keeps the counts current,
- * and {@code RangeCounter} scans only the spans at the ends of a range.
+ * are too many. A read that arrives before this has finished divides its own range into spans. The apply thread keeps
+ * the counts current, and {@code RangeCounter} scans only the spans at the ends of a range.
  *
  * <p>The later pages of a list read at the revision of its first page. Their counts are derived from the current counts
  * by undoing the changes since that revision, and are kept for up to 64 revisions ({@code HistoricalCounts}). These
  * pages scan the latest versions, and look up only the keys that have changed since. After more than 2,048 changes,
  * they use the index of all versions instead. That index is slower per key and, as in etcd, also contains the keys that
  * were deleted since the last compaction. If stepping over these deleted keys would cost more than reading the changes,
- * the read keeps using the first method.
+ * the read scans the latest versions even after more than 2,048 changes.
  *
  * <p>The cost of a read at a past revision thus still depends on the history. The read uses the cheaper of the two
  * methods, but the index is on disk, whereas etcd's is in memory.

@@ -13,10 +13,10 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The heap that applying one entry may use for data that the entry's size does not bound: keys deleted by ranges and
- * leases, keys and values in outcomes, and user and role rows. Without a limit, every peer could crash at the same
- * entry, and again on each restart. The limit must be equal on all peers, so each member publishes what it can afford,
- * and the smallest value applies.
+ * The heap limit for applying one entry. It covers the data that can be far larger than the entry itself, such as the
+ * keys that a range delete or a lease revocation removes, the keys and values in outcomes, and the rows of users and
+ * roles. Without a limit, every peer could crash at the same entry, and again on each restart. The limit must be equal
+ * on all peers, so each member publishes what it can afford, and the smallest value applies.
  *
  * <pre>
  * entry.limits     (member:fixed64 bytes:varint)*

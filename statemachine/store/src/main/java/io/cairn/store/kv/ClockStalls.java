@@ -18,8 +18,8 @@ public final class ClockStalls {
     private static final Bytes KEY = Bytes.utf8("standstills");
 
     /**
-     * The maximum number of stalls, which is small because each file of the archive contains all of them. Beyond this
-     * number, the two oldest stalls are merged.
+     * The maximum number of stalls, which is small because each file of the Raft log archive contains all of them.
+     * Beyond this number, the two oldest stalls are merged.
      */
     private static final int COUNT_MAX = 16;
 

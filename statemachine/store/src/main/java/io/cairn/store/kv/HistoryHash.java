@@ -14,9 +14,9 @@ import java.util.Arrays;
 import java.util.zip.CRC32C;
 
 /**
- * etcd's HashKV: CRC-32C over the word "key" and the history rows in order. A change at or before the compacted
- * revision is included only if it is a put that is still the key's current version at the hashed revision. The hash
- * therefore does not depend on the progress of garbage collection.
+ * Computes etcd's HashKV, which is a CRC-32C over the word "key" and the history rows in order. A change at or before
+ * the compacted revision is included only if it is a put that is still the key's current version at the hashed
+ * revision. The hash therefore does not depend on the progress of garbage collection.
  *
  * <p>If no key is live at the hashed revision, etcd hashes the rows that its garbage collection has left. This class
  * then hashes the rows that a completed collection would leave.

@@ -19,8 +19,8 @@ public final class Query {
     private static final int FIRST_KEYS_MAX = 2;
 
     /**
-     * The number of keys that a request for the first key of a range counts with its own cursor. Opening another cursor
-     * for the count costs more than these steps.
+     * A request for the first key of a range must also count the range. It counts up to this many keys with the cursor
+     * that is already open, which is cheaper than opening another cursor.
      */
     private static final int STEPPED_KEYS_MAX = 16;
 

@@ -107,8 +107,9 @@ public final class RevisionTimes {
     }
 
     /**
-     * Returns the newest revision that was created before the start of the given time's second; the current revision if
-     * that second is in the future. Costs a binary search of the uncompacted revisions, with one seek per step.
+     * Rounds the time down to a whole second, and returns the newest revision that was created before then. Returns the
+     * current revision for a time in the future. Costs a binary search of the uncompacted revisions, with one seek per
+     * step.
      */
     public Lookup revisionAt(Instant time) {
         Instant second = time.truncatedTo(ChronoUnit.SECONDS);

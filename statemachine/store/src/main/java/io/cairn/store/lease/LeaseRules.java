@@ -57,8 +57,8 @@ public record LeaseRules(Overlay state, EntryId entryId, EntryBudget budget) {
     }
 
     /**
-     * Deletes as many of the lease's keys as the budget allows, and the lease once no key is left. Never rejected for
-     * size, since the lease could then never be removed.
+     * Deletes as many of the lease's keys as the budget allows, and the lease once no key is left. The command is never
+     * rejected as too large, because the lease could then never be removed.
      */
     private Outcome revoke(Lease lease) {
         boolean all = state.leases().keys(lease.id(), key -> {

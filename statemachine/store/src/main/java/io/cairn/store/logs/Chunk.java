@@ -22,7 +22,7 @@ import java.nio.ByteBuffer;
  *
  * @param first the position of the first record
  * @param sequence the sequence number of the first record. The other records have consecutive numbers.
- * @param previous the sequence number of the log's record before the first, or 0 if there was none
+ * @param previous the sequence number of the record that precedes this chunk in its log, or 0 if there was none
  * @param offset the offset of the first record; see {@link LogHead}
  * @param records at least one
  */

@@ -20,7 +20,8 @@ import org.jspecify.annotations.Nullable;
  * </pre>
  *
  * @param log the {@link LogHead#id}
- * @param previous the key of the log's previous row, so that a log's rows can be deleted without reading its chunks
+ * @param previous the sequence number in the key of the log's previous index row, so that a log's index rows can be
+ *     deleted without reading its chunks
  */
 record ChunkIndex(
         long lastSequence, String name, long log, long lastPosition, long count, long previous, long timeMillis) {

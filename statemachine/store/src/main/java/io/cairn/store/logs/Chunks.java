@@ -10,14 +10,14 @@ import io.cairn.store.timer.Timers;
 /** Adds and removes the chunks of logs, together with their {@link ChunkIndex} rows. */
 final class Chunks {
     /**
-     * The minimum size of a trim that is written as one range tombstone. Smaller trims delete their rows individually,
-     * which is cheap, because many range tombstones would slow down reads.
+     * The minimum size of a trim that is written as one range tombstone. Many range tombstones would slow down reads,
+     * so smaller trims delete their few rows individually.
      */
     private static final long DISCARD_BYTES_MIN = 1 << 20;
 
     /**
-     * The bytes that a record counts towards {@link #DISCARD_BYTES_MIN} in addition to its length, since each record
-     * may be in a separate row.
+     * The overhead that is added to each record's length when a trim's size is compared with
+     * {@link #DISCARD_BYTES_MIN}. Even a short record may have its own row to delete.
      */
     private static final long RECORD_OVERHEAD = 1024;
 

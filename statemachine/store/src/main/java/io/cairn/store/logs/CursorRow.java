@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>An epoch is never 0, so a 0 after the ID shows that the optional owner fields follow.
  *
- * @param epoch the sequence number at which its consumer acquired it
+ * @param epoch the sequence number at which the current consumer acquired the cursor
  * @param after the sequence number of the last record that was consumed
  * @param missed the last trim or deletion that removed records before the cursor consumed them, or null if there is
  *     none
@@ -82,8 +82,8 @@ record CursorRow(
             if (next.isEmpty()) {
                 break;
             }
-            // Skip the prefixes of the name that are shorter than its common prefix with the next row, because none of
-            // them has a cursor.
+            // Skip ahead to the longest prefix that the log's name shares with the next row. No shorter prefix that
+            // remains to be checked has a cursor, because its row would have come first.
             byte[] prefix =
                     Bytes.utf8(decode(next.get(0).getValue()).id.logs().text()).unsafeArray();
             int shared = Arrays.equals(prefix, name) ? name.length : Arrays.mismatch(prefix, name);

@@ -23,8 +23,8 @@ final class CursorRules {
     static final int COUNT_MAX = 1024;
 
     /**
-     * The maximum number of cursors with which a log is still trimmed during each append. A log with more cursors is
-     * trimmed by a timer. A trim reads every cursor on the log, and may rewrite each of them.
+     * A log with more than this many cursors is trimmed by a timer instead of during each append, because a trim reads
+     * every cursor on the log and may rewrite each of them.
      */
     private static final int FEW = 8;
 

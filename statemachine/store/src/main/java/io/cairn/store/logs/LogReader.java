@@ -8,7 +8,7 @@ import io.cairn.store.row.RowTable;
 import java.util.Optional;
 import java.util.function.Predicate;
 
-/** Reads the records of one log or of a prefix from a view, in the order of their commits. */
+/** Reads the records of one log or of all logs with a name prefix, in the order of their commits. */
 public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
     final RowTable table;
     private final long end;

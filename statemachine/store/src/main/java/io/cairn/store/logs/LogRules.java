@@ -37,8 +37,8 @@ public final class LogRules {
     private static final long EXPIRY_INTERVAL_MILLIS = 1000;
 
     /**
-     * The interval at which a log whose retention waits for a cursor is checked again. It is long because one cursor
-     * may block the retention of a million logs.
+     * How often a trim is retried while a cursor blocks it. The interval is long because one cursor may block the
+     * retention of a million logs.
      */
     static final long WAIT_INTERVAL_MILLIS = 60_000;
 
@@ -145,7 +145,7 @@ public final class LogRules {
     /**
      * Appends a record on behalf of the state machine.
      *
-     * @throws Rejection if the record is larger than the log's retention
+     * @throws Rejection if the record is larger than the byte limit of the log's retention
      */
     public Outcome.Appended append(String name, Bytes record) {
         LogHead log = LogHead.load(table, name);

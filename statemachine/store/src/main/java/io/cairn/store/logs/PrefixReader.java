@@ -21,8 +21,8 @@ final class PrefixReader extends LogReader {
     private static final int ROWS_PER_READ_MAX = 8192;
 
     /**
-     * The maximum number of logs under the prefix for which {@link #skip} looks up the next record of each log. For
-     * this many logs, the lookups take about as long as one read.
+     * If at most this many logs have the prefix, {@link #skip} looks up the next record of each log. For this many
+     * logs, the lookups take about as long as one read.
      */
     private static final int FEW_LOGS = 128;
 

@@ -16,7 +16,7 @@ public sealed interface ReadStart {
     /**
      * Starts at the first record that was appended at or after this time, in milliseconds since the epoch.
      *
-     * @param skipsRemoved whether to skip such records that were trimmed or deleted, instead of failing
+     * @param skipsRemoved true to continue, and false to fail, if records from that time on were trimmed or deleted
      */
     record Time(long millis, boolean skipsRemoved) implements ReadStart {}
 

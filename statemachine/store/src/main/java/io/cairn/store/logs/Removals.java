@@ -92,11 +92,11 @@ final class Removals {
     }
 
     /**
-     * Checks the removals of one kind for a reader that begins at a time.
+     * Checks the removals of one kind for a reader that starts from a timestamp.
      *
      * @param after a sequence number up to which all records are older than that time
      * @param examined called for each removal. It may throw to abort.
-     * @throws GapException if a record of these logs from that time on was removed
+     * @throws GapException if these logs have lost a record that was appended at or after that time
      */
     static void checkSince(
             RowTable table, UserDataRows kind, LogSelector logs, long millis, long after, Runnable examined) {

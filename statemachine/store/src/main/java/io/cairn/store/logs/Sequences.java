@@ -27,15 +27,15 @@ public final class Sequences {
     private static final Bytes JUMPS = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("j"));
 
     /**
-     * The start date for sequence numbers that a restore derives from the clock. This date corresponds to the number 0,
-     * and precedes all such restores.
+     * A restore derives its sequence number from the time that has passed since this date. The date precedes all such
+     * restores.
      */
     private static final long EPOCH_MILLIS =
             Instant.parse("2026-01-01T00:00:00Z").toEpochMilli();
 
     /**
-     * The rate at which a restore assumes that numbers were allocated, which is higher than any cluster sustains. Until
-     * 2054, the numbers stay below 2^53, up to which JSON tools represent integers exactly.
+     * A restore assumes that this many numbers were allocated per millisecond, which is more than any cluster sustains.
+     * Until 2054, the numbers stay below 2^53, up to which JSON tools represent integers exactly.
      */
     private static final long NUMBERS_PER_MILLI = 10_000;
 
@@ -67,9 +67,9 @@ public final class Sequences {
     }
 
     /**
-     * Skips all numbers that the source cluster may have allocated after the backup, or that an earlier restore of the
-     * backup may have allocated. The new number is derived from the clock, which advances faster than clusters allocate
-     * numbers.
+     * Skips all numbers that may have been allocated since the backup, either by the source cluster or by a cluster
+     * that was restored from the same backup earlier. The new number is derived from the clock, which advances faster
+     * than clusters allocate numbers.
      */
     public static void restore(TableOverlay table, long nowMillis) {
         long from = last(table);

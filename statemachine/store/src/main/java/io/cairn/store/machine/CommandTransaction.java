@@ -26,7 +26,10 @@ import org.jspecify.annotations.Nullable;
 
 /** The store as one command or timer of the state machine sees it. */
 public final class CommandTransaction implements Transaction {
-    /** The number of heap copies of a shared value: the original, the row buffered here, and the entry's row. */
+    /**
+     * The number of heap copies of a value that is written to the key-value store: the original, the row buffered here,
+     * and the entry's row.
+     */
     private static final long VALUE_COPIES = 3;
 
     /** The maximum length of a timer's ID. It is small because up to a thousand due timers are loaded at a time. */

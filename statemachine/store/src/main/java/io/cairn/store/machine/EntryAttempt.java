@@ -62,8 +62,8 @@ public final class EntryAttempt<T> {
     private volatile @Nullable Throwable stall;
 
     /**
-     * The number of threads that are reading the store, with the {@link #ABANDONED} bit. The executing thread counts as
-     * a reader, except while it runs the state machine's code.
+     * The number of threads that are reading the store. The {@link #ABANDONED} bit is also set once the attempt is
+     * abandoned. The executing thread counts as a reader, except while it runs the state machine's code.
      */
     private final AtomicInteger access = new AtomicInteger(1);
 

@@ -78,7 +78,8 @@ final class MachineCall {
         try {
             log.accept("the state machine threw; the command changes nothing", thrown);
         } catch (RuntimeException | Error faultyMethod) {
-            // The logger calls the exception's methods, and the outcome must not depend on this peer's log level.
+            // The logger calls the exception's methods, which the state machine may have overridden. Their failure is
+            // ignored, because the outcome must not depend on this peer's log level.
         }
     }
 

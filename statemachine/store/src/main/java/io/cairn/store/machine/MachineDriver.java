@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 @FunctionalInterface
 public interface MachineDriver {
     /**
-     * Returns the instance to call. It is called on the thread that will call the instance, and may block while the
-     * code loads.
+     * Returns the instance of the state machine. This method runs on the thread that will call the instance, and may
+     * block while the code loads.
      *
      * @param code the stored code that is active, or null if each peer runs its own embedded instance
      * @param jar reads the active code from the store
@@ -32,7 +32,8 @@ public interface MachineDriver {
     }
 
     /**
-     * Called for the entry at which the cluster continues from a different copy of the data than this store has.
+     * Called when the cluster resumes after a divergence, if the operator has chosen a copy of the data that differs
+     * from this store's copy.
      *
      * @throws FaultException unless the store should continue with its own copy
      */

@@ -15,7 +15,7 @@ import io.cairn.store.timer.Timers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
-/** Runs the state machine's commands and timers in one entry. Failures are thrown as by {@link MachineCall#run}. */
+/** Runs the state machine's commands and timers in one entry. Throws the same exceptions as {@link MachineCall#run}. */
 public final class MachineRunner {
     private final MachineRules rules;
     private final EntryAttempt<?> attempt;

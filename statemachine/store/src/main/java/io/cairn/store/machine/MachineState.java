@@ -35,7 +35,7 @@ public record MachineState(
 
     /**
      * The maximum number of skipped entries that are recorded. An operator has to resume the state machine after each
-     * skip, so in practice no Raft log contains more skipped entries.
+     * skip, so in practice the Raft log never contains this many.
      */
     public static final int SKIPPED_MAX = 256;
 

@@ -4,7 +4,7 @@ package io.cairn.store.model;
  * A condition that makes a member, and thus the cluster, reject certain commands.
  *
  * @param member ID of the member that raised it; not validated, as in etcd
- * @param automatic raised and cleared by a peer's own monitoring rather than by an operator
+ * @param automatic whether a peer's own monitoring raises and clears the alarm, rather than an operator
  */
 public record Alarm(long member, Type type, boolean automatic) {
     /** The kinds of alarms. The ordinals are persisted, so only append new constants. */

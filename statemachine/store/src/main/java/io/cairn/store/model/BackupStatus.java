@@ -89,8 +89,8 @@ public record BackupStatus(long schedule, long verifiedMillis, long intervalMill
     }
 
     /**
-     * Returns the schedule that becomes overdue first, so that a healthy schedule cannot hide it. The result is marked
-     * as continuous if any schedule is continuous.
+     * Returns the schedule that becomes overdue first, so that a healthy schedule cannot hide a failing one. The result
+     * is marked as continuous if any schedule is continuous.
      */
     public static BackupStatus mostUrgent(List<BackupStatus> schedules) {
         BackupStatus first = schedules.stream().min(MOST_URGENT_FIRST).orElse(NONE);

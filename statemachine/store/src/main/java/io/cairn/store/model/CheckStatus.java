@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The status of the newest full check of the members' data, and of the last complete check. A check is complete when
- * every member has read all of its data and reported the same hash. Times are by the cluster's clock, in epoch
- * milliseconds.
+ * The status of the newest full corruption check of the members' data, and of the last complete check. A check is
+ * complete when every member has read all of its data and reported the same hash. Times are by the cluster's clock, in
+ * epoch milliseconds.
  *
  * @param index the index of the entry that began the newest check, and whose state is hashed; 0 if there was none
  * @param begunMillis the time of that entry

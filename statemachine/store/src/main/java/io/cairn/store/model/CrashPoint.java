@@ -61,7 +61,7 @@ public enum CrashPoint {
     RETIRE_RENAMED,
     RETIRED,
 
-    /** The snapshot may be reported to the Raft log; no purge was requested yet. */
+    /** Ratis may now purge the Raft log up to the snapshot, but no purge was requested yet. */
     PURGE_ALLOWED,
 
     PURGED,
@@ -83,7 +83,7 @@ public enum CrashPoint {
     INSTALL_STORED,
     /** The Raft log continues from the store's last entry; the configuration is unchanged. */
     INSTALL_LOG_CUT,
-    /** Everything on disk continues from the snapshot; Ratis has not opened it yet. */
+    /** The store, the Raft log and the configuration match the snapshot, but Ratis has not reopened its files yet. */
     INSTALL_CONTINUES,
 
     BACKUP_PINNED,

@@ -3,7 +3,7 @@ package io.cairn.store.model;
 /**
  * Deduplication state for one peer's batches. Created and removed only by applied configuration entries.
  *
- * @param incarnation newest incarnation seen; 0: none yet
+ * @param incarnation the peer's newest incarnation, which counts its startups, or 0 before its first batch
  * @param nonce process nonce of that incarnation
  * @param sequence last executed sequence number of that incarnation
  */

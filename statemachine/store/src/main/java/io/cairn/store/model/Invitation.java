@@ -3,8 +3,8 @@ package io.cairn.store.model;
 import java.util.List;
 
 /**
- * A slot in the cluster for a peer that an operator added. It is kept after the join, to identify the data directory
- * that claimed it, and removed with the member.
+ * A slot in the cluster for a peer that an operator added. The invitation is kept after the peer has joined, because it
+ * identifies the peer's data directory. It is removed together with the member.
  *
  * @param id the ID that the peer will have, never 0
  * @param name the name that the operator gave the member; may be empty. The peer publishes its own name when it joins

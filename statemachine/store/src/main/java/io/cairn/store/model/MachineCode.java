@@ -11,7 +11,7 @@ import java.util.HexFormat;
  *     that file.
  * @param digest the SHA-256 of the stored jar, which was compiled or repackaged from that file
  * @param bytes the size of the stored jar
- * @param claimedChecksum the checksum that the backup recorded if the code was restored, and otherwise empty. It is
+ * @param claimedChecksum for restored code, the checksum that the backup recorded, and otherwise empty. It is
  *     unverified, so it must never be shown or used to decide that the jar may run.
  */
 public record MachineCode(String name, int version, String checksum, Bytes digest, int bytes, String claimedChecksum) {

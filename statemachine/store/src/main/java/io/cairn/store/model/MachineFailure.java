@@ -17,8 +17,8 @@ public final class MachineFailure extends RuntimeException {
                     + "|io\\.cairn\\.(common|json|junit|server|shaded|statemachine|store))\\..*");
 
     /**
-     * The maximum length of a message, which leaves room for the source location within the length of a
-     * {@link Rejection}'s reason.
+     * The maximum length of a message. The message and its source location must together fit into the reason of a
+     * {@link Rejection}.
      */
     private static final int MESSAGE_LENGTH_MAX = 350;
 

@@ -12,7 +12,10 @@ import java.nio.ByteBuffer;
 public record PasswordHash(Bytes bytes) {
     public static final PasswordHash NONE = new PasswordHash(Bytes.EMPTY);
 
-    /** Identifies this hash; salting makes IDs differ even for the same password. 0 if there is no password. */
+    /**
+     * Returns an ID for this hash, or 0 if there is no password. Hashes are salted, so setting the same password again
+     * changes the ID.
+     */
     public long id() {
         int length = bytes.length();
         return length < Long.BYTES

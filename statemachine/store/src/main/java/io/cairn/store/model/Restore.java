@@ -1,10 +1,11 @@
 package io.cairn.store.model;
 
 /**
- * One step in a cluster's lineage: the start of a cluster from another cluster's data. Comparable to a timeline switch
- * in PostgreSQL.
+ * The start of a cluster from another cluster's data, comparable to a timeline switch in PostgreSQL. A cluster's
+ * lineage is the list of these restores.
  *
- * @param sourceCluster ID of the cluster that the data came from; 0 for a snapshot file, which does not name it
+ * @param sourceCluster ID of the cluster that the data came from, or 0 for an etcd snapshot file, which has no cluster
+ *     ID
  * @param sourceRevision revision of that data
  * @param firstRevision revision at which the new cluster began
  * @param millis the time at which the new cluster began, in epoch milliseconds

@@ -15,7 +15,8 @@ import java.util.stream.Stream;
  * @param spares the spares, in the order in which they were marked
  * @param maintenance the IDs of the members that no spare may replace
  * @param vacancy the ID of the voter that a spare is replacing, or 0 if there is none
- * @param voters the number of voters before the takeover, which the takeover restores, or 0 if there is none
+ * @param voters the number of voters before the takeover, or 0 if no takeover is in progress. The takeover restores
+ *     this number
  * @param replaced the IDs of the voters that were replaced most recently, oldest first
  */
 public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacancy, int voters, List<Long> replaced) {
@@ -23,7 +24,7 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
 
     /**
      * The maximum number of replaced voters that are recorded. A voter that restarts after this many later takeovers
-     * learns only that it was removed.
+     * learns that it was removed, but not that a spare replaced it.
      */
     private static final int REPLACED_MAX = 16;
 
@@ -71,7 +72,7 @@ public record SpareTable(List<Spare> spares, List<Long> maintenance, long vacanc
     /**
      * Returns the table with a takeover in progress.
      *
-     * @param voter the voter to replace, or 0 to close the vacancy
+     * @param voter the voter to replace, or 0 to end the takeover
      */
     public SpareTable withVacancy(long voter, Configuration now) {
         return new SpareTable(

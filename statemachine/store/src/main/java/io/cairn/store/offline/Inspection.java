@@ -35,7 +35,7 @@ import org.rocksdb.RocksDBException;
 /**
  * Metadata read from a store's files without modifying them.
  *
- * @param members the member table; names are set once published
+ * @param members the member table. A name is empty until its member has published it
  */
 public record Inspection(StoredState state, Configuration configuration, List<Member> members) {
 
@@ -67,8 +67,8 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     }
 
     /**
-     * Reads the last entry from the files of a checkpoint, and checks that they include the entry that its snapshot is
-     * to be named after. The Raft log is purged up to that entry, so the files become its only copy.
+     * Checks that the files of a checkpoint include the given entry, which will be the snapshot's last entry. The Raft
+     * log will be purged up to that entry, so a missing entry could not be replayed.
      *
      * @throws IOException if the files end earlier or cannot be read
      * @throws FaultException if the files are corrupt
@@ -172,7 +172,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     /** @param labels the labels of the families to open, in the order in which the reader gets them */
     private static <T> T read(Path files, List<byte[]> labels, Reader<T> reader) throws IOException {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
-        // Pass options to every descriptor; otherwise it allocates its own, which leak.
+        // Pass options to every descriptor. A descriptor would otherwise allocate native options that are never closed.
         try (DBOptions options = new DBOptions().setMaxOpenFiles(RocksTuning.MAX_OPEN_FILES);
                 ColumnFamilyOptions plain = new ColumnFamilyOptions();
                 RocksDB rocks = RocksDB.openReadOnly(options, files.toString(), families(labels, plain), handles)) {

@@ -81,7 +81,7 @@ public final class StoreSeeder {
     /**
      * Parameters for starting a new cluster from existing data.
      *
-     * @param members all voters, named, with their peer URLs
+     * @param members all voters, with their names and peer URLs
      * @param restore the restore, which determines the first revision and is added to the lineage
      * @param compact whether to mark all earlier revisions as compacted, so that watches on them are notified
      */

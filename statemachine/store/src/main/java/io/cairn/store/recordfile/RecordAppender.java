@@ -23,8 +23,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class RecordAppender {
     /**
-     * The size at which a record file is full. A file is deleted as a whole, so its size is the granularity at which a
-     * log with a retention frees disk space.
+     * The size at which a record file is full. A file is deleted as a whole, so trimming a log frees disk space in
+     * steps of this size.
      */
     static final long FILE_BYTES = 32L << 20;
 

@@ -29,8 +29,8 @@ public record RecordCatalog(RocksDB rocks, ColumnFamilyHandle meta) {
     private static final byte[] PREFIX = (LocalRows.META_PREFIX + "record-file.").getBytes(StandardCharsets.UTF_8);
 
     /**
-     * Returns the size of each file, by number. A file may be longer than its recorded size if entries that were lost
-     * in a crash appended to it.
+     * Returns the size of each file, by number. A file may be longer than its recorded size if the peer crashed after
+     * an append, before RocksDB flushed the new size.
      */
     Map<Long, Long> sizes(ReadOptions options) throws RocksDBException {
         Map<Long, Long> sizes = new TreeMap<>();

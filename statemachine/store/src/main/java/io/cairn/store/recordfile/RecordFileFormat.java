@@ -13,8 +13,9 @@ import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Names, reads and verifies record files. A file is named after the index of the entry that created it, and is a sequence of frames,
- * each a {@link FrameHeader} and a chunk. Files are read without channels, which an interrupt would close.
+ * Names, reads and verifies record files. A file is named after the index of the entry that created it, and is a
+ * sequence of frames, each of which consists of a {@link FrameHeader} and a chunk. Files are not read through a
+ * {@code FileChannel}, because an interrupt would close the channel.
  */
 public final class RecordFileFormat {
 

@@ -252,8 +252,8 @@ public final class RecordFiles {
         Map<Long, Long> complete = new TreeMap<>();
         sizes.headMap(newest, true).forEach(complete::put);
         complete.keySet().removeAll(obsolete);
-        // Only the files of this process are compared, because a file of an earlier process may be longer than its size
-        // in the catalog.
+        // A file is incomplete if it has grown since the view was taken. Only the files that this process wrote are
+        // checked, because a crash may have left an older file longer than its size in the catalog.
         complete.entrySet()
                 .removeIf(file -> appender.checksum(file.getKey()) != null
                         && !file.getValue().equals(listed.get(file.getKey())));

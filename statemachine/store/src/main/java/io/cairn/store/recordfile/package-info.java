@@ -26,8 +26,8 @@
  * <ol>
  *   <li>A chunk is synced before a pointer to it is written, because RocksDB may flush that pointer at any time.
  *   <li>A file is deleted only after the database has been flushed without references to it.
- *   <li>A file never changes once it is sealed. A snapshot seals the newest file and links all files as it links
- *       tables. Their checksums are already known.
+ *   <li>A file never changes once it is sealed. A snapshot seals the newest file and hard-links all record files, just
+ *       like tables. Their checksums are already known.
  * </ol>
  *
  * <h2>Reclaiming space</h2>

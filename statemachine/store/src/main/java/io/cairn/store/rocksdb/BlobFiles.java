@@ -26,9 +26,9 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
     public static final long SMALL_FILE_BYTES = 2 << 20;
 
     /**
-     * The divisor that gives the amount of garbage above which the files are rewritten. For example, files of 500 MB
-     * are rewritten if they contain more than 50 MB of garbage. A rewrite copies all records, which is too expensive
-     * for less garbage.
+     * The files are rewritten if more than a tenth of their size is garbage. For example, files of 500 MB are rewritten
+     * if they contain more than 50 MB of garbage. A rewrite copies all records, which is too expensive for less
+     * garbage.
      */
     private static final int GARBAGE_DIVISOR = 10;
 

@@ -11,9 +11,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Locates the live database: {@code live-<n>}, where n is stored in the file {@code GENERATION}. An install creates the
- * next generation alongside the live one and then replaces that file, so a crash at any step leaves one complete live
- * database. Leftover generations are removed on the next open.
+ * Locates the live database, which is in the directory {@code live-<n>}, where n is stored in the file
+ * {@code GENERATION}. A snapshot install creates the next generation alongside the live one and then replaces that
+ * file, so a crash at any step leaves one complete live database. Leftover generations are removed on the next open.
  */
 public final class Generations {
     private static final Logger LOG = LoggerFactory.getLogger(Generations.class);

@@ -18,7 +18,7 @@ public final class LiveFiles {
     private LiveFiles() {}
 
     /**
-     * Looks for a cause of a failed checkpoint that a retry would not overcome.
+     * Checks whether a checkpoint failed because the store is corrupt, in which case a retry would fail too.
      *
      * @throws FaultException if a file is missing, or the MANIFEST is truncated or unreadable
      */

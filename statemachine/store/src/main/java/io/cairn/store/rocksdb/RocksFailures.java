@@ -56,8 +56,8 @@ public final class RocksFailures {
     }
 
     /**
-     * Translates the error of a failed write. A failed disk write does not mean that the store is corrupt, but
-     * corruption that a compaction has found does.
+     * Translates the error of a failed write. An I/O error does not count as corruption. A write also fails after a
+     * compaction has found corrupt data, and that error does count as corruption.
      */
     public static FaultException writing(RocksDBException e) {
         return fault("cannot write the store: " + e.getMessage(), e, isCorrupt(e));

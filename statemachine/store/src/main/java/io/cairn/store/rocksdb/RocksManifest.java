@@ -9,12 +9,13 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * RocksDB's MANIFEST, the list of a database's files. An open database never reads it, but each checkpoint copies it,
- * so corruption there would spread to all snapshots. The format is that of RocksDB's {@code db/log_format.h}.
+ * Verifies RocksDB's MANIFEST, the list of a database's files. An open database never reads the MANIFEST, but each
+ * checkpoint copies it, so corruption there would spread to all snapshots. The format is that of RocksDB's
+ * {@code db/log_format.h}.
  *
  * <p>RocksDB's own reader mistakes a corrupt length for a torn write and ignores the rest of the file. Opening the
- * checkpoint is not an alternative either, because that also fails for a corrupt table, and the only member of a
- * cluster has to keep serving with such a table.
+ * checkpoint is not an alternative either, because that also fails for a corrupt table, and a single-member cluster has
+ * to keep taking snapshots despite such a table.
  */
 public final class RocksManifest {
     private static final int BLOCK_BYTES = 32 << 10;

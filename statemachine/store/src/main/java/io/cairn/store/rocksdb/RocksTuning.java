@@ -25,7 +25,7 @@ public final class RocksTuning implements AutoCloseable {
     /**
      * The number of RocksDB's background jobs. RocksDB normally runs one flush and one compaction at a time, which
      * leaves resources for the Raft log and for clients. RocksDB begins a second compaction only when writes would
-     * otherwise stall, as they would behind a long rewrite of blob files.
+     * otherwise stall, for example during a long rewrite of blob files.
      */
     private static final int BACKGROUND_JOBS = 3;
 
@@ -63,14 +63,14 @@ public final class RocksTuning implements AutoCloseable {
     private static final Set<Family> FILTERED = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE);
 
     /**
-     * The share of a memtable used for its Bloom filter, which saves a search for new keys. It gives 20 bits to each of
-     * 50,000 rows.
+     * The size of a memtable's Bloom filter, as a fraction of the memtable. The filter saves a search of the memtable
+     * when a key is new. With 50,000 rows in a memtable of the default size, it has about 20 bits per row.
      */
     private static final double MEMTABLE_FILTER_SHARE = 0.004;
 
     /**
-     * The size of the steps in which memtables grow and count against the quota. With RocksDB's default, one key counts
-     * as 3 MiB.
+     * The size of the steps in which memtables grow and count against the quota. With RocksDB's default, a store with a
+     * single key would use 3 MiB of the quota.
      */
     private static final long ARENA_BLOCK_BYTES = 8L << 10;
 

@@ -40,7 +40,10 @@ public final class TableScrub {
         }
     }
 
-    /** Verifies what {@link #verifyFile} cannot: that no table is missing, and that the blob files belong to their family. */
+    /**
+     * Verifies that no table is missing, and that the blob files belong to their family. {@link #verifyFile} cannot
+     * check either.
+     */
     public static void verifyStructure(RocksDB rocks, @Nullable ColumnFamilyHandle records) throws RocksDBException {
         for (LiveFileMetaData table : rocks.getLiveFilesMetaData()) {
             if (path(table).toFile().length() != table.size()) {

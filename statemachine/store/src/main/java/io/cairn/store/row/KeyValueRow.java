@@ -5,9 +5,9 @@ import io.cairn.store.model.FaultException;
 import io.cairn.store.model.KeyValue;
 
 /**
- * The value of a row in the history family, and of its copy in the latest family: {@code mvccpb.KeyValue} in protobuf's
- * wire format, with fields in the order of their numbers and zero fields omitted. A hash over these rows therefore
- * equals a hash over what etcd would store.
+ * The value of a row in the history family, and of its copy in the latest family. It is an {@code mvccpb.KeyValue} in
+ * protobuf's wire format, with fields in the order of their numbers and zero fields omitted. A hash over these rows
+ * therefore equals a hash over what etcd would store.
  */
 public final class KeyValueRow {
     private static final int KEY = 1 << 3 | 2;

@@ -11,7 +11,8 @@ import java.util.Arrays;
 
 /**
  * The kinds of rows of logs and of the state machine, distinguished by the first byte of their keys. These rows have no
- * history and no revision, and etcd's API cannot reach them. They form one table, whose {@link #family} depends on the kind.
+ * history and no revision, and etcd's API cannot reach them. They are read as one table, although the kind of a row
+ * determines its column {@link #family}.
  */
 public enum UserDataRows {
     /** A single row; see {@link UserDataUsage}. */

@@ -22,14 +22,14 @@ import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Client sessions, as in section 6.3 of the Raft dissertation: each records its last write and that write's outcome.
- * Slots are allocated round-robin, evicting the oldest session, so no clock is needed. A user who has used up their
- * share of the slots evicts only their own sessions.
+ * Client sessions, as in section 6.3 of the Raft dissertation. Each session records its last write and that write's
+ * outcome. Slots are allocated round-robin, evicting the oldest session, so no clock is needed. A user who has used up
+ * their share of the slots evicts only their own sessions.
  *
  * <pre>
  * session.next     varint: the slot that is taken next
  * session.SLOT     nonce:fixed64 user sequence:varint outcome?     see {@link OutcomeCodec}
- * local.session.SLOT   nonce:fixed64 user sequence:varint outcome     instead, if the state machine made the outcome
+ * local.session.SLOT   nonce:fixed64 user sequence:varint outcome     for a write that calls the state machine
  * </pre>
  */
 public final class Sessions {
@@ -131,7 +131,8 @@ public final class Sessions {
     /**
      * Applies a write that calls the state machine. The outcome is stored in one of the {@link LocalRows}, whose size
      * may differ between peers and therefore must not count against the budget. The session's own row is charged before
-     * the write runs, because the commands of a {@link Operation.SubmitAll} cannot be rolled back together.
+     * the write runs. Charging it afterwards could fail when the commands of an {@link Operation.SubmitAll} can no
+     * longer be rolled back.
      */
     private Outcome submit(SessionWrite write, String user, Supplier<Outcome> apply) {
         RequestId id = write.id();

@@ -32,9 +32,9 @@ final class Checksums {
         this.fromSource = fromSource;
     }
 
-    /** Collects the reusable checksums of earlier snapshots.
+    /**
      *
-     * @param fromSource supplies the checksums that the database being snapshotted knows, by name
+     * @param fromSource supplies the checksums that the source database has already computed, by file name
      */
     static Checksums of(List<Snapshot> earlier, Supplier<Map<String, Integer>> fromSource) throws IOException {
         Checksums sums = new Checksums(fromSource);

@@ -53,8 +53,8 @@ public final class IncomingSnapshot implements AutoCloseable {
     }
 
     /**
-     * Deletes a partial or finished snapshot. The manifest goes first, so that a crash cannot leave a snapshot without
-     * its files.
+     * Deletes a partial or finished snapshot. The manifest is deleted first, so that a crash cannot leave a snapshot
+     * without its files.
      */
     public static void discard(Path directory) throws IOException {
         DurableFiles.delete(directory.resolve(Manifest.NAME));

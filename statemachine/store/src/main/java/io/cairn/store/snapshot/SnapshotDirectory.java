@@ -22,8 +22,9 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The snapshot directory: {@code <term>_<index>} are snapshots, {@code *.tmp} are partly written or deleted,
- * {@code *.corrupt} are quarantined; anything else is ignored. Not thread-safe.
+ * The directory that holds the snapshots. A complete snapshot is named {@code <term>_<index>}. The suffix {@code .tmp}
+ * marks a partly written or partly deleted snapshot, and {@code .corrupt} marks a quarantined one. Other names are
+ * ignored. Not thread-safe.
  */
 final class SnapshotDirectory {
     private static final String TMP = ".tmp";

@@ -75,7 +75,7 @@ final class SnapshotIndex {
 
     /** One snapshot with the number of its pins. */
     static final class Slot {
-        /** Sentinel count: the snapshot can no longer be pinned. */
+        /** The pin count of a snapshot that is being deleted and can no longer be pinned. */
         private static final int TAKEN = -1;
 
         private final Snapshot snapshot;

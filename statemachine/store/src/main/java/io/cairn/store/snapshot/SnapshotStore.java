@@ -35,7 +35,10 @@ import org.jspecify.annotations.Nullable;
  * supersede the installed snapshot.
  */
 public final class SnapshotStore {
-    /** Maximum bytes per {@link #read}; with its envelope, well under the 4 MiB limit of gRPC and Ratis. */
+    /**
+     * The maximum number of bytes per {@link #read}. A message with this much data stays well under the 4 MiB limit of
+     * gRPC and Ratis.
+     */
     public static final int MAX_CHUNK = 2 << 20;
 
     private final SnapshotDirectory directory;
@@ -118,8 +121,9 @@ public final class SnapshotStore {
     }
 
     /**
-     * Installs a received and verified snapshot ({@link IncomingSnapshot#finish}). Its directory, which must be on the
-     * same file system, is renamed, or deleted if the newest snapshot has the same last entry.
+     * Installs a received and verified snapshot ({@link IncomingSnapshot#finish}). Its directory is moved into this
+     * store, and must be on the same file system. If the newest snapshot already has the same last entry, the directory
+     * is deleted instead.
      *
      * @throws IllegalArgumentException if the newest snapshot has a later last entry; the directory stays where it is
      * @throws CorruptSnapshotException if the transfer was not finished; the directory stays where it is
@@ -232,7 +236,7 @@ public final class SnapshotStore {
     }
 
     /**
-     * Keeps a snapshot from being retired, while it is sent for instance.
+     * Keeps a snapshot from being deleted, for example while it is sent to another peer.
      *
      * @return the pin; null if the snapshot is no longer listed, in which case retry with the newest snapshot
      */
@@ -240,7 +244,10 @@ public final class SnapshotStore {
         return snapshotIndex.pin(snapshot);
     }
 
-    /** Quarantines a corrupt snapshot, even if pinned: it is never served again and readers fail. Idempotent. */
+    /**
+     * Quarantines a corrupt snapshot, even if it is pinned. The snapshot is never served again, and further reads of it
+     * fail. Idempotent.
+     */
     public void quarantine(Snapshot snapshot) throws IOException {
         if (list().contains(snapshot)) {
             snapshotIndex.remove(snapshot);

@@ -133,7 +133,7 @@ public final class Timers {
         return first(nowMillis + 1, limit);
     }
 
-    /** Like {@link #due}, but without the timers that wait for space. */
+    /** Like {@link #due}, but without the timers that were rejected because the store is full. */
     public List<Timer> dueWithoutSpace(long nowMillis, int limit) {
         byte[] waiting = table.row(kind.key(WAITING));
         Bytes start = queueKey(nextDue(table, kind), Bytes.EMPTY);
