@@ -548,10 +548,28 @@
                   <exclude>io/netty/handler/codec/spdy/**</exclude>
                   <!-- Parts that neither Cairn nor its libraries refer to. -->
                   <exclude>com/google/protobuf/compiler/**</exclude>
+                  <exclude>com/google/protobuf/Api*</exclude>
+                  <exclude>com/google/protobuf/Enum*</exclude>
+                  <exclude>com/google/protobuf/Field.class</exclude>
+                  <exclude>com/google/protobuf/Field$*</exclude>
+                  <exclude>com/google/protobuf/Method*</exclude>
+                  <exclude>com/google/protobuf/Mixin*</exclude>
+                  <exclude>com/google/protobuf/Option*</exclude>
+                  <exclude>com/google/protobuf/SourceContext*</exclude>
+                  <exclude>com/google/protobuf/Type.class</exclude>
+                  <exclude>com/google/protobuf/Type$*</exclude>
+                  <exclude>io/netty/buffer/search/**</exclude>
+                  <exclude>io/netty/channel/**/oio/**</exclude>
+                  <exclude>io/netty/channel/local/**</exclude>
                   <exclude>io/netty/channel/pool/**</exclude>
+                  <exclude>io/netty/handler/codec/http/cors/**</exclude>
+                  <exclude>io/netty/handler/codec/serialization/**</exclude>
                   <exclude>io/netty/handler/ipfilter/**</exclude>
                   <exclude>io/netty/handler/pcap/**</exclude>
                   <exclude>io/netty/handler/traffic/**</exclude>
+                  <exclude>io/netty/util/collection/Byte*</exclude>
+                  <exclude>io/netty/util/collection/Long*</exclude>
+                  <exclude>io/netty/util/collection/Short*</exclude>
                   <!-- These service files would expose the shaded classes to the application. -->
                   <exclude>META-INF/services/java.security.Provider</exclude>
                   <exclude>META-INF/services/reactor.*</exclude>
