@@ -144,6 +144,22 @@ public record MachineState(
         return source == Source.PEERS ? equal : equal.with(runsCode ? Source.KEPT : Source.RESTORED);
     }
 
+    /**
+     * Returns the state for a cluster whose Raft log starts over at the given index. An index of the old Raft log would
+     * refer to an unrelated entry of the new one, so all earlier events count as having happened at that index.
+     */
+    public MachineState inNewRaftLog(long firstIndex) {
+        List<Kept> renumbered = kept.stream()
+                .map(one -> new Kept(one.code(), firstIndex, one.timeMillis()))
+                .toList();
+        return new MachineState(
+                source,
+                renumbered,
+                List.of(),
+                0,
+                suspension == null ? null : Suspension.afterStall(firstIndex, suspension.timeMillis()));
+    }
+
     byte[] encode() {
         ByteWriter out = new ByteWriter().writeByte(source.ordinal()).writeVarint(kept.size());
         for (Kept one : kept) {

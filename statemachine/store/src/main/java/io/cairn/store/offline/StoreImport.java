@@ -13,6 +13,8 @@ import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.Scan;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.ByteReader;
+import io.cairn.store.machine.MachineRows;
+import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.KeyValue;
@@ -187,7 +189,8 @@ public final class StoreImport implements AutoCloseable {
     public Path finish(long compactedRevision) {
         write();
         attachLeases();
-        auth.changes().forEach((key, row) -> row.ifPresent(value -> put(Family.META, key.unsafeArray(), value)));
+        renumberMachineState();
+        putAll(Family.META, auth);
         long last = Math.max(revision, compactedRevision);
         StoreMetadata all = metadata.at(POSITION).withRevisions(last, compactedRevision);
         try {
@@ -214,6 +217,19 @@ public final class StoreImport implements AutoCloseable {
                 }
             }
         }
+    }
+
+    private void renumberMachineState() {
+        MachineState imported = new MachineRows(rows.userData()).state();
+        if (!imported.equals(MachineState.NONE)) {
+            TableOverlay userData = new TableOverlay(rows.userData());
+            MachineRows.put(userData, imported.inNewRaftLog(POSITION.index()));
+            putAll(Family.USER_DATA, userData);
+        }
+    }
+
+    private void putAll(Family family, TableOverlay table) {
+        table.changes().forEach((key, row) -> row.ifPresent(value -> put(family, key.unsafeArray(), value)));
     }
 
     private void put(Family family, byte[] row, byte[] value) {

@@ -28,7 +28,9 @@ import io.cairn.store.command.WriteSet;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.offline.StoreImport;
 import io.cairn.store.offline.StoreSeeder;
+import io.cairn.store.offline.UserDataExport;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -182,6 +184,43 @@ class MachineRulesTest {
         fixture.apply(new ActivateCode(code("one"), false));
 
         assertEquals("one", text(fixture.applyOne(WRITE)));
+    }
+
+    @Test
+    void shouldDetectADivergenceAfterAnImportAlthoughTheOldClusterHadResolvedOne(@TempDir Path other)
+            throws IOException {
+        deploy("one", true);
+        long suspension = suspend();
+        fixture.apply(new ChooseCopy(suspension, ownCopy()), new Resume(suspension));
+
+        continueFromExport(other.resolve("store"));
+
+        assertEquals(1, fixture.store.status().machine().lastChangeIndex());
+        suspend();
+        assertTrue(fixture.store.status().machine().isDiverged());
+    }
+
+    @Test
+    void shouldNotSkipAnEntryOfANewRaftLogBecauseTheOldOneSkippedItsIndex() {
+        MachineState imported = MachineState.NONE.skipping(900, 7).inNewRaftLog(1);
+
+        assertEquals(List.of(), imported.skipped());
+        assertEquals(Suspension.afterStall(1, 7), imported.suspension());
+    }
+
+    /** Replaces the store with one that is imported from its data, as from a file of {@code etcdctl snapshot save}. */
+    private void continueFromExport(Path target) throws IOException {
+        try (View view = fixture.store.view();
+                UserDataExport export = view.exportUserData();
+                StoreImport store = StoreImport.into(target)) {
+            for (byte[] item = export.next(); item != null; item = export.next()) {
+                store.userData(item);
+            }
+            store.finish(-1);
+        }
+        fixture.close();
+        fixture = new Fixture(target);
+        fixture.store.applyConfiguration(fixture.next(), Fixture.configuration(Fixture.ORIGIN));
     }
 
     @Test
