@@ -405,6 +405,24 @@ class ClusterCommandsIT {
                 at(0, "leader", "transfer", "--away=n2").out());
     }
 
+    @Test
+    void shouldNotMistakeAReplacementForTheOldMemberOfTheSameName() {
+        CommandLineRun run = at(0, "member", "replace", "n3", "--with=n3=http://n3:2380");
+        assertEquals(0, run.exitCode(), run.err());
+        assertThat(run.out()).contains("nothing to do");
+
+        cluster.makeLearner(2);
+        run = at(0, "member", "replace", "n3", "--with=n3=http://n3:2380");
+        assertThat(run.err()).contains("`cairn member promote f3`");
+    }
+
+    @Test
+    void shouldRejectAReplacementAtTheUrlOfTheOldMember() {
+        CommandLineRun run = at(0, "member", "replace", "n3", "--with=n4=http://n3:2380");
+        assertEquals(1, run.exitCode());
+        assertThat(run.err()).contains("n3 already has that peer URL");
+    }
+
     private CommandLineRun at(int peer, String... args) {
         String endpoint = "--endpoints=" + cluster.endpoints().get(peer);
         return CommandLineRun.of(

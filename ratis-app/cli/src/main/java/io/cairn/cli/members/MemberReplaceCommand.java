@@ -87,24 +87,27 @@ final class MemberReplaceCommand extends MembershipChange {
     void change(CairnClient client) {
         MemberList list = client.members().list();
         Optional<Member> known = known(list);
-        boolean gone = list.members().stream()
-                .noneMatch(m ->
-                        m.name().equals(onlyArg()) || Long.toHexString(m.id()).equals(onlyArg()));
+        List<Member> old = old(list);
+        boolean gone = old.isEmpty();
+        if (known.filter(old::contains).isPresent()) {
+            throw new CliException(onlyArg() + " already has that peer URL; its replacement needs a different one");
+        }
         if (known.isPresent() && !known.get().learner()) {
+            String voter = newName() + " at " + String.join(",", newUrls()) + " is already a voter";
             if (!gone) {
-                throw new CliException(newName() + " at " + String.join(",", newUrls())
-                        + " is already a voter; to finish a replacement that was interrupted, run `cairn member remove "
-                        + onlyArg() + "`");
+                String member = old.size() == 1 ? Long.toHexString(old.get(0).id()) : onlyArg();
+                throw new CliException(voter + "; to finish a replacement that was interrupted, run"
+                        + " `cairn member remove " + member + "`");
             }
-            output(json(list), newName() + " is a member and " + onlyArg() + " is not: nothing to do");
+            output(json(list), voter + ", and no other member is " + onlyArg() + ": nothing to do");
             return;
         }
         if (gone && known.isPresent()) {
-            throw new CliException(onlyArg() + " is not a member; to finish a replacement that was interrupted, run"
-                    + " `cairn member promote "
-                    + Long.toHexString(known.get().id()) + "`");
+            String learner = Long.toHexString(known.get().id());
+            throw new CliException("the old " + onlyArg() + " is not a member; to finish a replacement that was"
+                    + " interrupted, run `cairn member promote " + learner + "`");
         }
-        long leaving = Peers.memberId(client, onlyArg());
+        long leaving = old.size() == 1 ? old.get(0).id() : Peers.memberId(client, onlyArg());
         if (gone) {
             throw new CliException("etcdserver: member not found");
         }
@@ -115,6 +118,20 @@ final class MemberReplaceCommand extends MembershipChange {
                 json(now).put("removed", Long.toHexString(leaving)).put("added", Long.toHexString(by)),
                 "Member " + padded(leaving) + " replaced by " + padded(by) + " in cluster "
                         + padded(now.header().clusterId()));
+    }
+
+    /** Returns the members that the argument names, except for a new member that reuses the old member's name. */
+    private List<Member> old(MemberList list) {
+        List<Member> named = list.members().stream()
+                .filter(m -> m.label().equals(onlyArg()))
+                .filter(m -> !m.label().equals(newName()) || Collections.disjoint(m.peerUrls(), newUrls()))
+                .toList();
+        if (!named.isEmpty()) {
+            return named;
+        }
+        return list.members().stream()
+                .filter(m -> Long.toHexString(m.id()).equals(onlyArg()))
+                .toList();
     }
 
     /** Returns the new member if an earlier attempt has already added it. */
