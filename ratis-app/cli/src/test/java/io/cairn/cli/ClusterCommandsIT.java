@@ -423,6 +423,15 @@ class ClusterCommandsIT {
         assertThat(run.err()).contains("n3 already has that peer URL");
     }
 
+    @Test
+    void shouldReportAReplacementAsAppliedWhenTheMembersCannotBeListed() {
+        cluster.makeLearner(2);
+        String command = "member replace n1 --with=n3=http://n3:2380 --timeout=1ms --command-timeout=2s";
+        CommandLineRun run = at(0, command.split(" "));
+        assertEquals(1, run.exitCode());
+        assertThat(run.err()).contains("n1 was replaced, but the members cannot be listed");
+    }
+
     private CommandLineRun at(int peer, String... args) {
         String endpoint = "--endpoints=" + cluster.endpoints().get(peer);
         return CommandLineRun.of(

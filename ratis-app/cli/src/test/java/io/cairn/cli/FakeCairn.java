@@ -29,6 +29,8 @@ import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ProbePeersResponse;
 import io.cairn.api.admin.RaftLogExtent;
 import io.cairn.api.admin.RaftLogPart;
+import io.cairn.api.admin.ReplaceMemberRequest;
+import io.cairn.api.admin.ReplaceMemberResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Standing;
@@ -387,6 +389,13 @@ final class FakeCairn implements AutoCloseable {
                         .setCommit(40 + i));
             }
             response(reply, standings.build());
+        }
+
+        /** Acknowledges the replacement and then loses the leader, so that later linearizable reads fail. */
+        @Override
+        public void replaceMember(ReplaceMemberRequest request, StreamObserver<ReplaceMemberResponse> reply) {
+            loseLeader();
+            response(reply, ReplaceMemberResponse.getDefaultInstance());
         }
 
         /** Plans the removal of a voter, and rejects the removal while the last peer is stopped. */

@@ -9,6 +9,7 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.GoQuoted;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
 import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.PlannedChange;
@@ -116,10 +117,11 @@ final class MemberAddCommand extends MembershipChange {
         try {
             client.members().setSpare(id, delay.value());
         } catch (CairnException e) {
-
-            throw new CliException(name() + " was added as a learner, but may not be a spare: " + e.getMessage()
-                    + ". To finish, run: cairn member spare " + name() + " --after="
-                    + GoDuration.format(delay.value()));
+            if (e.applied() != Applied.YES) {
+                throw new CliException(name() + " was added as a learner, but may not be a spare: " + e.getMessage()
+                        + ". To finish, run: cairn member spare " + name() + " --after="
+                        + GoDuration.format(delay.value()));
+            }
         }
         console().error(delay.describe(name()));
     }

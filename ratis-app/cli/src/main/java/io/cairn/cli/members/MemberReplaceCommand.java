@@ -9,6 +9,7 @@ import io.cairn.cli.command.Peers;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.admin.MemberPlan;
 import io.cairn.client.admin.Members.Member;
@@ -113,11 +114,19 @@ final class MemberReplaceCommand extends MembershipChange {
         }
         long by = known.map(Member::id).orElseGet(() -> addLearner(client, leaving));
         new CatchUpProgress(client, console(), timeout).await(by, newName(), () -> swapped(client, leaving, by));
-        MemberList now = client.members().list();
+        MemberList now = listAfterSwap(client);
         output(
                 json(now).put("removed", Long.toHexString(leaving)).put("added", Long.toHexString(by)),
                 "Member " + padded(leaving) + " replaced by " + padded(by) + " in cluster "
                         + padded(now.header().clusterId()));
+    }
+
+    private MemberList listAfterSwap(CairnClient client) {
+        try {
+            return client.members().list();
+        } catch (CairnException e) {
+            throw new CliException(onlyArg() + " was replaced, but the members cannot be listed: " + e.getMessage());
+        }
     }
 
     /** Returns the members that the argument names, except for a new member that reuses the old member's name. */
@@ -161,6 +170,9 @@ final class MemberReplaceCommand extends MembershipChange {
             client.members().replace(leaving, by);
             return true;
         } catch (CairnException e) {
+            if (e.applied() == Applied.YES) {
+                return true;
+            }
             if (e.kind() == Kind.FAILED_PRECONDITION && NOT_IN_SYNC.equals(e.getMessage())) {
                 return false;
             }

@@ -15,12 +15,15 @@ import io.cairn.api.etcd.MemberRemoveRequest;
 import io.cairn.api.etcd.MemberUpdateRequest;
 import io.cairn.api.etcd.MoveLeaderRequest;
 import io.cairn.api.etcd.ResponseHeader;
+import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Applied;
 import io.cairn.client.Header;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 
 /**
  * Manages the cluster's membership and leadership. Member IDs are unsigned. Methods block and report failures as
@@ -362,7 +365,7 @@ public final class Members {
             ReplaceMemberRequest request =
                     ReplaceMemberRequest.newBuilder().setId(id).setBy(learnerId).build();
             return calls.write(AdminGrpc.getReplaceMemberMethod(), request, done -> done)
-                    .thenCompose(done -> list());
+                    .thenCompose(done -> listAfterChange());
         }
 
         /** See {@link Members#setSpare(long, Duration)}. */
@@ -372,7 +375,7 @@ public final class Members {
                     .setAfterMs(after.toMillis())
                     .build();
             return calls.write(AdminGrpc.getSetSpareMethod(), request, done -> done)
-                    .thenCompose(done -> list());
+                    .thenCompose(done -> listAfterChange());
         }
 
         /** See {@link Members#setMaintenance(long, boolean)}. */
@@ -382,7 +385,19 @@ public final class Members {
                     .setActive(active)
                     .build();
             return calls.write(AdminGrpc.getSetMaintenanceMethod(), request, done -> done)
-                    .thenCompose(done -> list());
+                    .thenCompose(done -> listAfterChange());
+        }
+
+        /** Lists the members after a successful write. A failure of this read must not hide that write's outcome. */
+        private CompletableFuture<MemberList> listAfterChange() {
+            return list().exceptionallyCompose(failure -> {
+                Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+                if (cause instanceof CairnException read) {
+                    String message = "the change was applied, but the members cannot be listed: " + read.getMessage();
+                    return CompletableFuture.failedFuture(new CairnException(read.kind(), Applied.YES, message, read));
+                }
+                return CompletableFuture.failedFuture(failure);
+            });
         }
 
         /** See {@link Members#replication(String)}. */
