@@ -21,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
-import java.util.Set;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
@@ -225,9 +224,6 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     static final class BooleanFlags {
         private static final Pattern WITH_VALUE = Pattern.compile("(--[a-z-]+)=(true|false)");
 
-        /** The flags that are on by default. Omitting such a flag would not turn it off, so it must be negated. */
-        private static final Set<String> ON_BY_DEFAULT = Set.of("--mark-compacted", "--interactive");
-
         private BooleanFlags() {}
 
         static String[] normalized(CommandLine root, String... args) {
@@ -238,20 +234,18 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
                 flags &= !arg.equals("--");
                 command = command.getSubcommands().getOrDefault(arg, command);
                 Matcher flag = WITH_VALUE.matcher(arg);
-                if (!flags || !flag.matches() || takesText(command, flag.group(1))) {
+                CommandSpec spec = command.getCommandSpec();
+                OptionSpec option = flags && flag.matches() ? spec.findOption(flag.group(1)) : null;
+                if (option == null || !option.typeInfo().isBoolean()) {
                     normalized.add(arg);
                 } else if (flag.group(2).equals("true")) {
                     normalized.add(flag.group(1));
-                } else if (ON_BY_DEFAULT.contains(flag.group(1))) {
+                } else if (option.negatable()) {
+                    // A negatable flag is on by default, so omitting it would not turn it off.
                     normalized.add(flag.group(1).replaceFirst("--", "--no-"));
                 }
             }
             return normalized.toArray(String[]::new);
-        }
-
-        private static boolean takesText(CommandLine command, String name) {
-            OptionSpec option = command.getCommandSpec().findOption(name);
-            return option != null && !option.typeInfo().isBoolean();
         }
     }
 }

@@ -33,6 +33,12 @@ class CommandLineTest {
     }
 
     @Test
+    void shouldRejectAnUnknownFlagThatIsSetToFalse() {
+        CommandLineRun run = CommandLineRun.of("lock", "l", "./deploy.sh", "--prune=false", "--endpoints=nowhere");
+        assertTrue(run.err().startsWith("Error: unknown flag: --prune"), run.err());
+    }
+
+    @Test
     void shouldRejectABadEndpoint() {
         CommandLineRun run = CommandLineRun.of("get", "a", "--endpoints", "nowhere");
         assertEquals("Error: endpoint nowhere: want host:port\n", run.err());

@@ -91,6 +91,15 @@ class TextTest {
                 BooleanFlags.normalized(root, "backup", "restore", "--mark-compacted=false"));
     }
 
+    @Test
+    void shouldNegateAFlagOnlyInCommandsWhereItIsOnByDefault() {
+        CommandLine root = Cairn.commandLine(Console.ofProcess(), Subcommands.ALL);
+        assertArrayEquals(new String[] {"txn"}, BooleanFlags.normalized(root, "txn", "--interactive=false"));
+        assertArrayEquals(
+                new String[] {"user", "add", "--no-interactive"},
+                BooleanFlags.normalized(root, "user", "add", "--interactive=false"));
+    }
+
     private static String read(String text) {
         return GoQuoted.read(text, 0).value();
     }
