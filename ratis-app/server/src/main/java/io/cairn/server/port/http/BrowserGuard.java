@@ -21,6 +21,10 @@ public final class BrowserGuard {
     private static final int FORBIDDEN = 403;
     private static final int MISDIRECTED = 421;
 
+    /** The request headers that etcd allows, followed by the other headers that the gateway reads by name. */
+    private static final String ALLOWED_HEADERS =
+            "accept, content-type, authorization, grpc-timeout, idempotency-key, last-event-id";
+
     private final Set<String> origins;
     private final Set<String> whitelist;
     private final Set<String> ownHosts;
@@ -106,7 +110,7 @@ public final class BrowserGuard {
             exchange.headers()
                     .set("Access-Control-Allow-Origin", allowed)
                     .set("Access-Control-Allow-Methods", "POST, GET, OPTIONS, PUT, DELETE")
-                    .set("Access-Control-Allow-Headers", "accept, content-type, authorization")
+                    .set("Access-Control-Allow-Headers", ALLOWED_HEADERS)
                     .set("Vary", "Origin");
         }
     }

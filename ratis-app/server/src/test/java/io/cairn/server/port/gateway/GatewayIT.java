@@ -148,6 +148,18 @@ class GatewayIT {
     }
 
     @Test
+    void shouldAllowTheGatewaysHeadersInAPreflight() throws Exception {
+        HttpRequest preflight = request("/v3/log/append")
+                .header("Origin", "https://app.example")
+                .method("OPTIONS", BodyPublishers.noBody())
+                .build();
+        HttpResponse<String> response = client.send(preflight, BodyHandlers.ofString());
+        assertEquals(
+                List.of("accept, content-type, authorization, grpc-timeout, idempotency-key, last-event-id"),
+                response.headers().allValues("Access-Control-Allow-Headers"));
+    }
+
+    @Test
     void shouldRejectABodyThatIsTooLarge() throws Exception {
         HttpResponse<String> rejected = post("/v3/kv/put", "{" + " ".repeat(16 << 20) + "}");
         assertResponse(429, 8, rejected);
