@@ -52,7 +52,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
 
     private interface Printer {
-        void print(Appendable out) throws IOException;
+        void print(Writer out) throws IOException;
     }
 
     private final Exchange exchange;

@@ -1,15 +1,20 @@
 package io.cairn.server.port.gateway;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import com.google.protobuf.WireFormat;
 import io.cairn.api.machine.QueryRequest;
-import io.cairn.api.machine.QueryResponse;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResponse;
 import io.grpc.Status;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.InputStreamReader;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 
 /**
  * Implements two extensions of Cairn's own HTTP paths: commands and results without base64 encoding, and the header
@@ -51,12 +56,39 @@ final class MachineBodies {
         return request.toBuilder().setField(field, key).build();
     }
 
-    /** Prints the response of a {@link Route.Format#VERBATIM} route, which is never spooled. */
-    static void print(Response response, Appendable out) throws IOException {
-        Message message = ((Response.Parsed) response).message();
-        ByteString result = message instanceof SubmitResponse submitted
-                ? submitted.getResult()
-                : ((QueryResponse) message).getResult();
-        out.append(result.toStringUtf8());
+    /**
+     * Prints the response of a {@link Route.Format#VERBATIM} route. The result is streamed, because the result of a
+     * command can be as large as the entry limit.
+     */
+    static void print(Response response, Writer out) throws IOException {
+        CodedInputStream in = CodedInputStream.newInstance(response.encoded());
+        for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
+            // The result has the same field number in a QueryResponse.
+            if (WireFormat.getTagFieldNumber(tag) == SubmitResponse.RESULT_FIELD_NUMBER) {
+                in.pushLimit(in.readRawVarint32());
+                new InputStreamReader(untilLimit(in), StandardCharsets.UTF_8).transferTo(out);
+                return;
+            }
+            in.skipField(tag);
+        }
+    }
+
+    private static InputStream untilLimit(CodedInputStream in) {
+        return new InputStream() {
+            @Override
+            public int read() throws IOException {
+                return in.isAtEnd() ? -1 : Byte.toUnsignedInt(in.readRawByte());
+            }
+
+            @Override
+            public int read(byte[] bytes, int offset, int length) throws IOException {
+                if (in.isAtEnd()) {
+                    return -1;
+                }
+                byte[] chunk = in.readRawBytes(Math.min(length, in.getBytesUntilLimit()));
+                System.arraycopy(chunk, 0, bytes, offset, chunk.length);
+                return chunk.length;
+            }
+        };
     }
 }

@@ -71,9 +71,7 @@ final class RecordEvents {
      * resumes.
      */
     static void print(Response response, Appendable out) throws IOException {
-        FollowResponse page = response instanceof Response.Spooled spooled
-                ? FollowResponse.parseFrom(spooled.encoded())
-                : (FollowResponse) ((Response.Parsed) response).message();
+        FollowResponse page = FollowResponse.parseFrom(response.encoded());
         for (StoredRecord record : page.getRecordsList()) {
             out.append(id(record.getSequence(), page.getChecked())).append("data: ");
             ProtoJson.print(record, out);

@@ -12,6 +12,9 @@ import java.io.InputStream;
 sealed interface Response extends AutoCloseable {
     long bytes();
 
+    /** Returns the encoded message, for printing it in another format. Closing the response closes the stream. */
+    InputStream encoded();
+
     void print(Appendable out) throws IOException;
 
     @Override
@@ -21,6 +24,11 @@ sealed interface Response extends AutoCloseable {
         @Override
         public long bytes() {
             return message.getSerializedSize();
+        }
+
+        @Override
+        public InputStream encoded() {
+            return message.toByteString().newInput();
         }
 
         @Override

@@ -13,9 +13,14 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.log.LogGrpc;
+import io.cairn.api.machine.QueryResponse;
+import io.cairn.api.machine.SubmitResponse;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.budget.TestBudgets;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import java.io.IOException;
+import java.io.StringWriter;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -39,6 +44,31 @@ class ProtoJsonTest {
                 "{\"header\":{\"cluster_id\":\"18446744073709551615\",\"revision\":\"2\"},"
                         + "\"kvs\":[{\"key\":\"Zm9vPz4=\",\"create_revision\":\"2\",\"version\":\"1\"}],\"count\":\"1\"}",
                 out.toString());
+    }
+
+    @Test
+    void shouldPrintAResultVerbatimEvenIfItIsSpooled() throws IOException {
+        String json = "\"" + "é€".repeat(10_000) + "\"";
+        ByteString result = ByteString.copyFromUtf8(json);
+        Message submitted =
+                SubmitResponse.newBuilder().setResult(result).setSequence(7).build();
+        Message queried = QueryResponse.newBuilder().setResult(result).build();
+        assertEquals("", verbatim(new Response.Parsed(SubmitResponse.getDefaultInstance())));
+        for (Message message : List.of(submitted, queried)) {
+            assertEquals(json, verbatim(new Response.Parsed(message)));
+            try (Spool spool = TestBudgets.ample().spools().create()) {
+                message.writeTo(spool);
+                assertEquals(json, verbatim(new Response.Spooled(spool.open(), message.getDefaultInstanceForType())));
+            }
+        }
+    }
+
+    private static String verbatim(Response response) throws IOException {
+        try (response) {
+            StringWriter out = new StringWriter();
+            MachineBodies.print(response, out);
+            return out.toString();
+        }
     }
 
     @Test
