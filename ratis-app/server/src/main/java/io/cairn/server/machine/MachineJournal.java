@@ -12,7 +12,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentNavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.Nullable;
@@ -163,7 +166,7 @@ public final class MachineJournal implements AutoCloseable {
 
     /** Records the current stall. The record is durable when this method returns. */
     synchronized void stalled(Stall next) throws IOException {
-        writeStalls(next);
+        writeStalls(next, skipped);
         stall = next;
     }
 
@@ -182,18 +185,23 @@ public final class MachineJournal implements AutoCloseable {
      */
     synchronized boolean skip(long index) throws IOException {
         if (stall.index() == index) {
-            skipped.put(index, stall.reason());
-            if (skipped.size() > MachineState.SKIPPED_MAX) {
-                skipped.pollFirstEntry();
+            NavigableMap<Long, String> next = new TreeMap<>(skipped);
+            next.put(index, stall.reason());
+            if (next.size() > MachineState.SKIPPED_MAX) {
+                next.pollFirstEntry();
             }
-            stalled(Stall.NONE);
+            // Other members act on a skip as soon as this peer reports it, so it must be durable first.
+            writeStalls(Stall.NONE, next);
+            skipped.putAll(next);
+            skipped.keySet().retainAll(next.keySet());
+            stall = Stall.NONE;
         }
         return skipped.containsKey(index);
     }
 
-    private void writeStalls(Stall current) throws IOException {
+    private void writeStalls(Stall current, Map<Long, String> skips) throws IOException {
         List<String> lines = new ArrayList<>(List.of(STALLED + current));
-        skipped.forEach((index, reason) -> lines.add(new Stall(index, reason).toString()));
+        skips.forEach((index, reason) -> lines.add(new Stall(index, reason).toString()));
         DurableFiles.createDirectories(directory);
         DurableFiles.replace(stallsFile(), ".tmp", CheckedText.encode(lines));
         DurableFiles.sync(directory);

@@ -27,6 +27,7 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.FaultException;
 import io.cairn.testkit.Await;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -141,6 +142,23 @@ class MachineSupervisorTest {
         try (View view = member.store.view()) {
             assertThat(view.machine().reason()).contains(reason);
             assertNull(view.machineKeys().get(Bytes.utf8("key")));
+        }
+    }
+
+    @Test
+    void shouldNotSkipAnEntryIfTheSkipCannotBeRecorded() throws IOException {
+        journal.stalled(new MachineJournal.Stall(INDEX, "too slow"));
+        Path stalls = journal.effectsFile().resolveSibling("stalls");
+        Files.delete(stalls);
+        Files.createDirectories(stalls.resolve("obstacle"));
+        assertThrows(IOException.class, () -> journal.skip(INDEX));
+        assertNull(journal.skipReason(INDEX));
+        assertEquals(INDEX, journal.stall().index());
+
+        DurableFiles.delete(stalls);
+        assertThat(journal.skip(INDEX)).isTrue();
+        try (MachineJournal reopened = new MachineJournal(directory)) {
+            assertEquals("too slow", reopened.skipReason(INDEX));
         }
     }
 
