@@ -5,7 +5,6 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.store.model.Configuration;
-import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -14,6 +13,8 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** The surviving data directories of one cluster. Prevents peers from starting on them until closed. */
 final class Survivors implements AutoCloseable {
@@ -121,33 +122,38 @@ final class Survivors implements AutoCloseable {
         return voters().stream().filter(v -> !isIntact(v)).map(this::label).toList();
     }
 
-    List<Participant> voters() {
-        Configuration configuration =
-                mostAdvanced().map(Survivor::configuration).orElse(Configuration.EMPTY);
-        return configuration.current().stream().filter(Participant::voter).toList();
+    /** Returns the IDs of the voters. During joint consensus, these are the voters of both configurations. */
+    List<Long> voters() {
+        return configuration().voterIds();
     }
 
-    private boolean isIntact(Participant voter) {
-        return all.stream().anyMatch(s -> s.id() == voter.id() && s.isIntact());
+    private Configuration configuration() {
+        return mostAdvanced().map(Survivor::configuration).orElse(Configuration.EMPTY);
     }
 
-    private String label(Participant voter) {
+    private boolean isIntact(long voter) {
+        return all.stream().anyMatch(s -> s.id() == voter && s.isIntact());
+    }
+
+    private String label(long voter) {
+        String address = configuration().address(voter).orElseThrow();
         return mostAdvanced().stream()
                 .flatMap(b -> b.members().stream())
-                .filter(m -> m.id() == voter.id() && !m.name().isEmpty())
+                .filter(m -> m.id() == voter && !m.name().isEmpty())
                 .map(Member::name)
                 .findFirst()
-                .orElse(Long.toHexString(voter.id()) + " at " + voter.address());
+                .orElse(Long.toHexString(voter) + " at " + address);
     }
 
     /** Returns whether the intact directories form a quorum, so that restarting their peers is enough. */
     boolean isMajority() {
-        return Majority.isReached(voters().size() - lostVoters().size(), voters().size());
+        Set<Long> intact = voters().stream().filter(this::isIntact).collect(Collectors.toSet());
+        return configuration().isMajority(intact);
     }
 
     /** Returns whether the lost voters could have acknowledged a write on their own. */
     boolean mayLackAcknowledged() {
-        boolean joint = mostAdvanced().map(b -> !b.configuration().isStable()).orElse(false);
+        boolean joint = !configuration().isStable();
         return joint ? !lostVoters().isEmpty() : Majority.isReached(lostVoters().size(), voters().size());
     }
 

@@ -10,11 +10,13 @@ import io.cairn.common.DurableFiles;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.StartedDirectory;
+import io.cairn.consensus.ratis.storage.WrittenRaftLog;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.Operation.Range;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.tools.ToolException;
@@ -101,6 +103,23 @@ class RecoveryTest {
         assertFalse(report.majority());
         assertTrue(report.lost().contains("these disks do not record it"), report.lost());
         assertEquals(2, report.lostVoters().size());
+    }
+
+    @Test
+    void shouldRequireAMajorityOfTheOldVotersDuringJointConsensus() throws Exception {
+        Path n1 = sample.make("n1", 1, 1, 1);
+        List<Participant> remaining = List.of(new Participant(sample.identities.id("n1"), "127.0.0.1:1", true));
+        DurableFiles.delete(n1.resolve("raft"));
+        WrittenRaftLog raftLog = new WrittenRaftLog(n1.resolve("raft"), sample.identities.clusterId()).term(1);
+        raftLog.configuration(1, sample.voters);
+        raftLog.jointConfiguration(1, remaining, sample.voters);
+        raftLog.open(1000);
+        RecoveryReport report = inspect(n1);
+
+        assertFalse(report.majority());
+        assertEquals(2, report.lostVoters().size());
+        assertTrue(report.lost().contains("these disks do not record it"), report.lost());
+        assertTrue(inspect(n1, sample.make("n2", 1, 1, 1)).majority());
     }
 
     @Test

@@ -94,6 +94,16 @@ public final class WrittenRaftLog {
     }
 
     public WrittenRaftLog configuration(long term, List<Participant> members) {
+        return entry(entry(term, next).setConfigurationEntry(peers(members)));
+    }
+
+    public WrittenRaftLog jointConfiguration(long term, List<Participant> members, List<Participant> oldVoters) {
+        RaftConfigurationProto.Builder joint = peers(members);
+        joint.addAllOldPeers(peers(oldVoters).getPeersList());
+        return entry(entry(term, next).setConfigurationEntry(joint));
+    }
+
+    private static RaftConfigurationProto.Builder peers(List<Participant> members) {
         RaftConfigurationProto.Builder peers = RaftConfigurationProto.newBuilder();
         for (Participant member : members) {
             RaftPeerProto peer = RaftPeerProto.newBuilder()
@@ -106,7 +116,7 @@ public final class WrittenRaftLog {
                 peers.addListeners(peer);
             }
         }
-        return entry(entry(term, next).setConfigurationEntry(peers));
+        return peers;
     }
 
     public WrittenRaftLog other(long term) {
