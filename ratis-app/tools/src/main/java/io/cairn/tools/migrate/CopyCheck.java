@@ -86,7 +86,7 @@ record CopyCheck(MigrationEndpoints clusters) {
             if (!wanted.kvs().equals(present.kvs())) {
                 return Optional.of(firstDifference(wanted.kvs(), present.kvs()));
             }
-            if (!wanted.more()) {
+            if (!wanted.more() && !present.more()) {
                 return Optional.empty();
             }
             rest = KeyRange.from(wanted.kvs().get(wanted.kvs().size() - 1).key().next());
