@@ -10,8 +10,9 @@ final class StagingOption {
     @Option(
             names = "--staging",
             paramLabel = "DIR",
-            description = "local directory for downloads from S3 and for verifying uploads. It keeps the last backup"
-                    + " and needs space for two backups (default: " + Staging.DEFAULT_DIRECTORY + ")")
+            description = "local directory for downloads from S3 and for verifying uploads and read-only backups."
+                    + " It keeps the last backup and needs space for two backups (default: "
+                    + Staging.DEFAULT_DIRECTORY + ")")
     private @Nullable Path directory;
 
     Staging value() {

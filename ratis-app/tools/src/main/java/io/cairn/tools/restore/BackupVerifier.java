@@ -50,7 +50,7 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
     }
 
     private VerifiedBackup verify(String source, boolean withArchive) throws IOException {
-        VerifiedBackup verified = staging.local(source, found -> verifyLocal(found.path(), listener));
+        VerifiedBackup verified = staging.local(source, found -> verifyLocal(found.path()));
         Path local = Path.of(verified.path()).toAbsolutePath().normalize();
         String name = DirectoryBackups.name(local);
         if (S3Address.is(source)) {
@@ -69,10 +69,10 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         return verified;
     }
 
-    public static VerifiedBackup verifyLocal(Path backup, ToolListener listener) throws IOException {
+    VerifiedBackup verifyLocal(Path backup) throws IOException {
         BackupText.warnIfStale(backup, listener);
         try (RestoreInput input =
-                RestoreInput.open(backup, backup, new SnapshotReader.Options(true, false), listener)) {
+                RestoreInput.open(backup, scratchSibling(backup), new SnapshotReader.Options(true, false), listener)) {
             return input.verify();
         }
     }
@@ -85,6 +85,12 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         try (SavedBackup saved = SavedBackup.of(backup)) {
             return saved.verifyState();
         }
+    }
+
+    /** Returns the path next to which scratch copies are created. Uses the staging directory for read-only storage. */
+    private Path scratchSibling(Path backup) {
+        Path parent = DurableFiles.parent(backup.toAbsolutePath().normalize());
+        return Files.isWritable(parent) ? backup : staging.directory().resolve("backup");
     }
 
     private void verifyArchive(BackupStore store, String name) throws IOException {
@@ -132,8 +138,8 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         Replayer replayer =
                 new Replayer(store, address, staging, new RestoreOptions(Optional.empty(), machine, true), listener);
         Path directory = S3Address.is(store.location()) ? staging.directory() : Path.of(store.location());
-        try (ScratchDirectory scratch =
-                new ScratchDirectory(directory.resolve(plan.backup().name()))) {
+        Path sibling = scratchSibling(directory.resolve(plan.backup().name()));
+        try (ScratchDirectory scratch = new ScratchDirectory(sibling)) {
             replayer.replay(List.of(plan), scratch.newPath("replay"), (backup, state) -> state);
         } catch (ArchiveReplay.MissingCodeException needsCode) {
             throw new IOException(

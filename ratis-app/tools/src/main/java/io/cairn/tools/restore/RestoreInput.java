@@ -28,7 +28,7 @@ sealed interface RestoreInput extends StoreFiles, AutoCloseable permits SavedBac
                         sibling,
                         new Options(false, options.migration()),
                         listener)
-                : SavedBackup.of(path);
+                : SavedBackup.of(path, sibling);
     }
 
     /** Reads the whole source, opens a scratch copy, and describes its contents. */

@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.Manifest;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.Verification;
@@ -7,6 +8,7 @@ import io.cairn.store.backup.Backup;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.tools.ToolException;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
@@ -15,10 +17,15 @@ import java.util.List;
 /** A backup from {@code cairn backup save}, verified against its file checksums and the source peer's state hash. */
 record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreInput {
     static SavedBackup of(Path path) throws IOException {
+        return of(path, path);
+    }
+
+    /** Opens a backup whose scratch copy will be created next to {@code sibling}. */
+    static SavedBackup of(Path path, Path sibling) throws IOException {
         if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Manifest.FILES))) {
             throw new ToolException(path + " is neither a backup nor an etcd data directory with member/snap/db");
         }
-        return new SavedBackup(Backup.open(path), new ScratchDirectory(path));
+        return new SavedBackup(Backup.open(path), new ScratchDirectory(sibling));
     }
 
     @Override
@@ -47,7 +54,13 @@ record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreIn
     /** Like {@link #verify}, for files that are known to match their checksums. */
     VerifiedBackup verifyState() throws IOException {
         Path copy = scratch.newPath("copy");
-        StoreSeeder.link(backup.files(), copy);
+        try {
+            StoreSeeder.link(backup.files(), copy);
+        } catch (FileSystemException cannotLink) {
+            // Hard links cannot cross file systems, and may require write access to the backup's files.
+            DurableFiles.delete(copy);
+            StoreSeeder.copy(backup.files(), copy);
+        }
         backup.checkState(copy);
         long now = System.currentTimeMillis();
         if (Files.isWritable(backup.directory())) {

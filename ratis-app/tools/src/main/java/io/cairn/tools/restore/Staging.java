@@ -14,7 +14,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 
 /**
- * The local directory for what is uploaded to or downloaded from a bucket, and for the old values of a revert.
+ * The local directory for what is uploaded to or downloaded from a bucket, for the scratch copy of a read-only backup,
+ * and for the old values of a revert.
  *
  * @param directory the staging directory, which need not exist yet
  */

@@ -23,6 +23,7 @@ import io.cairn.store.engine.MetaRows;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.testkit.Directories;
 import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +32,7 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -231,6 +233,31 @@ class RestoreBackupTest {
                 List.of("one"),
                 List.of(String.valueOf(backup.getParent().toFile().list()[0])));
         assertEquals(1, backup.getParent().toFile().list().length);
+    }
+
+    /** Uses the immutable attribute, which also prevents hard links, because permissions do not restrict root. */
+    @Test
+    void shouldVerifyABackupOnReadOnlyStorage() throws Exception {
+        Path staging = folder.resolve("staging");
+        BackupVerifier verifier = new BackupVerifier(new Staging(staging), ToolListener.NONE);
+        try {
+            assumeTrue(changeAttribute("+i"), "needs root and chattr");
+            VerifiedBackup verified = verifier.verify(backup.toString());
+            assertEquals(SampleBackup.KEYS + 1, verified.revision());
+        } finally {
+            changeAttribute("-i");
+        }
+        assertEquals(List.of(), DurableFiles.list(staging));
+    }
+
+    private boolean changeAttribute(String change) throws InterruptedException {
+        String backups = folder.resolve("backups").toString();
+        try {
+            Process chattr = new ProcessBuilder("chattr", "-R", change, backups).start();
+            return chattr.waitFor(1, TimeUnit.MINUTES) && chattr.exitValue() == 0;
+        } catch (IOException notInstalled) {
+            return false;
+        }
     }
 
     @Test

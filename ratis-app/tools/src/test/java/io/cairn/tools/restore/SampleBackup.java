@@ -70,7 +70,7 @@ public final class SampleBackup {
     }
 
     static VerifiedBackup verify(Path backup) throws IOException {
-        return BackupVerifier.verifyLocal(backup, ToolListener.NONE);
+        return new BackupVerifier(Staging.inCache(), ToolListener.NONE).verifyLocal(backup);
     }
 
     public static List<RestoredMember> restore(Path backup, NewCluster cluster) throws IOException {
