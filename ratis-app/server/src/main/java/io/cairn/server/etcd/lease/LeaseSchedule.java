@@ -268,8 +268,9 @@ final class LeaseSchedule {
         if (entry == null) {
             return new Left(false, 0);
         }
-        long left = entry.expiring() ? 0 : entry.at() - millis.getAsLong();
-        return new Left(true, Math.floorDiv(left, TimeUnit.SECONDS.toMillis(1)));
+        // An overdue lease has 0 seconds left, because clients take -1 to mean that the lease does not exist.
+        long left = entry.expiring() ? 0 : Math.max(0, entry.at() - millis.getAsLong());
+        return new Left(true, TimeUnit.MILLISECONDS.toSeconds(left));
     }
 
     /**

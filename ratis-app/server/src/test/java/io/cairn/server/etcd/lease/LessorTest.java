@@ -371,6 +371,17 @@ class LessorTest {
     }
 
     @Test
+    void shouldReportZeroSecondsForAnOverdueLease() {
+        run.lead(1).grant(7, 10);
+        run.grant(8, 9);
+        run.time.advance(Duration.ofMillis(10_001));
+        CompletableFuture<Lessor.TimesToLive> left = run.lessor.left(List.of(7L, 8L));
+        run.confirm();
+        LeaseSchedule.Left zero = new LeaseSchedule.Left(true, 0);
+        assertEquals(List.of(zero, zero), left.join().left());
+    }
+
+    @Test
     void shouldRoundTheRemainingTtlDown() {
         run.lead(1).grant(7, 10);
         run.poll();
