@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -59,11 +60,13 @@ public final class Workload implements AutoCloseable {
         return thread;
     });
     private final AtomicInteger writers = new AtomicInteger();
+    private final List<String> violations = new CopyOnWriteArrayList<>();
+    private volatile boolean cancelled;
     private volatile boolean wanted = true;
     private volatile boolean open = true;
     private volatile boolean compacting = true;
 
-    private Workload(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
+    Workload(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
         this.peers = peers;
         this.size = peers.get().size();
         this.recorder = recorder;
@@ -175,7 +178,7 @@ public final class Workload implements AutoCloseable {
         }
     }
 
-    private static void repeat(Actor actor, BooleanSupplier keepRunning) {
+    private void repeat(Actor actor, BooleanSupplier keepRunning) {
         try (actor) {
             while (keepRunning.getAsBoolean()) {
                 Duration rest = actor.act();
@@ -183,7 +186,18 @@ public final class Workload implements AutoCloseable {
                     Await.pause(rest);
                 }
             }
+        } catch (RuntimeException | Error e) {
+            if (!cancelled) {
+                violations.add("client: " + actor.getClass().getSimpleName() + " failed: " + e);
+                // The thread's uncaught exception handler prints the stack trace.
+                throw e;
+            }
         }
+    }
+
+    /** Returns a violation for each client that threw an exception. The list is complete after {@link #close}. */
+    public List<String> violations() {
+        return List.copyOf(violations);
     }
 
     public Recorder recorder() {
@@ -250,12 +264,18 @@ public final class Workload implements AutoCloseable {
         threads.shutdown();
         try {
             if (!threads.awaitTermination(STOP_TIMEOUT.toSeconds(), TimeUnit.SECONDS)) {
-                threads.shutdownNow();
+                cancel();
             }
         } catch (InterruptedException e) {
-            threads.shutdownNow();
+            cancel();
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Interrupts the clients. Their exceptions are expected from now on. */
+    private void cancel() {
+        cancelled = true;
+        threads.shutdownNow();
     }
 
     /** A task that repeats on its own thread until the workload ends. */

@@ -56,7 +56,8 @@ final class RestartedCluster implements AutoCloseable {
                 cluster.peers().stream().map(PeerUnderTest::name).collect(Collectors.toSet());
         Recorder recorder = StoreReset.wipe(cluster.peers(), peer -> {});
         LongestPause pause;
-        try (Workload probes = Workload.probes(cluster::peers, random.nextLong(), recorder)) {
+        Workload probes = Workload.probes(cluster::peers, random.nextLong(), recorder);
+        try (probes) {
             probes.start();
             Await.until("a probe succeeds", TIMEOUT, () -> recorder.acknowledged() > 0);
             Await.pause(BEFORE);
@@ -69,6 +70,8 @@ final class RestartedCluster implements AutoCloseable {
             pause = LongestPause.of(recorder.history(), from, System.nanoTime());
             probes.stopWriting();
             Await.until("every watch has received all events", TIMEOUT, () -> probes.watchedUpTo(recorder.revision()));
+        } finally {
+            broken.addAll(probes.violations());
         }
         cluster.processes().forEach(recorder::record);
         History history = recorder.history();

@@ -80,6 +80,9 @@ final class Run {
                             ? Verdict.LATE + e.getMessage()
                             : Verdict.HARNESS + "the run itself failed: " + e);
         }
+        if (clients != null) {
+            violations.addAll(clients.violations());
+        }
         violations.addAll(new ExitCodeCheck(cluster, mayExit).violations());
         violations.addAll(new FalseAlarmCheck(cluster, mayExit).violations());
         cluster.processes().forEach(recorder::record);
