@@ -286,12 +286,21 @@ public final class DataDirectory implements AutoCloseable {
 
     /** Makes the next startup verify the whole store before using it. */
     public void markSuspect(String reason) throws IOException {
-        Files.writeString(path.resolve(SUSPECT), reason);
+        writeMarker(path.resolve(SUSPECT), reason);
     }
 
     /** Makes every later startup fail with this message. */
     public void diverged(String reason) throws IOException {
-        DurableFiles.write(divergedMarker(), reason.getBytes(StandardCharsets.UTF_8));
+        writeMarker(divergedMarker(), reason);
+    }
+
+    private void writeMarker(Path marker, String reason) throws IOException {
+        try {
+            DurableFiles.write(marker, reason.getBytes(StandardCharsets.UTF_8));
+        } finally {
+            // A full disk may have no space for the reason, but an empty marker also takes effect.
+            DurableFiles.sync(path);
+        }
     }
 
     public Path divergedMarker() {

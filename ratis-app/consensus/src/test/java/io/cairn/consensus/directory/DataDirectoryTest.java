@@ -18,9 +18,13 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
+import jdk.jfr.Recording;
+import jdk.jfr.consumer.RecordingFile;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
 import org.junit.jupiter.api.condition.OS;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
 class DataDirectoryTest {
@@ -222,5 +226,35 @@ class DataDirectoryTest {
         assertTrue(message.matches(".* unreleased build, and nothing was changed.* with Cairn 1.0.0, .*"), message);
         assertEquals(List.of(IdentityFile.NAME), DurableFiles.names(folder.resolve("n1")));
         assertEquals("name=n1\nformat=1\n", Files.readString(identity));
+    }
+
+    @Test
+    @Tag("thorough")
+    @EnabledOnOs(OS.LINUX)
+    void shouldSyncTheNamesOfMarkersEvenOnAFullDisk() throws Throwable {
+        try (DataDirectory directory = open("n1", "t")) {
+            assertSyncs(directory.path(), () -> directory.diverged("reason"));
+            assertSyncs(directory.path(), () -> directory.markSuspect("reason"));
+
+            Files.delete(directory.divergedMarker());
+            Files.createSymbolicLink(directory.divergedMarker(), Path.of("/dev/full"));
+            assertSyncs(directory.path(), () -> assertThrows(IOException.class, () -> directory.diverged("reason")));
+        }
+    }
+
+    private void assertSyncs(Path path, Executable action) throws Throwable {
+        Path events = folder.resolve("syncs.jfr");
+        try (Recording recording = new Recording()) {
+            recording.enable("jdk.FileForce").withoutThreshold();
+            recording.start();
+            action.execute();
+            recording.stop();
+            recording.dump(events);
+        }
+        List<String> synced = RecordingFile.readAllEvents(events).stream()
+                .filter(event -> event.hasField("path"))
+                .map(event -> event.getString("path"))
+                .toList();
+        assertTrue(synced.contains(path.toString()), "synced only " + synced);
     }
 }
