@@ -40,7 +40,10 @@ public final class EarlyPurge {
 
     void request() {
         long index = applied.getAsLong();
-        if (!last.isDone() || index == lastIndex || clock.nanoTime() - nextNanos < 0) {
+        if (!last.isDone() || clock.nanoTime() - nextNanos < 0) {
+            return;
+        }
+        if (index == lastIndex && !last.isCompletedExceptionally()) {
             return;
         }
         lastIndex = index;

@@ -34,6 +34,7 @@ class DiskWatchTest {
     private boolean shrinking;
 
     private boolean unknown;
+    private boolean snapshotsFail;
     private int polls;
     private int taken;
     private long applied = 1;
@@ -59,7 +60,7 @@ class DiskWatchTest {
                 return 1000 * MIB;
             }
         };
-        EarlyPurge purge = new EarlyPurge(this::failingSnapshot, () -> applied, time);
+        EarlyPurge purge = new EarlyPurge(this::snapshot, () -> applied, time);
         watch = new DiskWatch(
                 MARKS,
                 directory,
@@ -71,9 +72,11 @@ class DiskWatchTest {
                 time.newScheduler());
     }
 
-    private CompletableFuture<?> failingSnapshot() {
+    private CompletableFuture<?> snapshot() {
         taken++;
-        return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
+        return snapshotsFail
+                ? CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY))
+                : CompletableFuture.completedFuture(null);
     }
 
     private long reserveBytes() {
@@ -158,6 +161,19 @@ class DiskWatchTest {
         expect(Level.REFUSING);
         poll();
         assertEquals(1, taken, "nothing was applied since");
+    }
+
+    @Test
+    void shouldRetryAFailedSnapshotAlthoughNothingWasApplied() throws IOException {
+        snapshotsFail = true;
+        free = 40 * MIB;
+        start();
+        poll();
+        snapshotsFail = false;
+        time.advance(Duration.ofSeconds(14));
+        assertEquals(1, taken);
+        time.advance(Duration.ofMinutes(1));
+        assertEquals(2, taken);
     }
 
     @Test
