@@ -182,6 +182,7 @@ public final class Tables {
      * keep obsolete rows or tables from being deleted.
      *
      * @param throttle a callback that receives the number of bytes that were read. It may block, or throw to abort.
+     * @throws java.io.UncheckedIOException if a file cannot be opened because the process is out of file descriptors
      */
     public void verify(LongConsumer throttle) {
         Database verified;
@@ -193,7 +194,7 @@ public final class Tables {
             TableScrub.run(verified.rocks(), verified.handle(Family.RECORDS), throttle);
             verified.recordFiles().verify(throttle);
         } catch (RocksDBException e) {
-            throw RocksFailures.reading(e);
+            throw RocksFailures.verifying(e);
         } finally {
             verified.release();
         }

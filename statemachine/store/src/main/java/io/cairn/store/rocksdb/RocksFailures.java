@@ -2,6 +2,7 @@ package io.cairn.store.rocksdb;
 
 import io.cairn.store.model.FaultException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
@@ -53,6 +54,13 @@ public final class RocksFailures {
 
     public static FaultException reading(RocksDBException e) {
         return fault("cannot read the store: " + e.getMessage(), e, isCorrupt(e) || is(e, Status.Code.IOError));
+    }
+
+    /** Translates the error of a {@link TableScrub}. A transient error is not a fault, so the peer keeps running. */
+    public static RuntimeException verifying(RocksDBException e) {
+        return is(e, Status.Code.TryAgain)
+                ? new UncheckedIOException(new IOException("cannot verify the store: " + e.getMessage(), e))
+                : reading(e);
     }
 
     /**

@@ -1,6 +1,7 @@
 package io.cairn.store.rocksdb;
 
 import io.cairn.store.row.Family;
+import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +21,8 @@ import org.rocksdb.Status;
  * cannot be throttled, skips blob files, and trusts the indexes and filters that it has in memory.
  */
 public final class TableScrub {
+    /** The start of RocksDB's message for a file that it cannot open. The rest depends on the locale. */
+    private static final String OPEN_FAILED = "While open a file";
 
     private TableScrub() {}
 
@@ -108,9 +111,20 @@ public final class TableScrub {
     }
 
     private static RocksDBException unreadable(Path file, IOException cause) {
+        if (cause instanceof FileNotFoundException && Files.isReadable(file)) {
+            return cannotOpen(cause);
+        }
         return Files.notExists(file)
                 ? failure(Status.Code.Corruption, "a file of records is missing: " + file)
                 : failure(Status.Code.IOError, file + ": " + cause.getMessage());
+    }
+
+    /**
+     * Returns the error for a readable file that cannot be opened. This does not indicate corruption, because the
+     * process may be out of file descriptors.
+     */
+    private static RocksDBException cannotOpen(Exception cause) {
+        return failure(Status.Code.TryAgain, String.valueOf(cause.getMessage()));
     }
 
     private static RocksDBException failure(Status.Code code, String message) {
@@ -158,6 +172,8 @@ public final class TableScrub {
         try (SstFileReader reader = new SstFileReader(options)) {
             reader.open(table.toString());
             reader.verifyChecksum();
+        } catch (RocksDBException e) {
+            throw String.valueOf(e.getMessage()).startsWith(OPEN_FAILED) && Files.isReadable(table) ? cannotOpen(e) : e;
         }
     }
 

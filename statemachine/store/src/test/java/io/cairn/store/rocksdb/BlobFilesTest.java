@@ -14,6 +14,7 @@ import io.cairn.store.command.Records;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.offline.Inspection;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.HashMap;
@@ -142,6 +143,19 @@ class BlobFilesTest {
 
             assertEquals(1, blobFiles().size());
             assertEquals(records, peer.read("log", 1).size());
+        }
+    }
+
+    /** Opening a directory fails with the same exception as opening a file without a free file descriptor. */
+    @Test
+    void shouldNotTreatAFileThatCannotBeOpenedAsCorrupt() throws IOException {
+        try (Fixture peer = open()) {
+            round(peer, 1);
+            Path file = blobFiles().get(0);
+            Files.delete(file);
+            assertCorrupt(peer.store::verify);
+            Files.createDirectory(file);
+            assertThrows(UncheckedIOException.class, peer.store::verify);
         }
     }
 

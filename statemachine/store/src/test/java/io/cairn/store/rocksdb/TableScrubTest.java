@@ -10,6 +10,10 @@ import io.cairn.store.Fixture;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.offline.Inspection;
 import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.net.StandardProtocolFamily;
+import java.net.UnixDomainSocketAddress;
+import java.nio.channels.SocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -88,6 +92,19 @@ class TableScrubTest {
             peer.store.tables().defragment();
             Files.delete(tables().get(tables().size() - 1));
             assertTrue(assertThrows(FaultException.class, peer.store::verify).isCorruption());
+        }
+    }
+
+    /** A socket is readable but cannot be opened, like a table when the process is out of file descriptors. */
+    @Test
+    void shouldNotTreatATableThatCannotBeOpenedAsCorrupt() throws IOException {
+        try (Fixture peer = new Fixture(directory);
+                SocketChannel socket = SocketChannel.open(StandardProtocolFamily.UNIX)) {
+            fill(peer);
+            Path file = directory.resolve("s");
+            socket.bind(UnixDomainSocketAddress.of(file));
+            DurableFiles.rename(file, tables().get(tables().size() - 1));
+            assertThrows(UncheckedIOException.class, peer.store::verify);
         }
     }
 }
