@@ -58,17 +58,24 @@ public record RepairEvidence(Path directory) {
      * about to be set aside.
      */
     public void begin(Path store, String reason) throws IOException {
-        DurableFiles.delete(directory);
-        DurableFiles.write(store.resolve(REASON), (reason + "\n").getBytes(StandardCharsets.UTF_8));
+        replaceEvidence(store.resolve(REASON), reason);
     }
 
     /**
-     * Like {@link #begin}, but for a store that is intact. Such evidence has no {@link #time}, and does not block a
-     * later repair.
+     * Like {@link #begin}, but for a store that is intact. This does not count as a repair. It keeps the reason and the
+     * {@link #time} of a recent repair, so that the limit of one repair per day still applies.
      */
     public void beginWithoutCorruption(Path store, String reason) throws IOException {
-        begin(store, reason);
-        DurableFiles.rename(store.resolve(REASON), store.resolve(SUPERSEDED));
+        if (recentTime().isPresent()) {
+            DurableFiles.rename(directory.resolve(REASON), store.resolve(REASON));
+            DurableFiles.sync(store);
+        }
+        replaceEvidence(store.resolve(SUPERSEDED), reason);
+    }
+
+    private void replaceEvidence(Path reasonFile, String reason) throws IOException {
+        DurableFiles.delete(directory);
+        DurableFiles.write(reasonFile, (reason + "\n").getBytes(StandardCharsets.UTF_8));
     }
 
     /**
