@@ -8,6 +8,7 @@ import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.model.FaultException;
+import java.io.UncheckedIOException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -44,6 +45,9 @@ final class AtomicSteps {
             return new Outcome.Rejected(state.revision(), rejection.reason());
         } catch (FaultException fault) {
             throw fault;
+        } catch (UncheckedIOException e) {
+            // The other peers apply the step, so this peer would diverge if it rejected the step.
+            throw new FaultException("cannot read the store: " + e.getMessage(), e);
         } catch (RuntimeException e) {
             LOG.error(
                     "a {} failed because of a bug that affects every peer, and was rolled back",

@@ -7,6 +7,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.model.FaultException;
+import java.io.UncheckedIOException;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
@@ -118,6 +119,11 @@ final class MachineCall {
         } catch (FaultException failure) {
             if (failure != visitorFailure) {
                 fault = failure;
+            }
+            throw failure;
+        } catch (UncheckedIOException failure) {
+            if (failure != visitorFailure) {
+                fault = new FaultException("cannot read the store: " + failure.getMessage(), failure);
             }
             throw failure;
         }

@@ -7,15 +7,20 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
+import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
 import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation.Append;
+import io.cairn.store.command.Operation.Retain;
+import io.cairn.store.command.Operation.Submit;
 import io.cairn.store.command.Operation.Trim;
 import io.cairn.store.command.Records;
+import io.cairn.store.command.Versions;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Retention;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.offline.UserDataExport;
@@ -387,5 +392,37 @@ class RecordFilesTest {
                     }
                 },
                 runnable -> new Thread(runnable).start());
+    }
+
+    @Test
+    void shouldStopInsteadOfRejectingATrimWhenAFileCannotBeOpened() throws IOException {
+        append("log");
+        assertStopsWithoutFileDescriptors(new Trim("log", 2));
+    }
+
+    @Test
+    void shouldStopInsteadOfFailingAStateMachineWhenAFileCannotBeOpened() throws IOException {
+        StateMachine machine = (command, transaction) -> {
+            for (int i = 0; i < RECORDS - 1; i++) {
+                transaction.append("log", command);
+            }
+            return command;
+        };
+        peer.store.use(machine);
+        peer.apply(new Command.Upgrade(ClusterVersion.V1_1, Versions.Machine.of(machine)));
+        peer.apply(new Retain("log", new Retention(RECORDS, 0, 0)));
+        append("log");
+        assertStopsWithoutFileDescriptors(new Submit(Bytes.utf8("record")));
+    }
+
+    /** Opening a directory fails with the same exception as opening a file without a free file descriptor. */
+    private void assertStopsWithoutFileDescriptors(Command command) throws IOException {
+        checkpoint();
+        Path file = files().get(0);
+        Files.delete(file);
+        Files.createDirectory(file);
+
+        FaultException fault = assertThrows(FaultException.class, () -> peer.apply(command));
+        assertFalse(fault.isCorruption());
     }
 }
