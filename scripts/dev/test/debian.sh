@@ -70,9 +70,10 @@ chroot "$root" env -i PATH="$PATH" "${environment[@]}" NOTIFY_SOCKET=/run/notify
   setpriv --reuid="$(of_unit User)" --regid="$(of_unit Group)" --init-groups "${command[@]}" >"$work/peer.out" 2>&1 </dev/null &
 peer=$!
 eventually grep -qx READY=1 "$work/notice.out"
-expect "put" '^OK$' inside cairn put installed yes
-expect "a command" '"balance":10' inside cairn submit '{"Deposit": {"account": "ana", "amount": 10}}'
-expect "doctor" '^no problems found: 1 member, leader n1' inside cairn doctor
+cairn() { inside cairn --dial-timeout=30s --command-timeout=30s "$@"; }
+expect "put" '^OK$' cairn put installed yes
+expect "a command" '"balance":10' cairn submit '{"Deposit": {"account": "ana", "amount": 10}}'
+expect "doctor" '^no problems found: 1 member, leader n1' cairn doctor
 
 step "it stops cleanly, and its data outlives the package"
 kill "$peer"
