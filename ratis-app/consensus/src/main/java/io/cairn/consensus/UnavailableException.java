@@ -20,7 +20,10 @@ public final class UnavailableException extends RuntimeException {
         NO_SPACE,
         /** The encoded command is over the limit; nothing was done. */
         TOO_LARGE,
-        /** The write was applied, but this peer missed its outcome because a snapshot install skipped the entry. */
+        /**
+         * The write either took effect or was rejected. This peer missed the outcome because a snapshot install skipped
+         * the entry.
+         */
         OUTCOME_LOST,
         /** The peer is still catching up; nothing was done. */
         NOT_READY,

@@ -127,8 +127,7 @@ final class MachineCalls {
             case NOT_FINALIZED -> Kind.FAILED_PRECONDITION;
         };
         Applied applied = switch (reason) {
-            case TIMED_OUT, LEADER_CHANGED -> Applied.UNKNOWN;
-            case OUTCOME_LOST -> Applied.YES;
+            case TIMED_OUT, LEADER_CHANGED, OUTCOME_LOST -> Applied.UNKNOWN;
             default -> Applied.NO;
         };
         return new CairnException(

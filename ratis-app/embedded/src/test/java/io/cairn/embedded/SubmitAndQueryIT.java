@@ -104,7 +104,7 @@ class SubmitAndQueryIT {
                 Reason.LEADER_CHANGED,
                 Applied.UNKNOWN,
                 Reason.OUTCOME_LOST,
-                Applied.YES);
+                Applied.UNKNOWN);
 
         for (Reason reason : Reason.values()) {
             Applied applied = submits.run(() -> CompletableFuture.failedFuture(new UnavailableException(reason)))
