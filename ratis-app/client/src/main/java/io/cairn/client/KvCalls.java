@@ -94,7 +94,13 @@ final class KvCalls {
         }
         PendingCall<TxnResponse> result = new PendingCall<>(true);
         result.after(write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn.request()), (response, failure) -> {
-            if (failure == null || failure instanceof CairnException known && known.applied() == Applied.YES) {
+            boolean responseLost = failure instanceof CairnException known && known.applied() == Applied.YES;
+            if (responseLost && txn.hasBranches()) {
+                String message = "the transaction ran, but its response was lost, so it is unknown which branch ran";
+                result.completeExceptionally(new CairnException(Kind.RESPONSE_LOST, Applied.UNKNOWN, message, null));
+                return;
+            }
+            if (failure == null || responseLost) {
                 txn.moves(response).forEach(Cursor.Move::succeeded);
                 firstTried.forEach(Cursor.Move::withdraw);
             }

@@ -107,6 +107,17 @@ public final class Txn {
                 .anyMatch(op -> op.hasRequestTxn() ? contains(op.getRequestTxn(), matches) : matches.test(op));
     }
 
+    /** Returns whether this transaction or a nested one can complete without running all of its operations. */
+    boolean hasBranches() {
+        return hasBranches(request);
+    }
+
+    private static boolean hasBranches(TxnRequest txn) {
+        return txn.getCompareCount() > 0
+                || txn.getFailureCount() > 0
+                || txn.getSuccessList().stream().anyMatch(op -> op.hasRequestTxn() && hasBranches(op.getRequestTxn()));
+    }
+
     boolean readsOnly() {
         return request.getSuccessList().stream().allMatch(RequestOp::hasRequestRange)
                 && request.getFailureList().stream().allMatch(RequestOp::hasRequestRange);

@@ -6,10 +6,16 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.PutResponse;
+import io.cairn.api.etcd.TxnRequest;
+import io.cairn.api.etcd.TxnResponse;
+import io.cairn.api.log.CursorName;
+import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.session.OpenSessionRequest;
 import io.cairn.api.session.OpenSessionResponse;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.CairnException.Applied;
+import io.cairn.client.CairnException.Kind;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
@@ -33,6 +39,8 @@ import org.junit.jupiter.api.Test;
 class SessionWritesIT {
     private static final Status BROKEN = Status.UNAVAILABLE.withDescription("gone");
     private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
+    private static final Status LOST =
+            Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
 
     private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
     private final List<String> ids = new CopyOnWriteArrayList<>();
@@ -60,6 +68,11 @@ class SessionWritesIT {
             } else {
                 call.onError(failure.asRuntimeException());
             }
+        }
+
+        @Override
+        public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
+            call.onError(LOST.asRuntimeException());
         }
 
         @Override
@@ -132,11 +145,33 @@ class SessionWritesIT {
     void shouldReportWhetherTheWriteWasApplied() {
         assertEquals(Applied.NO, failedPut(Status.NOT_FOUND));
         assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.NOT_FOUND));
-        assertEquals(
-                Applied.YES,
-                failedPut(
-                        BROKEN,
-                        Status.ALREADY_EXISTS.withDescription(
-                                "cairn: the write was applied, but its answer was lost")));
+        assertEquals(Applied.YES, failedPut(BROKEN, LOST));
+    }
+
+    @Test
+    void shouldNotGuessWhichBranchRanIfTheResponseIsLost() {
+        Txn plain = Txn.when().then(Op.put("a", "1"));
+        Txn guarded = Txn.when(Compare.missing("a")).then(Op.put("a", "1"));
+        assertEquals(Applied.YES, failed(plain).applied());
+        assertEquals(Applied.UNKNOWN, failed(guarded).applied());
+        Txn nested = Txn.when().then(Op.txn(guarded));
+        assertEquals(Applied.UNKNOWN, failed(nested).applied());
+    }
+
+    @Test
+    void shouldNotSkipARecordWhoseConditionalCommitLostItsResponse() {
+        Cursor cursor = new Cursor(null, CursorName.getDefaultInstance(), CursorResponse.getDefaultInstance(), null);
+        assertEquals(Kind.RESPONSE_LOST, failedMove(Txn.when(), cursor, 1));
+        assertEquals(Kind.RESPONSE_LOST, failedMove(Txn.when(Compare.missing("a")), cursor, 2));
+        assertEquals(Kind.REJECTED, failedMove(Txn.when(), cursor, 3));
+    }
+
+    private Kind failedMove(Txn txn, Cursor cursor, long sequence) {
+        Op move = Op.move(MoveCursorRequest.getDefaultInstance(), new Cursor.Move(cursor, sequence));
+        return failed(txn.then(move)).kind();
+    }
+
+    private CairnException failed(Txn txn) {
+        return assertThrows(CairnException.class, () -> client.kv().commit(txn));
     }
 }
