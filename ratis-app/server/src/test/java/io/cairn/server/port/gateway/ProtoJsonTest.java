@@ -19,6 +19,8 @@ import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.TestBudgets;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
+import io.netty.handler.codec.http.DefaultHttpHeaders;
+import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;
@@ -69,6 +71,25 @@ class ProtoJsonTest {
             MachineBodies.print(response, out);
             return out.toString();
         }
+    }
+
+    @Test
+    void shouldRejectTheIdempotencyHeaderOfATransactionThatAppendsOrSubmits() {
+        HttpHeaders keyed = new DefaultHttpHeaders().add("Idempotency-Key", "once");
+        for (String body : List.of(
+                "{\"success\":[{\"request_append\":{}}]}",
+                "{\"failure\":[{\"request_submit\":{}}]}",
+                "{\"success\":[{\"request_txn\":{\"failure\":[{\"request_append\":{}}]}}]}")) {
+            Message txn = txn(body);
+            assertMalformed(body, () -> MachineBodies.withKey(txn, keyed));
+            assertEquals(txn, MachineBodies.withKey(txn, new DefaultHttpHeaders()));
+        }
+        Message plain = txn("{\"success\":[{\"request_put\":{}}]}");
+        assertEquals(plain, MachineBodies.withKey(plain, keyed));
+    }
+
+    private Message txn(String body) {
+        return ProtoJson.requests(route("/v3/kv/txn"), body).get(0);
     }
 
     @Test
