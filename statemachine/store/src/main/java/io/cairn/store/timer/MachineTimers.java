@@ -61,9 +61,14 @@ public final class MachineTimers {
         uncharged(UserDataRows.FAILED_TIMER).schedule(timer.id(), timer.dueMillis());
     }
 
-    /** Begins to retry or to discard the timers that have failed, if there are any. */
+    /**
+     * Begins to retry or to discard the timers that have failed, if there are any. A discard in progress continues,
+     * because its timers were already reported as discarded. No other timer can fail before it completes.
+     */
     public void resolveFailed(boolean discard) {
-        if (Timers.nextDue(table, UserDataRows.FAILED_TIMER) != Timers.NEVER) {
+        byte[] action = table.row(RESOLVING);
+        boolean discarding = action != null && action[0] == DISCARD;
+        if (!discarding && Timers.nextDue(table, UserDataRows.FAILED_TIMER) != Timers.NEVER) {
             table.put(RESOLVING, new byte[] {discard ? DISCARD : RETRY});
         }
     }

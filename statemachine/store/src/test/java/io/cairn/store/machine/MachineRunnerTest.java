@@ -538,6 +538,24 @@ class MachineRunnerTest {
     }
 
     @Test
+    void shouldRetryOnlyTheTimersThatFailAfterADiscard() {
+        failTimers(900);
+        BiConsumer<Bytes, Transaction> working = timer;
+        timer = (id, transaction) -> {
+            throw new IllegalStateException("still a bug");
+        };
+        fixture.apply(new MachineControl.ResolveFailedTimers(true));
+        submit(transaction -> transaction.schedule(Bytes.utf8("later"), Instant.ofEpochMilli(3000)));
+        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        firedWhenIdle();
+        assertEquals(1, fixture.store.usage().failedTimers());
+
+        timer = working;
+        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        assertEquals(List.of("later"), firedWhenIdle());
+    }
+
+    @Test
     void shouldReportTheSequenceNumberOfTheLastRecordThatACommandAppended() {
         activate();
         Outcome outcome = submit(transaction -> {
