@@ -24,21 +24,51 @@ import javax.tools.JavaFileManager;
 import javax.tools.JavaFileObject;
 import javax.tools.SimpleJavaFileObject;
 import javax.tools.ToolProvider;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 
 /** Compiles one source file in memory. Needs the module {@code jdk.compiler}. */
 final class MachineSource {
+    /** The oldest Java release that a peer can run on. */
+    private static final int RELEASE_MIN = 17;
+
     private MachineSource() {}
 
     /**
-     * Returns the class files by their path in a jar.
+     * Returns the class files by their path in a jar. They target the oldest Java release for which the source
+     * compiles, so that a member on an older JDK can load them if it can compile the source.
      *
      * @throws IOException with the compiler's first error
      */
     static Map<String, byte[]> compile(String fileName, String source) throws IOException {
+        int running = Runtime.version().feature();
+        Map<String, byte[]> older = running > RELEASE_MIN ? compileFor(RELEASE_MIN, fileName, source) : null;
+        if (older != null) {
+            return older;
+        }
+        // Try the running release next, so that a source with a mistake is not compiled for every release.
+        Map<String, byte[]> newest = compileWith(List.of(), fileName, source);
+        for (int release = RELEASE_MIN + 1; older == null && release < running; release++) {
+            older = compileFor(release, fileName, source);
+        }
+        return older == null ? newest : older;
+    }
+
+    /** Returns null if the source does not compile for this release, or if the JDK does not support the release. */
+    private static @Nullable Map<String, byte[]> compileFor(int release, String fileName, String source) {
+        try {
+            return compileWith(List.of("--release", Integer.toString(release)), fileName, source);
+        } catch (IOException | IllegalArgumentException e) {
+            return null;
+        }
+    }
+
+    private static Map<String, byte[]> compileWith(List<String> target, String fileName, String source)
+            throws IOException {
         JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
         DiagnosticCollector<JavaFileObject> diagnostics = new DiagnosticCollector<>();
-        List<String> options = List.of("-proc:none", "-implicit:none", "-classpath", classPath());
+        List<String> options = new ArrayList<>(List.of("-proc:none", "-implicit:none", "-classpath", classPath()));
+        options.addAll(target);
         try (Output output =
                 new Output(compiler.getStandardFileManager(diagnostics, Locale.ROOT, StandardCharsets.UTF_8))) {
             if (!compiler.getTask(

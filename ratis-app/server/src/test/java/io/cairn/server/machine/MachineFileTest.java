@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
+import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.consensus.StartRefusedException;
@@ -28,12 +29,16 @@ import java.util.zip.ZipOutputStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 class MachineFileTest {
     private static final String BODY =
             " implements io.cairn.statemachine.StateMachine { public io.cairn.common.Bytes apply("
                     + "io.cairn.common.Bytes c, io.cairn.statemachine.Transaction t) { return c; } ";
+
+    /** The offset of the low byte of a class file's major version, which is the Java release plus 44. */
+    private static final int MAJOR_VERSION = 7;
 
     @TempDir
     Path directory;
@@ -83,6 +88,14 @@ class MachineFileTest {
                 Bytes.utf8("A").toByteArray());
 
         assertEquals("A", MachineFile.load(jar(files)).code().name());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"17, int i;", "21, java.util.List.of(1).getFirst();", "22, int _ = 1;", "25, IO.println();"})
+    void shouldCompileForTheOldestReleaseThatTheSourceAllows(int release, String statement) throws IOException {
+        assumeTrue(Runtime.version().feature() >= release);
+        Map<String, byte[]> files = MachineSource.compile("A.java", "class A { void m() { " + statement + " } }");
+        assertEquals(release + 44, files.values().iterator().next()[MAJOR_VERSION]);
     }
 
     private MachineFile load(String source) throws Exception {
