@@ -119,7 +119,10 @@ final class Deployment {
     CompletableFuture<Change> reload() {
         return CompletableFuture.supplyAsync(this::load, blocking)
                 .thenCompose(file -> reports.get()
-                        .thenCompose(up -> files(up.received().keySet()))
+                        .thenCompose(up -> {
+                            file.javaRelease().requireOn(up.received(), this::name);
+                            return files(up.received().keySet());
+                        })
                         .thenCompose(files -> {
                             files.forEach((member, theirs) -> requireSame(file.code(), member, theirs));
                             return change(file.code(), () -> upload().activate(file, false));
@@ -206,23 +209,24 @@ final class Deployment {
         MachineCode code = matching.get(0);
         return change(
                 code,
-                () -> CompletableFuture.runAsync(() -> requireLoadable(code), blocking)
+                () -> reports.get().thenAcceptAsync(up -> requireLoadable(code, up), blocking)
                         .thenCompose(loaded ->
                                 replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER)));
     }
 
     /**
-     * Checks that this JVM can load the code. The cluster may store code that an earlier version did not validate, or
-     * that needs a different JDK.
+     * Checks that the running members can load the code. The cluster may store code that an earlier version did not
+     * validate, or that needs a different JDK.
      */
-    private void requireLoadable(MachineCode code) {
+    private void requireLoadable(MachineCode code, MachineReports up) {
         Bytes jar;
         try (View view = replicated.local()) {
             jar = view.machine().code().jar(code);
         }
         try {
             new CodeCache(null).get(code, () -> jar);
-        } catch (MachineFailure unloadable) {
+            JavaRelease.of(MachineJar.unpack(jar)).requireOn(up.received(), this::name);
+        } catch (MachineFailure | IOException unloadable) {
             throw new MachineStateException(String.valueOf(unloadable.getMessage()));
         }
     }

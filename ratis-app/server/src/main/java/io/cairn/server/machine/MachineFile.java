@@ -39,6 +39,7 @@ public final class MachineFile {
     private final long unpackedBytes;
     private final StateMachine instance;
     private final boolean needsV11;
+    private final JavaRelease javaRelease;
 
     private MachineFile(String checksum, MachineJar jar, boolean needsV11) throws IOException {
         this.needsV11 = needsV11;
@@ -46,6 +47,7 @@ public final class MachineFile {
         // Unpack and instantiate the jar as the peers will, so that a jar that would fail on the peers fails here.
         MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
         unpackedBytes = jar.bytes();
+        javaRelease = JavaRelease.of(jar);
         instance = created.machine();
         code = new MachineCode(created.id().name(), created.id().version(), checksum, sha256(packed), packed.length());
     }
@@ -93,6 +95,10 @@ public final class MachineFile {
     /** Returns whether the code uses classes or methods that a peer of Cairn 1.0 lacks. */
     boolean needsV11() {
         return needsV11;
+    }
+
+    JavaRelease javaRelease() {
+        return javaRelease;
     }
 
     long unpackedBytes() {

@@ -133,7 +133,6 @@ record MachineJar(SortedMap<String, byte[]> files) {
     }
 
     private Class<?> find(ClassLoader loader, Set<String> candidates) throws IOException {
-
         List<Class<?>> found = files.containsKey(SERVICE_FILE)
                 ? ServiceLoader.load(StateMachine.class, loader).stream()
                         .<Class<?>>map(ServiceLoader.Provider::type)
@@ -150,11 +149,16 @@ record MachineJar(SortedMap<String, byte[]> files) {
         return found.get(0);
     }
 
+    /** Returns whether the file at this path of a jar is a class that the state machine can load. */
+    static boolean isClass(String path) {
+        return path.endsWith(CLASS_SUFFIX) && !path.startsWith("META-INF/") && !path.equals("module-info.class");
+    }
+
     private static List<Class<?>> implementations(Set<String> paths, ClassLoader loader) {
         List<Class<?>> found = new ArrayList<>();
         LinkageError unloadable = null;
         for (String path : paths) {
-            if (!path.endsWith(CLASS_SUFFIX) || path.startsWith("META-INF/") || path.equals("module-info.class")) {
+            if (!isClass(path)) {
                 continue;
             }
             try {

@@ -63,6 +63,7 @@ final class MachineRecovery {
             long applied = view.lastEntry().index();
             MachineReport.Builder report = MachineReport.newBuilder()
                     .setAwaitsVoters(true)
+                    .setJavaRelease(Runtime.version().feature())
                     .setApplied(applied)
                     .setPassed(Math.max(passed, applied))
                     .addAllSkipped(state.skipped())

@@ -19,7 +19,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import io.cairn.protocol.MachineReport;
 import java.util.Map;
+import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
@@ -36,9 +38,6 @@ class MachineFileTest {
     private static final String BODY =
             " implements io.cairn.statemachine.StateMachine { public io.cairn.common.Bytes apply("
                     + "io.cairn.common.Bytes c, io.cairn.statemachine.Transaction t) { return c; } ";
-
-    /** The offset of the low byte of a class file's major version, which is the Java release plus 44. */
-    private static final int MAJOR_VERSION = 7;
 
     @TempDir
     Path directory;
@@ -95,7 +94,21 @@ class MachineFileTest {
     void shouldCompileForTheOldestReleaseThatTheSourceAllows(int release, String statement) throws IOException {
         assumeTrue(Runtime.version().feature() >= release);
         Map<String, byte[]> files = MachineSource.compile("A.java", "class A { void m() { " + statement + " } }");
-        assertEquals(release + 44, files.values().iterator().next()[MAJOR_VERSION]);
+        assertEquals(new JavaRelease(release), JavaRelease.of(new MachineJar(new TreeMap<>(files))));
+    }
+
+    @Test
+    void shouldRejectCodeThatIsTooNewForAMember() {
+        JavaRelease needed = new JavaRelease(21);
+        needed.requireOn(Map.of(1L, onJava(25), 2L, onJava(21), 3L, onJava(0)), id -> "n" + id);
+
+        MachineStateException rejected = assertThrows(
+                MachineStateException.class, () -> needed.requireOn(Map.of(2L, onJava(17)), id -> "n" + id));
+        assertTrue(rejected.getMessage().contains("the code needs Java 21, but n2 runs Java 17"), rejected::toString);
+    }
+
+    private static MachineReport onJava(int release) {
+        return MachineReport.newBuilder().setJavaRelease(release).build();
     }
 
     private MachineFile load(String source) throws Exception {
