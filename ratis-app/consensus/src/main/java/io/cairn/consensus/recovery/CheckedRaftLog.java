@@ -32,8 +32,7 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         }
         RaftLogContents contents = files.read(covered, null);
         RaftLogCorruption corruption = contents.corruption();
-        long start = files.exists() ? files.firstIndex() : 0;
-        long end = Math.max(contents.last().index(), start - 1);
+        long end = files.end(contents);
         if (corruption != null) {
             cutTornTail(directory, files, corruption, covered);
         }

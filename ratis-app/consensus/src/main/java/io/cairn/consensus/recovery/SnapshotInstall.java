@@ -85,11 +85,9 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
 
     private void requireAcknowledged(RaftLogFiles files, CheckedRaftLog raftLog)
             throws IOException, StartRefusedException {
-        long last = Math.max(raftLog.end(), store.lastEntry().index());
-        long acknowledged = Math.max(files.commitIndex(), files.syncedIndex());
-        if (acknowledged > last) {
-            throw new StartRefusedException("the Raft log ends at " + last + ", but entry " + acknowledged
-                    + " was stored here: this peer has lost entries that it acknowledged. " + directory.remedy());
+        String lost = files.lostEntries(raftLog.contents(), store.lastEntry().index());
+        if (lost != null) {
+            throw new StartRefusedException(lost + ". " + directory.remedy());
         }
     }
 

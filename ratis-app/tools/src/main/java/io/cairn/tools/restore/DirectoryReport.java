@@ -55,7 +55,7 @@ public record DirectoryReport(
                         one.state().revision()),
                 Math.max(0, one.end().index() - all.committedIndex()),
                 one.isUsable() ? all.missingEntries(one) : 0,
-                one.hasLostRaftLog(),
+                one.raftLogLost(),
                 one.isUsable(),
                 one.problems());
     }

@@ -3,7 +3,6 @@ package io.cairn.tools.restore;
 import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
-import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
@@ -18,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The contents of one surviving data directory.
  *
  * @param term the last persisted term; -1 if none
+ * @param raftLogLost whether the peer may have acknowledged entries that its Raft log no longer has
  * @param base the newest readable state; null if none
  * @param snapshotIndex index of the newest readable snapshot; 0 if none
  * @param logged the last configuration in the Raft log; null if none
@@ -27,6 +27,7 @@ record Survivor(
         SurvivingDirectory directory,
         long term,
         RaftLogContents raftLog,
+        boolean raftLogLost,
         @Nullable Base base,
         long snapshotIndex,
         @Nullable Configuration logged,
@@ -75,12 +76,6 @@ record Survivor(
     /** Returns whether every entry the peer ever acknowledged is recoverable. */
     boolean isIntact() {
         return isUsable() && problems.isEmpty();
-    }
-
-    /** Returns whether the peer may have acknowledged entries that its Raft log no longer has. */
-    boolean hasLostRaftLog() {
-        RaftLogCorruption corruption = raftLog.corruption();
-        return corruption != null && !corruption.torn() || problems.contains(SurvivorReader.RAFT_LOG_GONE);
     }
 
     /** Returns the last configuration known to the peer. */

@@ -54,19 +54,21 @@ final class SurvivorReader {
             snapshot(snapshot);
         }
         LastConfiguration last = new LastConfiguration();
-        RaftLogContents raftLog = files.read(base == null ? 0 : base.lastEntry().index(), last);
-        corruption(raftLog.corruption());
-        if (!logged && mayHaveAcknowledged()) {
-            problems.add(RAFT_LOG_GONE);
+        long covered = base == null ? 0 : base.lastEntry().index();
+        RaftLogContents raftLog = files.read(covered, last);
+        String loss = raftLogLoss(files, raftLog, covered);
+        if (loss != null) {
+            problems.add(loss);
         }
-        Survivor survivor =
-                new Survivor(directory, logged ? files.term() : -1, raftLog, base, snapshotIndex, last.found, problems);
+        boolean lost = loss != null;
+        long term = logged ? files.term() : -1;
+        Survivor survivor = new Survivor(directory, term, raftLog, lost, base, snapshotIndex, last.found, problems);
         if (raftLog.first() > 0 && !survivor.isContiguous()) {
             problems.add("its Raft log begins at entry " + raftLog.first()
                     + ", but the newest state that can be read ends at "
                     + survivor.state().lastEntry().index() + ": the Raft log cannot be replayed");
         }
-        return new Survivor(directory, survivor.term(), raftLog, base, snapshotIndex, survivor.logged(), problems);
+        return new Survivor(directory, term, raftLog, lost, base, snapshotIndex, last.found, problems);
     }
 
     /** Returns whether the peer may have acknowledged something that was recorded only in its Raft log. */
@@ -128,10 +130,16 @@ final class SurvivorReader {
         return found;
     }
 
-    private void corruption(@Nullable RaftLogCorruption corruption) {
-        if (corruption != null && !corruption.torn()) {
-            problems.add("its Raft log can be read only up to entry " + (corruption.index() - 1) + ": " + corruption);
+    /** Describes why the Raft log may lack acknowledged entries. Returns null if it is complete. */
+    private @Nullable String raftLogLoss(RaftLogFiles files, RaftLogContents raftLog, long covered) throws IOException {
+        if (!files.exists()) {
+            return mayHaveAcknowledged() ? RAFT_LOG_GONE : null;
         }
+        RaftLogCorruption corruption = raftLog.corruption();
+        if (corruption != null && !corruption.torn()) {
+            return "its Raft log can be read only up to entry " + (corruption.index() - 1) + ": " + corruption;
+        }
+        return files.lostEntries(raftLog, covered);
     }
 
     private void progress(String what) {

@@ -229,6 +229,34 @@ class RecoveryTest {
     }
 
     @Test
+    void shouldNotCountADirectoryThatLostAcknowledgedEntriesAsIntact() throws Exception {
+        Path n1 = sample.make("n1", 5, 9, 1);
+        Path n2 = sample.make("n2", 5, 9, 1);
+        Files.delete(raftLog(n1).synced(9).open(0));
+        Files.write(raftLog(n2).synced(9).open(0), new byte[1000]);
+        RecoveryReport report = inspect(n1, n2);
+
+        assertFalse(report.majority());
+        assertTrue(report.directories().stream().allMatch(DirectoryReport::raftLogLost));
+        assertFalse(report.lost().contains("nothing that was acknowledged"), report.lost());
+    }
+
+    /** The store of n1 covers its missing entries. Version 1.0.0 has left an outdated synced index in n2. */
+    @Test
+    void shouldCountADirectoryThatWouldStartAsIntact() throws Exception {
+        Path n1 = sample.make("n1", 5, 5, 1);
+        Path n2 = sample.make("n2", 5, 7, 2);
+        Files.delete(raftLog(n1).synced(5).open(0));
+        raftLog(n2).synced(9, 1);
+
+        assertTrue(inspect(n1, n2).majority());
+    }
+
+    private WrittenRaftLog raftLog(Path directory) throws IOException {
+        return new WrittenRaftLog(directory.resolve("raft"), sample.identities.clusterId());
+    }
+
+    @Test
     void shouldRefuseAPlanWithAMissingStateMachine() throws Exception {
         RecoveryRequest plain = request(sample.make("n1", 5, 9, 1));
         RecoveryRequest request = new RecoveryRequest(

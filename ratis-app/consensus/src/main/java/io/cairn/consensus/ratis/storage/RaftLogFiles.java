@@ -275,6 +275,29 @@ public record RaftLogFiles(Path directory) {
         return SyncedIndexFile.read(directory).index();
     }
 
+    /** Returns the index of the last entry, or the index preceding an empty Raft log; 0 if there is no Raft log. */
+    public long end(RaftLogContents contents) throws IOException {
+        return Math.max(contents.last().index(), exists() ? firstIndex() - 1 : 0);
+    }
+
+    /**
+     * Describes the loss of entries that this peer has recorded as committed or durable. Returns null if it still has
+     * them all. The segments alone do not show this loss if the newest one is missing or zeroed.
+     *
+     * @param covered last index covered by this peer's state
+     */
+    public @Nullable String lostEntries(RaftLogContents contents, long covered) throws IOException {
+        long last = Math.max(end(contents), covered);
+        long lastTerm = contents.last().term();
+        long synced = SyncedIndexFile.read(directory).indexUnlessAfter(lastTerm);
+        long acknowledged = Math.max(commitIndex(), synced);
+        if (acknowledged <= last) {
+            return null;
+        }
+        return "the Raft log ends at " + last + ", but entry " + acknowledged
+                + " was stored here: this peer has lost entries that it acknowledged";
+    }
+
     /**
      * Makes Ratis start with the store's configuration, and count the store's entries as committed. It then accepts no
      * append that could bring back an older configuration. Ratis must not be running.
