@@ -187,7 +187,7 @@ public final class RecoverCommand extends CommandGroup {
         @Option(
                 names = "--from",
                 paramLabel = "DIR",
-                description = "recover from this directory even if another is more advanced")
+                description = "recover from this directory even if another is more advanced, or its data may be wrong")
         private @Nullable Path from;
 
         @Option(

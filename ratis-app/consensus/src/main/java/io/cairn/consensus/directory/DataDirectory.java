@@ -37,12 +37,12 @@ public final class DataDirectory implements AutoCloseable {
     private static final String SUSPECT = "store-suspect";
 
     /** The name of the marker file that {@link DivergenceMarker} reads and writes. */
-    private static final String DIVERGENCE_MARKER = "outvoted";
+    static final String DIVERGENCE_MARKER = "outvoted";
 
     /**
      * Marker file: this peer's history has diverged from its cluster's. The file contains the reason and the remedy.
      */
-    private static final String DIVERGED = "diverged";
+    static final String DIVERGED = "diverged";
 
     /** The name of the file in which {@link CopySources} are stored. */
     private static final String COPY_SOURCES = "provenance";

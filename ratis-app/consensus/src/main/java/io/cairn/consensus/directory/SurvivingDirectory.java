@@ -5,6 +5,7 @@ import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import java.io.IOException;
 import java.nio.channels.FileChannel;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
@@ -66,6 +67,17 @@ public final class SurvivingDirectory implements AutoCloseable {
 
     public Identity identity() {
         return identity;
+    }
+
+    /** Returns whether a {@link DivergenceMarker} requires the store and the snapshots to be replaced. */
+    public boolean isOutvoted() {
+        return Files.exists(path.resolve(DataDirectory.DIVERGENCE_MARKER));
+    }
+
+    /** Returns the reason that {@link DataDirectory#diverged} has recorded, which may be empty; null if unmarked. */
+    public @Nullable String divergedReason() throws IOException {
+        Path marker = path.resolve(DataDirectory.DIVERGED);
+        return Files.exists(marker) ? new String(Files.readAllBytes(marker), StandardCharsets.UTF_8) : null;
     }
 
     public RaftLogFiles raftLog() {

@@ -25,6 +25,11 @@ final class DataLoss {
                 + " yet, if there is any: these disks do not record it";
     }
 
+    /** Returns a prefix that describes the loss due to wrong data, or an empty string if there is no such loss. */
+    static String ofWrongData(Survivor chosen) {
+        return chosen.isOutvoted() ? "whatever is wrong in the data of " + chosen.name() + "; apart from that, " : "";
+    }
+
     /** Describes the loss due to choosing a directory other than the most advanced. */
     static String ofChoice(Survivors survivors, Survivor mostAdvanced, Survivor chosen) throws IOException {
         long common = survivors.common(mostAdvanced, chosen);

@@ -14,7 +14,7 @@ import java.util.Locale;
  * @param lacks the number of entries that the most advanced directory has and this directory lacks
  * @param raftLogLost whether the peer may have acknowledged entries that its Raft log no longer has
  * @param usable whether a cluster can be recovered from the directory
- * @param problems one line for each part that cannot be read
+ * @param problems one line for each part that is unreadable, lost or wrong
  */
 public record DirectoryReport(
         Path path,

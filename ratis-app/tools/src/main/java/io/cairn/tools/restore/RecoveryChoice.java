@@ -10,7 +10,11 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
         requireTargetsOutside();
         Survivor mostAdvanced = survivors.mostAdvanced().orElseThrow(() -> new ToolException(unusable()));
         Survivor chosen = request.from().map(survivors::in).orElse(mostAdvanced);
-        String lost = lost(mostAdvanced, chosen);
+        if (chosen.isOutvoted() && request.from().isEmpty()) {
+            throw new ToolException(chosen.directory().path() + " is the most advanced, but " + SurvivorReader.OUTVOTED
+                    + ". Use --from to choose another directory, or to accept the data of this one");
+        }
+        String lost = DataLoss.ofWrongData(chosen) + lost(mostAdvanced, chosen);
         requireConsistent(chosen);
         return new Recovery.Plan(DirectoryReport.of(chosen, survivors), lost, survivors.isMajority());
     }
@@ -48,8 +52,9 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
         }
         String lost = DataLoss.ofChoice(survivors, mostAdvanced, chosen);
         if (request.loseEntries() != missingEntries) {
+            String advice = mostAdvanced.isOutvoted() ? "To accept that," : "Leave out --from, or";
             throw new ToolException(chosen.directory().path() + " is not the most advanced. This would be lost: " + lost
-                    + ". Leave out --from, or add --lose-entries=" + missingEntries);
+                    + ". " + advice + " add --lose-entries=" + missingEntries);
         }
         return lost + "; and " + DataLoss.ofVoters(survivors);
     }

@@ -31,7 +31,7 @@ public record RecoveryReport(
                 survivors.voters().size(),
                 survivors.lostVoters(),
                 survivors.isMajority(),
-                DataLoss.ofVoters(survivors));
+                survivors.mostAdvanced().map(DataLoss::ofWrongData).orElse("") + DataLoss.ofVoters(survivors));
     }
 
     public boolean isMostAdvanced(DirectoryReport directory) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * @param base the newest readable state; null if none
  * @param snapshotIndex index of the newest readable snapshot; 0 if none
  * @param logged the last configuration in the Raft log; null if none
- * @param problems human-readable descriptions of what is unreadable
+ * @param problems human-readable descriptions of what is unreadable, lost or wrong
  */
 record Survivor(
         SurvivingDirectory directory,
@@ -76,6 +76,11 @@ record Survivor(
     /** Returns whether every entry the peer ever acknowledged is recoverable. */
     boolean isIntact() {
         return isUsable() && problems.isEmpty();
+    }
+
+    /** Returns whether the store and the snapshots may have wrong contents. The Raft log is not affected. */
+    boolean isOutvoted() {
+        return problems.contains(SurvivorReader.OUTVOTED);
     }
 
     /** Returns the last configuration known to the peer. */

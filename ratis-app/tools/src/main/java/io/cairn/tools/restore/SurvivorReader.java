@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SurvivorReader {
     static final String RAFT_LOG_GONE =
             "its Raft log is missing: entries that it acknowledged but did not apply are lost";
+    static final String OUTVOTED = "its data may be wrong: the peer stopped to replace it with that of other members";
 
     private final SurvivingDirectory directory;
     private final ToolListener listener;
@@ -60,7 +61,15 @@ final class SurvivorReader {
         if (loss != null) {
             problems.add(loss);
         }
-        boolean lost = loss != null;
+        if (directory.isOutvoted()) {
+            problems.add(OUTVOTED);
+        }
+        // The data of a directory with this marker is valid, but it may lack entries that the member acknowledged.
+        String diverged = directory.divergedReason();
+        if (diverged != null) {
+            problems.add("it is marked as diverged and will not start" + (diverged.isEmpty() ? "" : ": " + diverged));
+        }
+        boolean lost = loss != null || diverged != null;
         long term = logged ? files.term() : -1;
         Survivor survivor = new Survivor(directory, term, raftLog, lost, base, snapshotIndex, last.found, problems);
         if (raftLog.first() > 0 && !survivor.isContiguous()) {

@@ -11,6 +11,7 @@ import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -82,9 +83,12 @@ final class Survivors implements AutoCloseable {
         return all;
     }
 
-    /** Returns the most advanced survivor; the first wins a tie. */
+    /** Returns the most advanced survivor; the first that is not outvoted wins a tie. */
     Optional<Survivor> mostAdvanced() {
-        return all.stream().filter(Survivor::isUsable).reduce((best, one) -> best.isBehind(one) ? one : best);
+        return all.stream()
+                .filter(Survivor::isUsable)
+                .sorted(Comparator.comparing(Survivor::isOutvoted))
+                .reduce((best, one) -> best.isBehind(one) ? one : best);
     }
 
     /** Returns the survivor for the given directory. */

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.consensus.directory.DivergenceMarker;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.StartedDirectory;
 import io.cairn.consensus.ratis.storage.WrittenRaftLog;
@@ -29,6 +30,7 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
@@ -254,6 +256,37 @@ class RecoveryTest {
 
     private WrittenRaftLog raftLog(Path directory) throws IOException {
         return new WrittenRaftLog(directory.resolve("raft"), sample.identities.clusterId());
+    }
+
+    @Test
+    void shouldUseAnOutvotedDirectoryOnlyOnRequest() throws Exception {
+        Path n1 = sample.make("n1", 5, 9, 1);
+        Path n2 = sample.make("n2", 5, 9, 1);
+        Path n3 = sample.make("n3", 3, 6, 1);
+        try (DataDirectory directory = SampleSurvivors.locked(n1, "n1", TOKEN)) {
+            directory.markDiverged(new DivergenceMarker(4, Set.of(2L, 3L)));
+        }
+        assertEquals(n2, RECOVERY.plan(request(n1, n2)).from().path());
+        assertEquals(1, directory(inspect(n1), "n1").problems().size());
+
+        RecoveryRequest ahead = request(n1, n3);
+        assertTrue(refusal(ahead).contains("its data may be wrong"));
+        assertTrue(refusal(ahead.from(n3, 0)).endsWith("To accept that, add --lose-entries=3"));
+        assertEquals(n3, RECOVERY.plan(ahead.from(n3, 3)).from().path());
+        assertTrue(RECOVERY.plan(ahead.from(n1, 0)).lost().startsWith("whatever is wrong"));
+    }
+
+    @Test
+    void shouldUseAnOutdatedCopyButNotCountItAsIntact() throws Exception {
+        Path n1 = sample.make("n1", 5, 9, 1);
+        try (DataDirectory directory = SampleSurvivors.locked(n1, "n1", TOKEN)) {
+            directory.diverged("an outdated copy");
+        }
+        Recovery.Plan plan = RECOVERY.plan(request(n1, sample.make("n2", 5, 8, 1)));
+
+        assertFalse(plan.majority());
+        assertTrue(plan.from().raftLogLost());
+        assertTrue(plan.from().problems().get(0).endsWith("an outdated copy"));
     }
 
     @Test
