@@ -405,20 +405,19 @@ class ClusterCommandsIT {
                 at(0, "leader", "transfer", "--away=n2").out());
     }
 
-    @Test
-    void shouldNotMistakeAReplacementForTheOldMemberOfTheSameName() {
-        CommandLineRun run = at(0, "member", "replace", "n3", "--with=n3=http://n3:2380");
-        assertEquals(0, run.exitCode(), run.err());
-        assertThat(run.out()).contains("nothing to do");
-
-        cluster.makeLearner(2);
-        run = at(0, "member", "replace", "n3", "--with=n3=http://n3:2380");
-        assertThat(run.err()).contains("`cairn member promote f3`");
+    @ParameterizedTest
+    @ValueSource(strings = {"n3", "f3", "n1", "n3 --plan"})
+    void shouldRejectAReplacementWithTheNameOfAMember(String old) {
+        String command = "member replace " + old + " --with=n3=http://h:4 --timeout=1ms";
+        CommandLineRun run = at(0, command.split(" "));
+        assertEquals(1, run.exitCode());
+        assertThat(run.err()).contains("there is already a member named n3");
     }
 
-    @Test
-    void shouldRejectAReplacementAtTheUrlOfTheOldMember() {
-        CommandLineRun run = at(0, "member", "replace", "n3", "--with=n4=http://n3:2380");
+    @ParameterizedTest
+    @ValueSource(strings = {"n3", "n4"})
+    void shouldRejectAReplacementAtTheUrlOfTheOldMember(String name) {
+        CommandLineRun run = at(0, "member", "replace", "n3", "--with=" + name + "=http://n3:2380");
         assertEquals(1, run.exitCode());
         assertThat(run.err()).contains("n3 already has that peer URL");
     }

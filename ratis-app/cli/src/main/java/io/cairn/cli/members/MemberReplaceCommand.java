@@ -72,9 +72,11 @@ final class MemberReplaceCommand extends MembershipChange {
     @Override
     PlanOutput plan(CairnClient client) {
         long leaving = Peers.memberId(client, onlyArg());
+        MemberList list = client.members().list();
+        requireUnusedName(list);
         MemberPlan plan = dryRun(
                 client,
-                known(client.members().list())
+                known(list)
                         .map(learner -> PlannedChange.replace(leaving, learner.id()))
                         .orElseGet(() -> PlannedChange.addReplacement(newName(), newUrls(), leaving)));
         // The command waits for the new member to catch up, so a member that is not in sync yet is not an error.
@@ -87,28 +89,27 @@ final class MemberReplaceCommand extends MembershipChange {
     @Override
     void change(CairnClient client) {
         MemberList list = client.members().list();
+        requireUnusedName(list);
         Optional<Member> known = known(list);
-        List<Member> old = old(list);
-        boolean gone = old.isEmpty();
-        if (known.filter(old::contains).isPresent()) {
+        boolean gone = list.members().stream().noneMatch(this::isOld);
+        if (known.filter(this::isOld).isPresent()) {
             throw new CliException(onlyArg() + " already has that peer URL; its replacement needs a different one");
         }
         if (known.isPresent() && !known.get().learner()) {
-            String voter = newName() + " at " + String.join(",", newUrls()) + " is already a voter";
             if (!gone) {
-                String member = old.size() == 1 ? Long.toHexString(old.get(0).id()) : onlyArg();
-                throw new CliException(voter + "; to finish a replacement that was interrupted, run"
-                        + " `cairn member remove " + member + "`");
+                throw new CliException(newName() + " at " + String.join(",", newUrls())
+                        + " is already a voter; to finish a replacement that was interrupted, run `cairn member remove "
+                        + onlyArg() + "`");
             }
-            output(json(list), voter + ", and no other member is " + onlyArg() + ": nothing to do");
+            output(json(list), newName() + " is a member and " + onlyArg() + " is not: nothing to do");
             return;
         }
         if (gone && known.isPresent()) {
-            String learner = Long.toHexString(known.get().id());
-            throw new CliException("the old " + onlyArg() + " is not a member; to finish a replacement that was"
-                    + " interrupted, run `cairn member promote " + learner + "`");
+            throw new CliException(onlyArg() + " is not a member; to finish a replacement that was interrupted, run"
+                    + " `cairn member promote "
+                    + Long.toHexString(known.get().id()) + "`");
         }
-        long leaving = old.size() == 1 ? old.get(0).id() : Peers.memberId(client, onlyArg());
+        long leaving = Peers.memberId(client, onlyArg());
         if (gone) {
             throw new CliException("etcdserver: member not found");
         }
@@ -129,18 +130,17 @@ final class MemberReplaceCommand extends MembershipChange {
         }
     }
 
-    /** Returns the members that the argument names, except for a new member that reuses the old member's name. */
-    private List<Member> old(MemberList list) {
-        List<Member> named = list.members().stream()
-                .filter(m -> m.label().equals(onlyArg()))
-                .filter(m -> !m.label().equals(newName()) || Collections.disjoint(m.peerUrls(), newUrls()))
-                .toList();
-        if (!named.isEmpty()) {
-            return named;
+    private boolean isOld(Member member) {
+        return member.label().equals(onlyArg()) || Long.toHexString(member.id()).equals(onlyArg());
+    }
+
+    /** Rejects a name under which the new peer could never join, because a member already has it. */
+    private void requireUnusedName(MemberList list) {
+        boolean joined = known(list).filter(m -> !m.name().isEmpty()).isPresent();
+        if (!joined && list.members().stream().anyMatch(m -> m.name().equals(newName()))) {
+            throw new CliException("there is already a member named " + newName()
+                    + ", so the new peer could not join; choose a new name in --with");
         }
-        return list.members().stream()
-                .filter(m -> Long.toHexString(m.id()).equals(onlyArg()))
-                .toList();
     }
 
     /** Returns the new member if an earlier attempt has already added it. */
