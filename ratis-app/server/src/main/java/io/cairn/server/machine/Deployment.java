@@ -209,7 +209,8 @@ final class Deployment {
         MachineCode code = matching.get(0);
         return change(
                 code,
-                () -> reports.get().thenAcceptAsync(up -> requireLoadable(code, up), blocking)
+                () -> reports.get()
+                        .thenAcceptAsync(up -> requireLoadable(code, up), blocking)
                         .thenCompose(loaded ->
                                 replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER)));
     }
