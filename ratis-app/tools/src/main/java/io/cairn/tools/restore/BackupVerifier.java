@@ -63,7 +63,7 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
             return verified.named(S3Address.parse(source) + name);
         }
         Path root = DurableFiles.parent(local);
-        if (withArchive && Files.isDirectory(root.resolve(Archive.ROOT))) {
+        if (withArchive && !Files.notExists(root.resolve(Archive.ROOT))) {
             verifyArchive(new DirectoryBackups(root), name);
         }
         return verified;

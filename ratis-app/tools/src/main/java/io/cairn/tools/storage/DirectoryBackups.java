@@ -5,8 +5,10 @@ import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
+import java.nio.file.NotDirectoryException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -57,15 +59,15 @@ public record DirectoryBackups(Path root) implements BackupStore {
 
     /**
      * Returns whether a directory entry is a backup. Files named {@code manifest} or {@code state} are common, so a
-     * renamed backup is recognized only if it has all its parts.
+     * renamed backup is recognized only if it has all its parts. A directory with the name of a backup also counts if
+     * it is inaccessible, because a restore would otherwise silently choose an older backup.
      */
     private static boolean isBackup(Path entry) {
-        long parts = Stream.of(BackupText.MANIFEST, BackupText.STATE, DataFile.DIRECTORY)
-                .filter(part -> Files.exists(entry.resolve(part)))
-                .count();
+        Stream<Path> parts = Stream.of(BackupText.MANIFEST, BackupText.STATE, DataFile.DIRECTORY)
+                .map(entry::resolve);
         return BackupName.parse(name(entry)).isPresent()
-                ? parts > 0
-                : parts == 3 && !name(entry).startsWith(".");
+                ? !Files.isRegularFile(entry) && !parts.allMatch(Files::notExists)
+                : parts.allMatch(Files::exists) && !name(entry).startsWith(".");
     }
 
     /** Finds a file in the backup's directory that is not part of the backup. A restore rejects such a backup. */
@@ -194,11 +196,15 @@ public record DirectoryBackups(Path root) implements BackupStore {
 
     @Override
     public void scan(String directory, String after, Visitor visitor) throws IOException {
-        if (Files.isDirectory(root.resolve(directory))) {
-            for (String name : DurableFiles.names(root.resolve(directory))) {
-                if (name.compareTo(after) > 0 && !visitor.visit(name)) {
-                    return;
-                }
+        List<String> names;
+        try {
+            names = DurableFiles.names(root.resolve(directory));
+        } catch (NoSuchFileException | NotDirectoryException absent) {
+            return;
+        }
+        for (String name : names) {
+            if (name.compareTo(after) > 0 && !visitor.visit(name)) {
+                return;
             }
         }
     }
@@ -268,6 +274,10 @@ public record DirectoryBackups(Path root) implements BackupStore {
         if (obstacle.isPresent()) {
             steps.accept("did not delete " + directory + ": " + obstacle.get());
             return false;
+        }
+        if (!Files.isReadable(directory) && Files.exists(directory)) {
+            // A deletion begins with a rename, which would succeed and hide the backup.
+            throw new AccessDeniedException(directory.toString());
         }
         Backups.delete(directory);
         steps.accept("deleted " + directory);

@@ -55,6 +55,32 @@ class BackupStoreTest {
         assertFalse(listed.get(1).belongsTo(SampleBackups.CLUSTER), "it was set apart");
     }
 
+    /** Uses a symbolic link loop, because permissions do not restrict root. */
+    @Test
+    void shouldNeitherSkipNorExpireAnInaccessibleBackup() throws IOException {
+        backup(FIRST, "a");
+        Path loop = directory.resolve(SECOND.text());
+        Files.createSymbolicLink(loop, loop);
+
+        IOException failure = assertThrows(IOException.class, () -> RestoreSource.local(directory));
+
+        assertTrue(failure.getMessage().contains("cannot be read: " + loop), failure.getMessage());
+        BackupInventory backups = BackupInventory.of(new DirectoryBackups(directory), SampleBackups.CLUSTER);
+        assertEquals(backups.all().subList(0, 1), backups.outdated(all -> all, Instant.MAX));
+    }
+
+    @Test
+    void shouldNotTreatAnInaccessibleArchiveAsEmpty() throws IOException {
+        Archive archive = new DirectoryBackups(directory).archive(SampleBackups.CLUSTER);
+        Path log = Files.createFile(directory.resolve(Archive.ROOT));
+        assertEquals(List.of(), archive.after(0, file -> false));
+
+        Files.delete(log);
+        Files.createSymbolicLink(log, log);
+
+        assertThrows(IOException.class, () -> archive.after(0, file -> false));
+    }
+
     @Test
     void shouldDeleteOnlyWhatKilledProcessesLeftBehindADayAgo() throws IOException {
         Duration old = Duration.ofHours(25);
