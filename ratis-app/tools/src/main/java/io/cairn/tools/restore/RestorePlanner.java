@@ -27,6 +27,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
@@ -102,13 +103,15 @@ final class RestorePlanner {
 
     /** Plans a restore of the newest backup and the whole archive after it. */
     RestorePlan latest() throws IOException {
-        RestorePlan plan =
-                withArchive(new BackupChoice(address.location(), backups).newest(archiveEnds), file -> false);
+        StoredBackup newest = new BackupChoice(address.location(), backups).newest(archiveEnds);
+        List<String> problems = new ArrayList<>();
+        RestorePlan plan = withArchive(newest, file -> false, problems::add);
         Point end = archiveEnds.get(plan.clusterId());
         if (end != null && end.index() > plan.end().index()) {
             throw new IOException("the archive continues to " + describe(end) + ", but its file with entry "
-                    + (plan.end().index() + 1) + " is missing or corrupt. To restore without the later entries: "
-                    + plan.advice());
+                    + (plan.end().index() + 1) + " is missing or corrupt"
+                    + (problems.isEmpty() ? "" : " (" + String.join("; ", problems) + ")")
+                    + ". To restore without the later entries: " + plan.advice());
         }
         return plan;
     }
@@ -304,8 +307,13 @@ final class RestorePlanner {
     }
 
     private RestorePlan withArchive(StoredBackup base, Predicate<ArchiveFile> isLast) throws IOException {
+        return withArchive(base, isLast, problem -> {});
+    }
+
+    private RestorePlan withArchive(StoredBackup base, Predicate<ArchiveFile> isLast, Consumer<String> problems)
+            throws IOException {
         Archive archive = store.archive(base.clusterId().orElseThrow());
-        return new RestorePlan(base, archive.after(base.index(), isLast));
+        return new RestorePlan(base, archive.recheckedAfter(base.index(), isLast, problems));
     }
 
     /**

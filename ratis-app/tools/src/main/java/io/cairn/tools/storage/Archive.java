@@ -69,16 +69,39 @@ public record Archive(long clusterId, BackupStore store) {
      * @param isLast ends the list early: the first file that it accepts is the last file returned
      */
     public List<ArchiveFile> after(long index, Predicate<ArchiveFile> isLast) throws IOException {
+        return after(index, isLast, file -> false);
+    }
+
+    private List<ArchiveFile> after(long index, Predicate<ArchiveFile> isLast, Recheck marked) throws IOException {
         List<ArchiveFile> files = new ArrayList<>();
         scan(index + 1, (file, corrupt) -> {
             long end = files.isEmpty() ? index : files.get(files.size() - 1).lastIndex();
-            if (corrupt || file.firstIndex() > end + 1 || file.lastIndex() <= end) {
+            if (file.firstIndex() > end + 1 || file.lastIndex() <= end || (corrupt && !marked.isIntact(file))) {
                 return true;
             }
             files.add(file);
             return !isLast.test(file);
         });
         return files;
+    }
+
+    /**
+     * Like {@link #after(long, Predicate)}, but rereads the needed files that are marked as corrupt, because a
+     * temporary read error also causes a marker. Removes the markers of intact files if the store is writable.
+     *
+     * @param problems receives a line for each file that is still unusable
+     */
+    public List<ArchiveFile> recheckedAfter(long index, Predicate<ArchiveFile> isLast, Consumer<String> problems)
+            throws IOException {
+        return after(index, isLast, file -> {
+            Optional<String> problem = check(file);
+            problem.ifPresentOrElse(problems, () -> record(file, false));
+            return problem.isEmpty();
+        });
+    }
+
+    private interface Recheck {
+        boolean isIntact(ArchiveFile file) throws IOException;
     }
 
     /** Reads one entry. Empty if no intact file has it. */
@@ -109,7 +132,8 @@ public record Archive(long clusterId, BackupStore store) {
         try {
             content = store.read(directory() + file.name(), ArchiveFile.BYTES_MAX);
         } catch (UnreadableFileException e) {
-            throw corrupt(file, e);
+            throw new CorruptArchiveException(
+                    locate(file) + ": " + e.getMessage() + ". The file may be intact, so retry once it is readable", e);
         }
         try {
             return file.decode(content.orElseThrow(() -> new IOException(DataFile.MISSING)));

@@ -293,6 +293,25 @@ class RestorePlannerTest {
     }
 
     @Test
+    void shouldRereadAFileAfterATemporaryReadError() throws IOException {
+        Path backup = backup(10);
+        Path file = archive(11, 20);
+        Path intact = Files.move(file, directory.resolve("intact"));
+        Files.createSymbolicLink(file, file);
+        try (ArchiveReader feed = new ArchiveReader(archive(CLUSTER), planner().latest())) {
+            assertRefused(feed::next, "cannot be read");
+        }
+        IOException rerun = assertThrows(IOException.class, () -> planner().latest());
+
+        Files.delete(file);
+        Files.move(intact, file);
+
+        assertPlan(planner().latest(), backup, 20);
+        assertEquals(1, archive(CLUSTER).after(10, last -> false).size(), "the marker is removed");
+        assertTrue(rerun.getMessage().contains("retry once it is readable"), rerun.getMessage());
+    }
+
+    @Test
     void shouldRefuseARevisionAtWhichLogsWentOn() throws IOException {
         Path first = backup(CLUSTER, 10, 1, "sequence 5");
         backup(CLUSTER, 20, 1, "sequence 5");
