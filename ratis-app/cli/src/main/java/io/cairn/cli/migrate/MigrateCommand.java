@@ -119,8 +119,9 @@ public final class MigrateCommand extends ClientCommand {
             line.end();
             if (outcome.usersChanged()) {
                 console()
-                        .error("users or roles of the old cluster were changed after the snapshot; repeat those"
-                                + " changes in the new cluster");
+                        .error("users or roles of the old cluster were changed after the snapshot, or authentication"
+                                + " was enabled or disabled; repeat those changes in the new cluster, and compare the"
+                                + " output of cairn auth status for both clusters");
             }
             if (outcome.keysOnly()) {
                 console()

@@ -3,6 +3,7 @@ package io.cairn.tools.migrate;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.admin.Auth.AuthStatus;
 import io.cairn.common.Bytes;
 import io.cairn.tools.ToolException;
 import java.time.Duration;
@@ -20,9 +21,6 @@ import java.util.concurrent.TimeUnit;
 public record Migration(MigrationEndpoints clusters, Duration quiet, Duration holdLeases, Listener listener) {
     /** How often leases without keys are synced. Other leases are copied with their keys. */
     private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
-
-    /** The placeholder for the auth revision of a cluster that does not report one, such as etcd before 3.5. */
-    private static final long NOT_REPORTED = 0;
 
     /** Receives progress updates. */
     public interface Listener {
@@ -43,7 +41,8 @@ public record Migration(MigrationEndpoints clusters, Duration quiet, Duration ho
      * @param revision the revision at which both clusters are identical
      * @param followed number of revisions copied
      * @param leases number of leases in both clusters
-     * @param usersChanged whether users or roles changed in the old cluster after the snapshot; these are not copied
+     * @param usersChanged whether users or roles changed in the old cluster after the snapshot, or authentication is
+     *     enabled in only one cluster; such changes are not copied
      * @param keysOnly whether the old cluster also has logs or data of a state machine, whose changes are not copied
      */
     public record Outcome(long revision, long followed, int leases, boolean usersChanged, boolean keysOnly) {}
@@ -138,21 +137,25 @@ public record Migration(MigrationEndpoints clusters, Duration quiet, Duration ho
 
     /**
      * Returns whether the clusters' users or roles differ. The API does not return passwords, so only the auth revision
-     * reveals a changed password.
+     * reveals a changed password. Enabling authentication does not raise that revision, so it is compared separately.
      */
     private boolean usersChanged() throws InterruptedException {
-        long old = usersRevision(clusters.source());
-        return old != NOT_REPORTED && old != usersRevision(clusters.target())
+        Optional<AuthState> old = authState(clusters.source());
+        return old.isPresent() && !old.equals(authState(clusters.target()))
                 || !UsersAndRoles.of(clusters.source(), clusters.retry())
                         .equals(UsersAndRoles.of(clusters.target(), clusters.retry()));
     }
 
-    private long usersRevision(CairnClient cluster) throws InterruptedException {
+    private record AuthState(boolean enabled, long revision) {}
+
+    /** Returns empty for a cluster that does not report its state, such as etcd before 3.5. */
+    private Optional<AuthState> authState(CairnClient cluster) throws InterruptedException {
         try {
-            return clusters.retry().untilResponse(() -> cluster.auth().status()).revision();
+            AuthStatus status = clusters.retry().untilResponse(cluster.auth()::status);
+            return Optional.of(new AuthState(status.enabled(), status.revision()));
         } catch (CairnException failure) {
             if (failure.kind() == Kind.UNIMPLEMENTED) {
-                return NOT_REPORTED;
+                return Optional.empty();
             }
             throw failure;
         }
