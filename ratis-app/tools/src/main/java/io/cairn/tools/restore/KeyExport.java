@@ -42,22 +42,26 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
      *
      * @param source one backup, a snapshot file, or a location of backups
      * @param point the point in time to read; empty for the newest state
+     * @return the ID of the cluster that the keys come from; 0 for a snapshot file, which has no cluster ID
      */
-    public void write(String source, Optional<PointInTime> point, String prefix, Path file) throws IOException {
+    public long write(String source, Optional<PointInTime> point, String prefix, Path file) throws IOException {
         KeyRange range = KeyRange.prefix(Bytes.utf8(prefix));
         Optional<BackupAddress> address = BackupAddress.parse(source);
-        long revision = point.isPresent() && address.isPresent()
+        Origin origin = point.isPresent() && address.isPresent()
                 ? writeMoment(source, address.get(), point.get(), range, file)
                 : writeBackup(source, point, range, file);
         String state = point.orElse(null) instanceof PointInTime.Time time ? time.describe() : "the old state";
-        listener.info(state + " is revision " + revision + " of the backup");
+        listener.info(state + " is revision " + origin.revision() + " of the backup");
+        return origin.clusterId();
     }
+
+    private record Origin(long clusterId, long revision) {}
 
     /**
      * Writes the keys as of a point in time. If a later backup still has that point in its history, the keys are read
      * from that backup. Otherwise the archive is replayed onto an earlier backup.
      */
-    private long writeMoment(String source, BackupAddress address, PointInTime point, KeyRange range, Path file)
+    private Origin writeMoment(String source, BackupAddress address, PointInTime point, KeyRange range, Path file)
             throws IOException {
         try (BackupStore store = BackupStore.open(address.location())) {
             if (point instanceof PointInTime.Position) {
@@ -81,7 +85,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
         }
     }
 
-    private long replay(BackupStore store, BackupAddress address, PointInTime point, KeyRange range, Path file)
+    private Origin replay(BackupStore store, BackupAddress address, PointInTime point, KeyRange range, Path file)
             throws IOException {
         Replayer replayer =
                 new Replayer(store, address, staging, new RestoreOptions(Optional.of(point), machine, true), listener);
@@ -93,7 +97,8 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
         }
     }
 
-    private long writeBackup(String source, Optional<PointInTime> point, KeyRange range, Path file) throws IOException {
+    private Origin writeBackup(String source, Optional<PointInTime> point, KeyRange range, Path file)
+            throws IOException {
         return staging.local(source, found -> {
             listener.info("reading " + found.path().getFileName());
             try (RestoreInput input =
@@ -103,8 +108,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
         });
     }
 
-    /** Returns the revision that was read. */
-    private static long write(StoreFiles input, Optional<PointInTime> point, KeyRange range, Path file)
+    private static Origin write(StoreFiles input, Optional<PointInTime> point, KeyRange range, Path file)
             throws IOException {
         try (ScratchDirectory scratch = new ScratchDirectory(file)) {
             Path copy = scratch.newPath("copy");
@@ -113,7 +117,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
                     View view = store.view()) {
                 long revision = point.map(past -> revisionAt(past, view)).orElse(view.revision());
                 write(view, range, revision, file);
-                return revision;
+                return new Origin(input.clusterId(), revision);
             }
         }
     }
