@@ -1,6 +1,7 @@
 package io.cairn.server.machine;
 
 import io.cairn.protocol.MachineReport;
+import io.cairn.server.rpc.MachineStateException;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.function.LongFunction;

@@ -11,6 +11,7 @@ import io.cairn.common.Bytes;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.json.TypedJsonMachine;
 import io.cairn.protocol.MachineReport;
+import io.cairn.server.rpc.MachineStateException;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.model.MachineFailure;
