@@ -18,8 +18,8 @@ public final class PooledScheduler extends TimerScheduler {
     private static final String IDLE_THREAD_NAME = "cairn-worker";
 
     /**
-     * How long an idle thread of the pool lives. It is longer than the time between two polls of an idle peer, so such
-     * a peer keeps reusing one thread.
+     * How long an idle thread of the pool lives. It is longer than the interval of a peer's periodic tasks, so an idle
+     * peer keeps reusing one thread.
      */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(2);
 

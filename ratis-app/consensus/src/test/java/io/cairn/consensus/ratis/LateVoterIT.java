@@ -69,7 +69,7 @@ class LateVoterIT {
         }
     }
 
-    /** The voter's port is open, but the voter does not know its earlier votes yet. */
+    /** The voter's port is open, but the voter rejects vote requests because it is still starting. */
     @Test
     void shouldRetryAVoterThatHasNotJoinedYet() throws Exception {
         withRefusingVoter(PATIENT, server -> {

@@ -10,7 +10,10 @@ import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 import org.rocksdb.Status;
 
-/** RocksDB's iterator over one family, with its native resources. Errors are thrown, never mistaken for the end. */
+/**
+ * Wraps a RocksDB iterator over one column family, and owns its native resources. A read error causes an exception, so
+ * it cannot be mistaken for the end of the data.
+ */
 final class RowIterator implements AutoCloseable {
     /** The value of {@code skipsMax} that sets no limit. */
     static final long UNLIMITED = 0;

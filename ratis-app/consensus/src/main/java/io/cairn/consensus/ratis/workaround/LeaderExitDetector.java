@@ -41,11 +41,11 @@ public final class LeaderExitDetector {
 
     /** The leader that this peer follows. */
     public interface Followed {
-        /** Returns the peer's {@code host:port}, or null if it is not the leader. */
+        /** Returns the {@code host:port} of the given peer, or null if that peer is not the leader. */
         @Nullable
         String addressOf(RaftPeerId peer);
 
-        /** Called if the peer has exited. It may no longer be the leader by then. */
+        /** Called when the given leader's process has exited. Another peer may already have become the leader. */
         void died(RaftPeerId leader);
     }
 

@@ -135,7 +135,10 @@ final class LogCaller implements AutoCloseable {
         }
     }
 
-    /** Queries the state machine for the end of its journal. Returns empty if the call failed. */
+    /**
+     * Queries the state machine for the next position of its journal, which is the log to which it appends each
+     * command. Returns empty if the call failed.
+     */
     Optional<Extent> query(String journal) {
         long called = System.nanoTime();
         try {
