@@ -93,8 +93,9 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
     }
 
     /**
-     * Hides the length of a large request, so that {@link CallBudget} charges it. The transport releases its own charge
-     * as soon as the request is read.
+     * Keeps a large request charged to the memory budget while it runs. The transport releases its charge as soon as
+     * the request is read, and {@link CallBudget} charges the bytes of a request only if its length is unknown. This
+     * method therefore wraps the request in a stream that hides its length.
      */
     private static InputStream chargeable(InputStream request) {
         try {

@@ -25,7 +25,10 @@ import java.util.OptionalLong;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** Applies one entry's changes to the versions, to the code of the state machine, and to its suspension. */
+/**
+ * Applies the commands of one Raft log entry that raise the cluster version or the state machine's version, change the
+ * state machine's code, or suspend or resume the state machine.
+ */
 public final class MachineRules {
     private final Overlay overlay;
     private final TableOverlay table;
@@ -126,8 +129,9 @@ public final class MachineRules {
                     old.index(), old.timeMillis(), true, old.fence().with(command.fence()), old.chosen())));
             return;
         }
-        // The fingerprint includes the state machine's checksum, because the running checksum covers only earlier
-        // entries, and the state machine may already have run in this entry.
+        // The fingerprint identifies this peer's copy of the diverged data. The store's running checksum is not enough,
+        // because it covers only earlier entries, and the state machine may already have run in this entry. The
+        // fingerprint therefore also includes the checksum of the state machine's writes.
         long fingerprint =
                 (long) entry.checksum() << Integer.SIZE | Integer.toUnsignedLong(new MachineRows(table).checksum());
         MachineRows.put(table, new Suspension.Copy(fingerprint, overlay.revision(), Sequences.last(table)));

@@ -124,7 +124,7 @@ final class LessorFixture implements AutoCloseable {
         time.advance(Duration.ofSeconds(more));
     }
 
-    /** Runs a round and returns the ids of the leases proposed for expiry since the last call. */
+    /** Lets the lessor check for expired leases, and returns the IDs of the leases with a pending expiry proposal. */
     List<Long> poll() {
         lessor.poll();
         return proposed.stream().map(p -> p.command().id()).toList();

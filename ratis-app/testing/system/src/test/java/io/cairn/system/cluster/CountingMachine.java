@@ -11,7 +11,10 @@ import java.nio.file.Path;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
 
-/** Counts its commands in a private key. Each command sets a timer, and fired timers are counted in a shared key. */
+/**
+ * A state machine that counts its commands in one of its own keys. Each command sets a timer. Fired timers are counted
+ * in a key that clients can read through the KV API.
+ */
 public final class CountingMachine implements StateMachine {
     static final Bytes COMMANDS = Bytes.utf8("commands");
     static final Bytes FIRED = Bytes.utf8("fired");
