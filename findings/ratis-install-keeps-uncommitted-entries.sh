@@ -105,7 +105,7 @@ public class KeptEntries {
         return server;
     }
 
-    /** Has no state, so it has fetched the snapshot as soon as it is told to. */
+    /** A state machine without data, which completes every request to install a snapshot immediately. */
     static class Fetching extends BaseStateMachine {
         volatile SnapshotInfo snapshot;
 

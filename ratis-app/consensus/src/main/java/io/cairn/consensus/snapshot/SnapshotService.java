@@ -70,7 +70,7 @@ final class SnapshotService implements AutoCloseable {
      *
      * @param term the peer's Raft term
      * @param bytesPerSecond rate limit across all receivers; 0 for unlimited
-     * @param sources this peer and the members whose faults it may share; see
+     * @param sources the IDs of this peer and of the members that its data was copied from; see
      *     {@link io.cairn.consensus.directory.CopySources#sources}
      * @param withheld whether the peer's data must not be copied at present
      */
@@ -172,8 +172,8 @@ final class SnapshotService implements AutoCloseable {
     }
 
     /**
-     * Returns the snapshot that the peer has partly received if the Raft log still continues from it, and otherwise
-     * null.
+     * Returns the snapshot whose transfer the receiver wants to resume. Returns null if that snapshot no longer exists,
+     * or if it is older than the minimum index in the request.
      */
     private @Nullable Snapshot resumed(SnapshotRequest request) {
         EntryId part = new EntryId(request.getResumeTerm(), request.getResumeIndex());

@@ -132,9 +132,9 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     /**
-     * Replaces a corrupt part of the Raft log with a snapshot, which the follower that needs it then receives instead.
-     * The store has applied those entries, so nothing is lost. Holds are ignored, since they would keep the corrupt
-     * segment.
+     * Purges a corrupt part of the Raft log, after taking a snapshot if necessary. A follower that needs the purged
+     * entries then receives the snapshot instead. The store has applied those entries, so nothing is lost. Retention
+     * holds are ignored, since they would keep the corrupt segment.
      */
     private void purgeUnreadable(long index) throws IOException {
         if (schedule.isBehind(state.applied())) {

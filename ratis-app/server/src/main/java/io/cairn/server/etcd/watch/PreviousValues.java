@@ -6,7 +6,7 @@ import java.util.List;
 
 /**
  * Loads the previous values of events for watches that request them. Only the last few values stay in memory, because
- * even a small page of delete events can have very large previous values. Pump thread only.
+ * even a small page of delete events can have very large previous values. Use only on the {@link WatchPump} thread.
  */
 final class PreviousValues {
     /**

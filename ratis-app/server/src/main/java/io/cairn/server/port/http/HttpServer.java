@@ -27,7 +27,10 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
-/** An HTTP/1 server for its own port and for connections handed over by another port. */
+/**
+ * An HTTP/1 server. It listens on the metrics port, and also serves the HTTP/1 connections that the client port hands
+ * over.
+ */
 final class HttpServer {
     /**
      * The maximum total size of a request's headers. It is large because tokens may be long. The client port has the
@@ -78,7 +81,10 @@ final class HttpServer {
         ports.add(bound.channel());
     }
 
-    /** Serves a connection that its port has admitted. Call it on its event loop, before it has read anything. */
+    /**
+     * Serves a connection that is already charged to its port's budgets. Call this method on the connection's event
+     * loop, before any of the connection's data is consumed.
+     */
     void serve(ChannelPipeline connection, HttpHandler handler, int bodyBytesMax) {
         Channel channel = connection.channel();
         connections.add(channel);

@@ -10,8 +10,9 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Checks fencing. A guarded append may take effect only while the key of its lock exists, according to the watches. The
- * append and the key that it writes must take effect together or not at all.
+ * Checks fencing. A guarded append is a transaction that appends a record and puts a key, on the condition that a lock
+ * is held. It may take effect only at a revision at which the recorded watch events show that the lock existed. The
+ * append and the put must take effect together or not at all.
  */
 final class GuardCheck {
     private static final ByteString KEYS = ByteString.copyFromUtf8(LogCall.KEYS);
@@ -44,9 +45,9 @@ final class GuardCheck {
     }
 
     /**
-     * Returns whether the key was written while its lock did not exist. The result is false if this cannot be
-     * determined, because the key was written before this timeline began or the watches missed a revision up to that
-     * write.
+     * Returns whether the key was written while its lock did not exist. Returns false if the recorded history is
+     * insufficient: either the write precedes the start of the history, or the watches missed a revision between that
+     * start and the write.
      */
     private static boolean wasFenced(KeyValue key, Evidence evidence) {
         long revision = key.getModRevision();
