@@ -115,7 +115,7 @@ public final class GrpcServices implements AutoCloseable {
                 .build();
     }
 
-    /** Returns the tenant of an in-process call with these headers. */
+    /** Identifies the caller of an in-process call from its headers, so that per-user limits can be applied. */
     public Tenant tenant(Metadata headers) {
         return authorization.tenant(headers);
     }

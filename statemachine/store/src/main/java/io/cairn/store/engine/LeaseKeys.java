@@ -8,7 +8,8 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 
 /**
- * Rows of the lease family.
+ * Encodes the rows of the RocksDB column family for leases. Each line below gives the key and the value of one kind of
+ * row. {@code granted} is the index of the Raft log entry that granted the lease.
  *
  * <pre>
  * L id:fixed64          ttl:varint granted:varint       one for each lease

@@ -21,7 +21,7 @@ final class PreviousValues {
     /**
      * Loads the event's previous value, unless it is already loaded.
      *
-     * @param after the revision up to which events have no previous value
+     * @param after a revision threshold. Events at or below it are delivered without their previous value.
      */
     void load(SharedEvent shared, View view, long after) {
         if (!shared.lacksPrevious()) {

@@ -16,8 +16,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Acquires a lock, and appends a record together with a key under the lock's guard. It never checks whether it still
- * holds the lock. It also writes while it releases the lock, and after the next holder has acquired it.
+ * A client that acquires a lock and then sends transactions that are conditional on holding it. Each transaction
+ * appends a record and puts a key. The client itself never checks whether it still holds the lock. It also writes while
+ * it releases the lock, and after the next holder has acquired it.
  */
 final class GuardedAppender implements Actor {
     private static final Duration PACE = Duration.ofMillis(100);
