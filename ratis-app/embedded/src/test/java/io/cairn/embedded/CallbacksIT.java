@@ -201,20 +201,22 @@ class CallbacksIT {
                 return wrong.decode(result);
             }
         };
-        Machine machine = cluster.client().machine();
-        for (Executable call : List.<Executable>of(
-                () -> machine.submit(command),
-                () -> machine.typed(Codec.STRING, wrong).submit(""))) {
-            assertEquals(Applied.YES, assertThrows(CairnException.class, call).applied());
-        }
-        for (CompletableFuture<Boolean> result : List.of(
-                machine.typed(Codec.STRING, wrong).submitAsync(""),
-                cluster.peer("n1").submit(command))) {
-            assertEquals(
-                    Applied.YES,
-                    ((CairnException) assertThrows(ExecutionException.class, result::get)
-                                    .getCause())
-                            .applied());
+        try (CairnClient client = connect()) {
+            Machine machine = client.machine();
+            for (Executable call : List.<Executable>of(
+                    () -> machine.submit(command),
+                    () -> machine.typed(Codec.STRING, wrong).submit(""))) {
+                assertEquals(Applied.YES, assertThrows(CairnException.class, call).applied());
+            }
+            for (CompletableFuture<Boolean> result : List.of(
+                    machine.typed(Codec.STRING, wrong).submitAsync(""),
+                    cluster.peer("n1").submit(command))) {
+                assertEquals(
+                        Applied.YES,
+                        ((CairnException) assertThrows(ExecutionException.class, result::get)
+                                        .getCause())
+                                .applied());
+            }
         }
     }
 }
