@@ -206,7 +206,8 @@ class CallbacksIT {
             for (Executable call : List.<Executable>of(
                     () -> machine.submit(command),
                     () -> machine.typed(Codec.STRING, wrong).submit(""))) {
-                assertEquals(Applied.YES, assertThrows(CairnException.class, call).applied());
+                assertEquals(
+                        Applied.YES, assertThrows(CairnException.class, call).applied());
             }
             for (CompletableFuture<Boolean> result : List.of(
                     machine.typed(Codec.STRING, wrong).submitAsync(""),

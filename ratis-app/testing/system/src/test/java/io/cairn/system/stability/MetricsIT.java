@@ -41,7 +41,10 @@ class MetricsIT {
     @Test
     void shouldExportExactlyTheMetricsOfTheTable() throws IOException {
         PeerProcess leader = startWithPeerTls().awaitLeader();
-        try (CairnClient client = CairnClient.connect(leader.address().clientUrl())) {
+        try (CairnClient client = CairnClient.builder(List.of(leader.address().clientUrl()))
+                .requestTimeout(Await.LONG)
+                .connectTimeout(Await.LONG)
+                .build()) {
             client.log("orders").cursor("billing").close();
         }
         Await.until("the cursor has metrics", () -> leader.page("/metrics").contains("{cursor="));
