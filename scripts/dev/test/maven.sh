@@ -18,7 +18,7 @@ maven() { (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.
 # install_cairn: builds without tests, installs the artifacts in the local repository, and marks the build as current.
 install_cairn() {
   local began
-  began=$(date +%s)
+  began=$(date +%s.%N)
   maven -q -T2 -DskipTests install
   # Use the start time: changes made during the build are not included in it.
   touch -d "@$began" "$CAIRN_DIST/.built"
