@@ -1,6 +1,7 @@
 package io.cairn.store.rocksdb;
 
 import io.cairn.store.model.FaultException;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -8,11 +9,16 @@ import java.nio.file.Files;
 import java.nio.file.InvalidPathException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
 
 /** Translates RocksDB errors into Cairn's exceptions. */
 public final class RocksFailures {
+    /** RocksDB's message for a file that it cannot open. The reason after the path depends on the locale. */
+    private static final Pattern OPEN_FAILED = Pattern.compile("While open a file[^:]*: (.+\\.(?:sst|blob)): ");
+
     private RocksFailures() {}
 
     /**
@@ -52,8 +58,22 @@ public final class RocksFailures {
         }
     }
 
+    /**
+     * Translates the error of a failed read. An I/O error counts as corruption, because a repair also replaces a file
+     * that is missing or has a bad sector.
+     */
     public static FaultException reading(RocksDBException e) {
-        return fault("cannot read the store: " + e.getMessage(), e, isCorrupt(e) || is(e, Status.Code.IOError));
+        boolean unreadable = is(e, Status.Code.IOError) && !cannotOpenReadableFile(e);
+        return fault("cannot read the store: " + e.getMessage(), e, isCorrupt(e) || unreadable);
+    }
+
+    /**
+     * Returns whether RocksDB failed to open a file that exists and is readable. This says nothing about the file's
+     * contents, because the process may be out of file descriptors.
+     */
+    static boolean cannotOpenReadableFile(RocksDBException e) {
+        Matcher message = OPEN_FAILED.matcher(String.valueOf(e.getMessage()));
+        return message.lookingAt() && new File(message.group(1)).canRead();
     }
 
     /** Translates the error of a {@link TableScrub}. A transient error is not a fault, so the peer keeps running. */

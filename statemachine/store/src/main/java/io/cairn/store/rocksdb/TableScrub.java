@@ -21,9 +21,6 @@ import org.rocksdb.Status;
  * cannot be throttled, skips blob files, and trusts the indexes and filters that it has in memory.
  */
 public final class TableScrub {
-    /** The start of RocksDB's message for a file that it cannot open. The rest depends on the locale. */
-    private static final String OPEN_FAILED = "While open a file";
-
     private TableScrub() {}
 
     /**
@@ -173,7 +170,7 @@ public final class TableScrub {
             reader.open(table.toString());
             reader.verifyChecksum();
         } catch (RocksDBException e) {
-            throw String.valueOf(e.getMessage()).startsWith(OPEN_FAILED) && Files.isReadable(table) ? cannotOpen(e) : e;
+            throw RocksFailures.cannotOpenReadableFile(e) ? cannotOpen(e) : e;
         }
     }
 
