@@ -21,7 +21,13 @@ public record Configuration(List<Participant> current, List<Participant> previou
      * @param id Raft ID, never 0
      * @param address host:port of the peer port
      */
-    public record Participant(long id, String address, boolean voter) {}
+    public record Participant(long id, String address, boolean voter) {
+        /** Returns a description for log messages, such as {@code voter 1ff547377af71ffd at 10.0.0.1:2380}. */
+        @Override
+        public String toString() {
+            return (voter ? "voter " : "learner ") + Long.toHexString(id) + " at " + address;
+        }
+    }
 
     public Configuration {
         current = List.copyOf(current);

@@ -83,7 +83,7 @@ class RaftLogReaderTest {
         RaftLogContents contents = raftLog.files().read(0, seen);
         assertEquals(
                 List.of(
-                        "(t:1, i:1) members [Participant[id=2, address=h:1, voter=true]]",
+                        "(t:1, i:1) members [voter 2 at h:1]",
                         "(t:1, i:2) batch 1",
                         "(t:2, i:3) batch 2",
                         "(t:2, i:4) batch 3",
