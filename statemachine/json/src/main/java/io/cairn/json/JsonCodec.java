@@ -37,7 +37,7 @@ import tools.jackson.databind.ObjectReader;
  * <p>A record that implements a sealed interface is wrapped in an object whose only key is the simple name of the
  * record's class. For example, a {@code Deposit} that implements a sealed interface is written as {@code {"Deposit":
  * {"account": "ana", "amount": 10}}}. Maps are sorted by key, and sets by the JSON of their elements, so that every JVM
- * writes the same bytes.
+ * writes the same bytes. A {@link java.util.SortedMap} is written in the order of its own comparator.
  *
  * <p>You can add and remove components over time. A missing component is decoded as null, 0 or false. An unknown
  * component is ignored unless the codec is {@link #strict}. To rename a component, annotate it with {@code @JsonAlias}

@@ -13,9 +13,11 @@ import java.time.Instant;
 import java.time.OffsetDateTime;
 import java.util.ArrayList;
 import java.util.Calendar;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -208,5 +210,15 @@ class JsonCodecTest {
     void shouldReadARenamedComponentByItsAliasAndNoticeAMissingAliasIfStrict() {
         assertEquals(new Renamed(7), JsonCodec.of(Renamed.class).strict().decode(Bytes.utf8("{\"id\":7}")));
         assertRefused("count", () -> JsonCodec.of(Renamed.class).strict().decode(Bytes.utf8("{\"count\":7}")));
+    }
+
+    record Ranking(Map<String, Integer> scores) {}
+
+    @Test
+    void shouldWriteASortedMapInItsOwnOrder() {
+        Map<String, Integer> scores = new TreeMap<>(Comparator.reverseOrder());
+        scores.putAll(Map.of("a", 1, "b", 2));
+        Bytes json = JsonCodec.of(Ranking.class).encode(new Ranking(scores));
+        assertEquals("{\"scores\":{\"b\":2,\"a\":1}}", json.text());
     }
 }
