@@ -69,15 +69,19 @@ class CorruptStoreIT {
         followers.forEach(p -> p.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
         damage(damaged.data());
 
+        // Write only a few keys before the repair begins. The leader also sends a snapshot to a peer that has missed
+        // many writes, and on a slow machine a peer would miss many while it starts.
+        try (Writers few = Writers.start(1, others)) {
+            few.awaitMore(5);
+        }
+        damaged.start();
+        readUntilLogged(damaged, "repairing this peer", "the live store is corrupt");
+
         // The snapshot that the corrupt peer fetches is ahead of the entries that the leader has sent to that peer. The
         // writes keep the leader sending heartbeats.
         try (Writers more = Writers.start(2, others)) {
             more.awaitMore(20);
-            damaged.start();
-            Await.until(
-                    () -> "it reads the damaged block and is repaired\n" + damaged.tail(),
-                    Await.LONG,
-                    () -> readsUntilRepaired(damaged));
+            readUntilLogged(damaged, "the store was repaired");
             damaged.awaitReady();
         }
 
@@ -201,14 +205,16 @@ class CorruptStoreIT {
                 "a snapshot", () -> peer.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance()));
     }
 
-    private static boolean readsUntilRepaired(PeerProcess peer) {
-        try {
-            peer.client().kv().range(everything());
-            peer.client().hash(0);
-            return peer.logged().contains("the store was repaired");
-        } catch (StatusRuntimeException notServing) {
-            return false;
-        }
+    private static void readUntilLogged(PeerProcess peer, String... anyOf) {
+        Await.until(() -> "the peer logs one of " + List.of(anyOf) + "\n" + peer.tail(), Await.LONG, () -> {
+            try {
+                peer.client().kv().range(everything());
+                peer.client().hash(0);
+            } catch (StatusRuntimeException notServing) {
+                // The peer is starting, has read the corrupt block, or is being repaired.
+            }
+            return Stream.of(anyOf).anyMatch(peer.logged()::contains);
+        });
     }
 
     /** A local read without values, which would be many megabytes; the disk reads are the same. */
