@@ -10,7 +10,7 @@ import net.bytebuddy.asm.Advice;
  * fsyncs rare. The class is public because the instrumented code calls it. It is used by a single log thread.
  */
 public final class UnsafeFlush {
-    private static final long EVERY_NANOS = 500_000_000;
+    private static final long SYNC_INTERVAL_NANOS = 500_000_000;
 
     static final Mutant MUTANT = new Mutant(
             "unsafe-flush",
@@ -24,7 +24,7 @@ public final class UnsafeFlush {
                     MethodChange.around(
                             "org.apache.ratis.server.raftlog.segmented.BufferedWriteChannel",
                             "fileChannelForce",
-                            Seldom.class)));
+                            RareSync.class)));
 
     private static long synced = System.nanoTime();
 
@@ -37,9 +37,9 @@ public final class UnsafeFlush {
     }
 
     /** Returns whether to skip this fsync because the last one was recent. */
-    public static boolean leavesOut() {
+    public static boolean skipsSync() {
         long now = System.nanoTime();
-        if (now - synced < EVERY_NANOS) {
+        if (now - synced < SYNC_INTERVAL_NANOS) {
             return true;
         }
         synced = now;
@@ -47,12 +47,12 @@ public final class UnsafeFlush {
     }
 
     /** Skips most fsyncs. The next real one covers their data. */
-    static final class Seldom {
-        private Seldom() {}
+    static final class RareSync {
+        private RareSync() {}
 
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
         static boolean enter() {
-            return leavesOut();
+            return skipsSync();
         }
     }
 }
