@@ -2,7 +2,7 @@
 # Runs the tests: test.sh [--quick | --all | PART...]
 # Without arguments, it runs what CI runs for each push: the static checks, the build, the unit and integration tests,
 # and the README's tour. This needs root.
-#   --quick   run the unit tests and one three-peer cluster test. This needs only a JDK and Maven, and can run
+#   --quick   run the fast unit tests and one three-peer cluster test. This needs only a JDK and Maven, and can run
 #             alongside a local cluster.
 #   --all     run the default tests, and then every part of the long tier
 # The parts of the long tier, which need root:
@@ -76,7 +76,7 @@ quick() {
   # The thorough tests, most seeds of the simulation and the tests of the test tools are left to CI.
   maven_tests -T4 test -DexcludedGroups=slow,thorough -Denforcer.skip -Dcairn.simulation.seeds=100 \
     -Dsurefire.excludes='**/*$*,**/chaos/**' \
-    --projects '!ratis-app/spring,!ratis-app/testing/explorer,!ratis-app/testing/conformance'
+    --projects '!ratis-app/spring,!ratis-app/junit,!ratis-app/testing/explorer,!ratis-app/testing/conformance'
 }
 
 build() {

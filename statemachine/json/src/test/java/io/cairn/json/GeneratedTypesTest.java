@@ -18,6 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Compiles random records and sealed interfaces, and generates random values for them. Each value must survive a round
  * trip through the codec, unless the codec rejects its type.
  */
+@Tag("thorough")
 class GeneratedTypesTest {
     private static final int TYPES = Integer.getInteger("cairn.types", 60);
     private static final int VALUES = 3;

@@ -42,12 +42,14 @@ import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A real store and real snapshots, with a log of which only the file names and the term matter. */
+@Tag("thorough")
 class OpenedStateTest {
     private static final long CLUSTER = 9;
     private static final List<Participant> TWO = List.of(new Participant(1, "1", true), new Participant(2, "2", true));

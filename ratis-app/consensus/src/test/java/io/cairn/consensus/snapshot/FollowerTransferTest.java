@@ -39,12 +39,14 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Peer 1 needs a snapshot. The leader (2) has one at index 50, the follower (3) at 40; the log starts at 31. */
+@Tag("thorough")
 class FollowerTransferTest {
     private static final int TABLE_BYTES = 4 << 20;
 

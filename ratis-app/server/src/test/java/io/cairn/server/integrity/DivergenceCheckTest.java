@@ -43,10 +43,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs real stores that call each other in simulated time. A peer diverges by applying a different value. */
+@Tag("thorough")
 class DivergenceCheckTest {
     private static final Duration PROMISED = Duration.ofSeconds(2);
     private static final Duration LONG = Duration.ofMinutes(1);

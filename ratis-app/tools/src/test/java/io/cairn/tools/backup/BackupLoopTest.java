@@ -28,10 +28,12 @@ import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Simulates weeks in milliseconds: the test clock advances when the loop sleeps. */
+@Tag("thorough")
 class BackupLoopTest {
     private static final Instant START = Instant.parse("2026-06-01T12:00:00Z");
     private static final Duration EVERY = Duration.ofHours(6);

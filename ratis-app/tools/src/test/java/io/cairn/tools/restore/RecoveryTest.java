@@ -34,9 +34,11 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class RecoveryTest {
     private static final String TOKEN = "t";
     private static final Recovery RECOVERY = new Recovery(ToolListener.NONE);

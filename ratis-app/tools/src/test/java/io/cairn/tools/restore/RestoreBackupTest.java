@@ -35,11 +35,13 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.RocksDBException;
 
+@Tag("thorough")
 class RestoreBackupTest {
     private static final String MEMBERS = "n1=127.0.0.1:1,n2=127.0.0.1:2";
 

@@ -35,6 +35,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -42,6 +43,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests how much of the shared limits one user can consume. Ana owns the prefix "a". Bob owns the prefix "b" and may
  * read every key.
  */
+@Tag("thorough")
 class SharesOfUsersTest {
     private static final PasswordHash HASH = new PasswordHash(Bytes.utf8("$2a$10$a-hash"));
     private static final Bytes ZERO = Bytes.EMPTY.next();

@@ -28,6 +28,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.PerfContext;
@@ -35,6 +36,7 @@ import org.rocksdb.PerfLevel;
 import org.rocksdb.RocksDB;
 
 /** The cost of a read must not depend on what was deleted before. Measured in the steps of RocksDB's iterators. */
+@Tag("thorough")
 class AgedStoreTest {
     private static final int ROWS = 2000;
     private static final int STEPS_MAX = 600;

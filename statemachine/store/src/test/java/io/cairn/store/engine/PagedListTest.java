@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ReadOptions;
@@ -27,6 +28,7 @@ import org.rocksdb.ReadOptions;
  * Tests paginated lists that are long enough to use {@link HistoricalCounts}, unlike those in {@link ModelTest}. The
  * first pages use {@link RecentCursor}, and the last use {@link HistoricalCursor}.
  */
+@Tag("thorough")
 class PagedListTest {
     private static final int KEYS = 20 * RangeCounter.STRIDE;
 

@@ -28,9 +28,11 @@ import java.util.OptionalLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("thorough")
 class CursorRulesTest {
     private static final CursorId PREFIX = new CursorId(LogSelector.prefix("o/"), "c");
     private static final CursorId SINGLE = new CursorId(LogSelector.log("o/1"), "c");
