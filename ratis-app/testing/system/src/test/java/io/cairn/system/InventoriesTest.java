@@ -25,10 +25,18 @@ import picocli.CommandLine;
  * Checks the lists in docs/internals/inventories.md against the code, so that every addition needs a documented rule.
  */
 class InventoriesTest {
-    /** Matches code that bounds a queue, a pool or a share, or that rejects work because one is full. */
-    private static final Pattern LIMIT =
-            Pattern.compile("TOO_MANY_(REQUESTS|FOLLOWERS)|TOO_BUSY|ENTRY_FULL|\\.mayHold\\("
-                    + "|new (Budget|Shares|FairPool|FairQueue|ArrayBlockingQueue|Semaphore|SynchronousQueue)\\b");
+    /** Patterns of code that bounds a queue, a pool or a share, or that rejects work because one is full. */
+    private static final List<String> LIMITS = List.of(
+            "TOO_MANY_REQUESTS",
+            "TOO_MANY_SUBSCRIBERS",
+            "TOO_BUSY",
+            "ENTRY_FULL",
+            "\\.mayHold\\(",
+            "new Budget\\b",
+            "new TenantShares\\b",
+            "new FairPool\\b",
+            "new FairQueue\\b",
+            "new (ArrayBlockingQueue|Semaphore|SynchronousQueue)\\b");
 
     private static final Pattern SERVER_MODULE =
             Pattern.compile("ratis-app/(server|consensus|tls)/|statemachine/store/");
@@ -101,7 +109,13 @@ class InventoriesTest {
 
     @Test
     void shouldSayHowClientsShareEachLimit() throws IOException {
-        assertThat(listed("Shared limits")).containsAll(classesWith(LIMIT, SERVER_MODULE.asPredicate()));
+        for (String limit : LIMITS) {
+            // A pattern without a match refers to something that was renamed, and would check nothing.
+            assertThat(classesWith(Pattern.compile(limit), SERVER_MODULE.asPredicate()))
+                    .as(limit)
+                    .isNotEmpty()
+                    .isSubsetOf(listed("Shared limits"));
+        }
     }
 
     @Test
