@@ -17,6 +17,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Properties;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
 /**
@@ -128,12 +129,16 @@ public final class IdentityFile {
     }
 
     /**
-     * Returns the input of the checksum. Existing files depend on this exact text, including the {@code toString} of
-     * {@link Participant}.
+     * Returns the input of the checksum. Existing files depend on this exact text, so it must not be built from the
+     * {@code toString} of another class.
      */
     private static String text(Identity i) {
-        String text = "Identity[id=" + i.id() + ", name=" + i.name() + ", token=" + i.token() + ", phase=" + i.phase()
-                + ", clusterId=" + i.clusterId() + ", founders=" + i.initialMembers() + ", incarnation="
+        String members = i.initialMembers().stream()
+                .map(m -> "Participant[id=" + m.id() + ", address=" + m.address() + ", voter=" + m.voter() + "]")
+                .collect(Collectors.joining(", ", "[", "]"));
+        String text = "Identity[id=" + i.id() + ", name=" + i.name() + ", token=" + i.token() + ", phase="
+                + i.phase().name()
+                + ", clusterId=" + i.clusterId() + ", founders=" + members + ", incarnation="
                 + i.incarnation();
         return i.claim() == 0 ? text + "]" : text + ", claim=" + i.claim() + "]";
     }

@@ -49,6 +49,25 @@ class IdentityFileTest {
         assertEquals(13, file.read().incarnation());
     }
 
+    /** Version 1.0.0 wrote this file. If the checksum changes, no existing peer can start. */
+    @Test
+    void shouldReadAFileOfTheFirstRelease() throws Exception {
+        Files.writeString(path, """
+                checksum=fa128cd
+                cluster=000000000000004d
+                format=4
+                founder.0=0000000000000001 127.0.0.1\\:2380 voter
+                founder.1=fffffffffffffffe host\\:1 listener
+                founders=2
+                id=8000000000000001
+                incarnation=12
+                name=n1
+                phase=STARTED
+                token=token
+                """);
+        assertEquals(SOMEBODY, file.read());
+    }
+
     /** Only the trailing line break may be missing. */
     @Test
     void shouldRejectATruncatedFile() throws IOException {
