@@ -14,6 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.zip.CRC32C;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -36,6 +37,7 @@ final class ManifestTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldRejectEveryOtherValueOfEveryByte() {
         byte[] good = MANIFEST.encode();
         for (int at = 0; at < good.length; at++) {

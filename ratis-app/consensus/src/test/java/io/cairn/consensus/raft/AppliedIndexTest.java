@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class AppliedIndexTest {
@@ -29,6 +30,7 @@ class AppliedIndexTest {
 
     /** Each index is published once, just as its only waiter arrives; no later index would wake that waiter. */
     @Test
+    @Tag("thorough")
     void shouldMissNobodyThatComesJustThen() throws Exception {
         // On a busy host the two threads rarely run concurrently, and each round takes a time slice.
         long end = System.nanoTime() + Duration.ofSeconds(3).toNanos();

@@ -128,6 +128,7 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldGiveTheSameTraceForTheSameSeed() {
         for (long seed = 1; seed <= 10; seed++) {
             List<String> trace = trace(seed);
@@ -138,6 +139,7 @@ class SimulationTest {
 
     /** Seeds first run without a trace, and a failing seed is replayed with one. */
     @Test
+    @Tag("thorough")
     void shouldRunTheSameWithAndWithoutATrace() {
         for (long seed = 1; seed <= 10; seed++) {
             assertArrayEquals(

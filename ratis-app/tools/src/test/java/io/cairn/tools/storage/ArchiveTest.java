@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -133,6 +134,7 @@ class ArchiveTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldListOnlyWhatItNeedsOfManyFiles() throws IOException {
         MemoryBucket bucket = new MemoryBucket();
         BucketBackups backups = new BucketBackups(S3Address.parse("s3://bucket/prod"), bucket);

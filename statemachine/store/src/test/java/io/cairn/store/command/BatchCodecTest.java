@@ -385,6 +385,7 @@ class BatchCodecTest {
     }
 
     @Test
+    @org.junit.jupiter.api.Tag("thorough")
     void shouldNeverFailOtherwiseOnGarbage() {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("BatchCodecTest: -Dcairn.seed=" + seed);

@@ -16,6 +16,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class EntryCodecTest {
@@ -54,6 +55,7 @@ class EntryCodecTest {
 
     /** Missing, duplicated or reordered pieces must yield either an entry or a clean rejection. */
     @Test
+    @Tag("thorough")
     void shouldNeverFailOtherwiseOnPiecesInWrongPlaces() {
         long seed = Long.getLong("cairn.seed", 20_261_122);
         Random random = new Random(seed);

@@ -100,6 +100,7 @@ class LogReaderTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldGetEveryRecordInTheOrderOfCommitsOrAGap() {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("-Dcairn.seed=" + seed);
@@ -236,6 +237,7 @@ class LogReaderTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldNotScanAllOtherAppendsForAPrefixWithFewLogs() {
         for (String record : List.of("first", "second")) {
             for (int entry = 0; entry < 30; entry++) {

@@ -20,6 +20,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -68,6 +69,7 @@ class StoreSeederTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldRememberTheLatestRestoresNewestFirst() throws Exception {
         Path store = store();
         List<Restore> all = new ArrayList<>();

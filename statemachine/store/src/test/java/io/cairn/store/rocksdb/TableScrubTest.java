@@ -19,6 +19,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -50,6 +51,7 @@ class TableScrubTest {
      * flipped.
      */
     @Test
+    @Tag("thorough")
     void shouldFindAFlippedBitInAnyBlockOfAnOpenStore() throws IOException {
         try (Fixture peer = new Fixture(directory)) {
             fill(peer);

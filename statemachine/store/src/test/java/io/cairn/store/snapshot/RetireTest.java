@@ -21,6 +21,7 @@ import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -106,6 +107,7 @@ final class RetireTest {
 
     /** A granted pin holds even when it races with retire: the pinned files stay intact. */
     @Test
+    @Tag("thorough")
     void shouldNotRetireWhatIsBeingPinnedAtTheSameTime() throws Exception {
         int readers = 3;
         AtomicBoolean done = new AtomicBoolean();

@@ -20,6 +20,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -124,6 +125,7 @@ class RaftLogReaderTest {
 
     /** This includes the last entry. It was completely written, so it may have been acknowledged. */
     @Test
+    @Tag("thorough")
     void shouldNeverTakeAChangedByteForATornTail() throws IOException {
         for (Path file : List.of(closed, open)) {
             byte[] whole = Files.readAllBytes(file);

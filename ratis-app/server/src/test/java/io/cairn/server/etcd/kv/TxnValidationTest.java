@@ -18,6 +18,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TxnValidationTest {
@@ -59,6 +60,7 @@ class TxnValidationTest {
 
     /** A nested put is checked once per enclosing transaction, and each check takes time. */
     @Test
+    @Tag("thorough")
     void shouldBoundTheTimeItTakes() {
         TxnRequest.Builder deepest = TxnRequest.newBuilder();
         for (int i = 0; i < 100_000; i++) {

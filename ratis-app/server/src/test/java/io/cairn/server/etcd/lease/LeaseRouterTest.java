@@ -25,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -179,6 +180,7 @@ class LeaseRouterTest {
     }
 
     @Test
+    @Tag("thorough")
     void shouldRenewAQuietClientsLeaseInTheNextCallDuringAFlood() throws Exception {
         run.raft.leader = 2;
         ClientId flooder = new ClientId.User("flooder");
