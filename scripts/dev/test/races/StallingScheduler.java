@@ -41,7 +41,9 @@ final class StallingScheduler extends Scheduler {
      */
     private static final int SHARING_LINES = 60;
 
+    /** One in this many races may also stall a thread at a volatile field. */
     private static final int RACES_PER_SHARING = 4;
+
     private static final int STALL_STEPS_MAX = 4;
 
     /** @param until the first step in which the thread may perform the operation */

@@ -4,8 +4,9 @@ import java.nio.ByteBuffer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The value of a chunk's row if the chunk is in a record file. It is encoded as a zero byte followed by the fields, in big-endian order.
- * A chunk itself never begins with a zero byte, because it begins with its first position.
+ * The location of a chunk in a record file. The chunk's row in RocksDB stores this pointer instead of the chunk. It is
+ * encoded as a zero byte followed by the fields, in big-endian order. A chunk itself never begins with a zero byte,
+ * because it begins with its first position.
  *
  * @param file the number of the file
  * @param offset the offset of the chunk's frame in that file

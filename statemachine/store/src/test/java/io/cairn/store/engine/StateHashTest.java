@@ -77,8 +77,8 @@ class StateHashTest {
     }
 
     /**
-     * After garbage collection, every remaining row affects reads. That includes index rows and rows from up to the
-     * compacted revision.
+     * After garbage collection, every remaining row affects reads. That includes index rows and rows that were written
+     * at or before the compacted revision.
      */
     @Test
     void shouldChangeWithTheLossOfAnyRowThatIsNotLocal() throws IOException, RocksDBException {
