@@ -22,7 +22,12 @@ public final class AbortException extends RuntimeException {
         this.outcome = outcome;
     }
 
-    /** Returns an exception that rejects the command with a reason for the client, as a state machine can. */
+    /**
+     * Returns an exception that rejects the command with a reason for the client, as a state machine can.
+     *
+     * <p>The client's session stores the reason in a row that the peers compare. Rewording a reason therefore needs a
+     * new cluster version. Otherwise old and new peers would diverge during a rolling upgrade.
+     */
     public static AbortException rejecting(String reason) {
         return new AbortException(revision -> new Outcome.Failed(revision, new Rejection(reason)));
     }

@@ -3,6 +3,7 @@ package io.cairn.system.stability;
 import io.cairn.cli.Cairn;
 import io.cairn.cli.Subcommands;
 import io.cairn.cli.text.Console;
+import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.transport.RpcMethod;
 import io.cairn.testkit.Checkout;
@@ -23,6 +24,11 @@ import picocli.CommandLine;
 @Tag("thorough")
 class SavedListsTest {
     private static final Pattern ALERT = Pattern.compile("- alert: (\\w+)");
+
+    @Test
+    void shouldKeepTheStoredConstants() throws IOException {
+        SavedList.read("stored-constants").assertMatches(StoredConstants.entries());
+    }
 
     @Test
     void shouldKeepTheClientProtocol() throws Exception {
@@ -64,10 +70,12 @@ class SavedListsTest {
         SavedList.read("alerts").assertMatches(alerts(Checkout.ROOT.resolve("conf/monitoring/alerts.yml")));
     }
 
-    /** The header of a frame identifies the method by its ordinal. */
+    /** The header of a frame identifies the method by its ordinal. The error of a member change is sent by name. */
     static List<String> peerProtocol() throws IOException, ReflectiveOperationException {
         List<String> entries = new ArrayList<>(ProtocolEntries.of("ratis-app/protocol"));
         Stream.of(RpcMethod.values()).forEach(method -> entries.add("frame " + method + " = " + method.ordinal()));
+        Stream.of(MemberChangeException.Reason.values())
+                .forEach(reason -> entries.add("member change error " + reason));
         return entries;
     }
 

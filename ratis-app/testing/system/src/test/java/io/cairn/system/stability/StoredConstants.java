@@ -1,0 +1,73 @@
+package io.cairn.system.stability;
+
+import io.cairn.consensus.directory.Identity;
+import io.cairn.store.command.Operation;
+import io.cairn.store.command.Outcome;
+import io.cairn.store.machine.MachineState;
+import io.cairn.store.model.Alarm;
+import io.cairn.store.model.LogGap;
+import io.cairn.store.model.Permission;
+import io.cairn.store.row.Family;
+import io.cairn.testkit.Checkout;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * Lists the constants that look like implementation details but are part of a stored format. Renaming, reordering or
+ * rewording one makes existing data unreadable, or makes the peers' checksums differ during a rolling upgrade.
+ */
+final class StoredConstants {
+    private static final List<Class<? extends Enum<?>>> STORED_BY_NAME =
+            List.of(Identity.Phase.class, Outcome.Reason.class);
+    private static final List<Class<? extends Enum<?>>> STORED_BY_ORDINAL = List.of(
+            Alarm.Type.class,
+            Family.class,
+            LogGap.Kind.class,
+            MachineState.Source.class,
+            Operation.Compare.Result.class,
+            Operation.Compare.Target.class,
+            Operation.Range.Order.class,
+            Operation.Range.Target.class,
+            Permission.Type.class);
+
+    private static final Path STORE_SOURCES = Checkout.ROOT.resolve("statemachine/store/src/main/java");
+    private static final Pattern STRING_LITERAL = Pattern.compile("\"[^\"\\n]*\"");
+
+    private StoredConstants() {}
+
+    static List<String> entries() throws IOException {
+        List<String> entries = new ArrayList<>(rejectionMessages());
+        constants(STORED_BY_NAME).forEach(constant -> entries.add("name " + name(constant)));
+        constants(STORED_BY_ORDINAL)
+                .forEach(constant -> entries.add("ordinal " + name(constant) + " = " + constant.ordinal()));
+        return entries;
+    }
+
+    private static Stream<Enum<?>> constants(List<Class<? extends Enum<?>>> types) {
+        return types.stream().flatMap(type -> Stream.of(type.getEnumConstants()));
+    }
+
+    private static String name(Enum<?> constant) {
+        Class<?> type = constant.getDeclaringClass();
+        return type.getCanonicalName().replace(type.getPackageName() + ".", "") + "." + constant.name();
+    }
+
+    /** Returns the string literals of the classes that reject a write with a message, which the session stores. */
+    private static List<String> rejectionMessages() throws IOException {
+        List<String> entries = new ArrayList<>();
+        try (Stream<Path> files = Files.walk(STORE_SOURCES)) {
+            for (Path file : files.filter(Files::isRegularFile).toList()) {
+                String source = Files.readString(file);
+                if (source.contains("AbortException.rejecting(")) {
+                    STRING_LITERAL.matcher(source).results().forEach(text -> entries.add("text " + text.group()));
+                }
+            }
+        }
+        return entries;
+    }
+}
