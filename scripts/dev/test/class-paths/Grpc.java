@@ -5,7 +5,7 @@ import io.grpc.netty.NettyChannelBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.protobuf.services.HealthStatusManager;
 
-/** Calls a gRPC server of its own. */
+/** Starts a gRPC server and calls it, using the application's own version of gRPC. */
 final class Grpc implements Host {
     @Override
     public void run(String endpoint) throws Exception {

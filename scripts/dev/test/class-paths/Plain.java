@@ -1,4 +1,4 @@
-/** Has no libraries. */
+/** An application that depends only on Cairn. */
 final class Plain implements Host {
     @Override
     public void run(String endpoint) {}
