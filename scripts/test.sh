@@ -122,9 +122,11 @@ part_scripts() {
 }
 
 part_recovery() {
-  start_in_background script_tests slow-link memory orders
+  start_in_background script_tests slow-link
   slow_tests ratis-app/testing/system recovery
   await_background
+  # These tests saturate the CPU, so the writes of a concurrent test would time out.
+  script_tests memory orders
 }
 
 part_migration() {
