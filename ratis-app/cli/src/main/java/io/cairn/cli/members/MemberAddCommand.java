@@ -91,6 +91,7 @@ final class MemberAddCommand extends MembershipChange {
     void change(CairnClient client) {
         requireSupport(client);
         MemberAdded added = client.members().add(name(), peerUrls, learner);
+        warnIfNameIsTaken(added);
         if (spare) {
             markAsSpare(client, added.member().id());
         }
@@ -113,13 +114,25 @@ final class MemberAddCommand extends MembershipChange {
         }
     }
 
+    /** A duplicate name is not an error, because a member may be added under the name of the one that it replaces. */
+    private void warnIfNameIsTaken(MemberAdded added) {
+        long id = added.member().id();
+        if (added.list().members().stream()
+                .anyMatch(m -> m.id() != id && m.name().equals(name()))) {
+            console()
+                    .error("warning: another member is already named " + name() + ", and commands that are given this"
+                            + " name act on that member. If this is a mistake, run `cairn member remove "
+                            + Long.toHexString(id) + "`");
+        }
+    }
+
     private void markAsSpare(CairnClient client, long id) {
         try {
             client.members().setSpare(id, delay.value());
         } catch (CairnException e) {
             if (e.applied() != Applied.YES) {
                 throw new CliException(name() + " was added as a learner, but may not be a spare: " + e.getMessage()
-                        + ". To finish, run: cairn member spare " + name() + " --after="
+                        + ". To finish, run: cairn member spare " + Long.toHexString(id) + " --after="
                         + GoDuration.format(delay.value()));
             }
         }

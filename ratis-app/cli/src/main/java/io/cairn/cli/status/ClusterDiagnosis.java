@@ -299,11 +299,12 @@ record ClusterDiagnosis(
 
     private Finding missing(Peer peer, String why) {
         if (!peer.started() && hasLeader()) {
+            // The advice gives the ID, because the name may also belong to a running member.
             return new Finding(
                     peer.label(),
                     "has never started in this cluster" + connectivity.failureToReach(peer),
                     "start its peer. If the peer is already running, check its log. If you no longer need the"
-                            + " member, remove it: cairn member remove " + peer.label());
+                            + " member, remove it: cairn member remove " + Long.toHexString(peer.id()));
         }
         if (peer.lacksClientPort() && connectivity.isReached(peer)) {
             return new Finding(

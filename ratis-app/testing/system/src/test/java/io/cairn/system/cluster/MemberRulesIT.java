@@ -129,4 +129,16 @@ class MemberRulesIT {
                 .map(Member::getName)
                 .containsExactly("n4");
     }
+
+    @Test
+    void shouldAdviseRemovingTheUnstartedMemberIfTwoHaveTheSameName() throws Exception {
+        PeerProcess peer = clusters.of(1, directory).start().peer(1);
+        String added = cairn(peer, 0, "member add n1 --learner --peer-urls=http://127.0.0.1:1");
+        String advice = OperatorShell.find(cairn(peer, 1, "doctor"), "cairn (member remove \\w+)");
+
+        cairn(peer, 0, advice);
+
+        assertThat(cairn(peer, 0, "member list")).contains(peer.peerUrl()).doesNotContain("unstarted");
+        assertThat(added).contains("another member is already named n1", advice);
+    }
 }
