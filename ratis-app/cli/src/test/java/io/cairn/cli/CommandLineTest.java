@@ -23,7 +23,7 @@ class CommandLineTest {
                 "endpoint | 1 | Error: cairn endpoint needs a command: status, health, hashkv | Run 'cairn endpoint"
                         + " --help' for usage.",
                 "get a --command-timeout 5 | 1 | Error: Invalid value for option '--command-timeout': invalid duration"
-                        + " \"5\", want for example 5s or 250ms | Run 'cairn get --help' for usage.",
+                        + " \"5\", expected a value such as 250ms, 5s or 168h | Run 'cairn get --help' for usage.",
             })
     void shouldPrintOneErrorLineAndAHelpHint(String command, int exitCode, String line, String hint) {
         CommandLineRun run = CommandLineRun.of(command.split(" "));

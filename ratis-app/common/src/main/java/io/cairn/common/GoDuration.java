@@ -50,7 +50,8 @@ public final class GoDuration {
             end = part.end();
         }
         if (end == 0 || end != text.length()) {
-            throw new IllegalArgumentException("invalid duration \"" + text + "\", want for example 5s or 250ms");
+            throw new IllegalArgumentException(
+                    "invalid duration \"" + text + "\", expected a value such as 250ms, 5s or 168h");
         }
         if (nanos > MAX_NANOS) {
             throw new ArithmeticException("duration \"" + text + "\" is too large");

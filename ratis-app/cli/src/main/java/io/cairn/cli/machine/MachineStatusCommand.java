@@ -88,7 +88,7 @@ final class MachineStatusCommand extends ClientCommand {
         }
         problems(status).forEach(line -> console().line(Printable.withSpaces(line.getBytes(StandardCharsets.UTF_8))));
         if (!status.code().isEmpty()) {
-            Table code = new Table("code", "version", "size", "activated", "index", "");
+            Table code = new Table("code", "version", "size", "activated", "index", "state");
             status.code()
                     .forEach(one -> code.row(
                             abbreviate(one.checksum()),
@@ -101,10 +101,10 @@ final class MachineStatusCommand extends ClientCommand {
             printColumns(code);
         }
         boolean diverged = status.suspension().filter(Suspension::diverged).isPresent();
-        Table members = new Table("member", "file", diverged ? "copy" : "");
+        Table members = new Table("member", "file", "copy");
         status.members().forEach(member -> members.row(member.name(), file(member), member.copy()));
         console().line("");
-        printColumns(members);
+        printColumns(diverged ? members : members.only(List.of("member", "file")));
     }
 
     private static String file(Member member) {

@@ -27,7 +27,7 @@ abstract class MembershipChange extends ClientCommand {
             paramLabel = "MEMBER",
             hideParamSyntax = true,
             arity = "0..*",
-            description = "name of the member, or the ID of an existing member")
+            description = "name of the member. Except in 'member add', its ID is also accepted")
     private List<String> args = new ArrayList<>();
 
     abstract PlanOutput plan(CairnClient client);

@@ -145,7 +145,7 @@ public final class DataDirectory implements AutoCloseable {
         FileChannel channel = LockFiles.tryExclusive(path.resolve(LOCK));
         if (channel == null) {
             throw new StartRefusedException("another process uses the data directory " + path
-                    + ", or this one already does; nothing was changed");
+                    + ", or this process has already opened it. Stop the peer that uses it first; nothing was changed");
         }
         return channel;
     }
