@@ -5,6 +5,7 @@ import io.cairn.common.WarningThrottle;
 import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.nio.ByteBuffer;
+import java.nio.channels.ClosedByInterruptException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.zip.CRC32C;
@@ -114,6 +115,9 @@ final class SlotFile implements AutoCloseable {
             dirty = false;
             try {
                 DurableFiles.sync(path);
+            } catch (ClosedByInterruptException stopping) {
+                // A shutdown interrupts the syncing thread, which is not a failure of the disk.
+                dirty = true;
             } catch (IOException e) {
                 failures.log(LOG::warn, "cannot sync " + path + ": " + e);
             }
