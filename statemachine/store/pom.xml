@@ -53,6 +53,12 @@
       </activation>
       <dependencies>
         <dependency>
+          <groupId>io.cairn</groupId>
+          <artifactId>cairn-common</artifactId>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+        <dependency>
           <groupId>org.assertj</groupId>
           <artifactId>assertj-core</artifactId>
           <scope>test</scope>

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.Fsyncs;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.Identity.Phase;
 import io.cairn.store.model.Configuration.Participant;
@@ -18,8 +19,6 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
-import jdk.jfr.Recording;
-import jdk.jfr.consumer.RecordingFile;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.condition.EnabledOnOs;
@@ -243,18 +242,7 @@ class DataDirectoryTest {
     }
 
     private void assertSyncs(Path path, Executable action) throws Throwable {
-        Path events = folder.resolve("syncs.jfr");
-        try (Recording recording = new Recording()) {
-            recording.enable("jdk.FileForce").withoutThreshold();
-            recording.start();
-            action.execute();
-            recording.stop();
-            recording.dump(events);
-        }
-        List<String> synced = RecordingFile.readAllEvents(events).stream()
-                .filter(event -> event.hasField("path"))
-                .map(event -> event.getString("path"))
-                .toList();
-        assertTrue(synced.contains(path.toString()), "synced only " + synced);
+        List<Path> synced = Fsyncs.during(action);
+        assertTrue(synced.contains(path), "synced only " + synced);
     }
 }

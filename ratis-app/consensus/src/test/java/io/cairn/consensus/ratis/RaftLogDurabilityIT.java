@@ -2,9 +2,11 @@ package io.cairn.consensus.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Fsyncs;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.store.model.Configuration;
@@ -14,6 +16,7 @@ import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -122,6 +125,36 @@ class RaftLogDurabilityIT {
         append(1, 1, 1);
         append(2, 1, 2);
         assertEquals(Set.of("log_0-1", "log_inprogress_2"), durable);
+    }
+
+    /** Every new term begins a segment, so each sync at this point makes a failover slower. */
+    @Test
+    void shouldSyncAClosedSegmentOnlyIfItWasTruncated() throws Throwable {
+        Path current = server.raft().files().directory();
+        append(1, 0, 0);
+        append(1, 1, 1);
+
+        assertFalse(Fsyncs.during(() -> append(2, 1, 2)).contains(current.resolve("log_0-1")));
+        assertTrue(Fsyncs.during(() -> append(3, 1, 1)).contains(current.resolve("log_0-0")));
+    }
+
+    /** Ratis removes the preallocated zeros when it closes a segment, and a power loss can bring them back. */
+    @Test
+    void shouldReadAndTruncateAClosedSegmentThatEndsWithZeros() throws Exception {
+        append(1, 0, 0);
+        append(1, 1, 1);
+        append(2, 1, 2);
+        RaftLogFiles files = server.raft().files();
+        stop();
+        Files.write(files.directory().resolve("log_0-1"), new byte[4 << 20], StandardOpenOption.APPEND);
+
+        assertNull(files.read(0, null).corruption());
+        start();
+        append(2, 2, 3);
+        append(3, 1, 1);
+
+        assertEquals(Set.of("log_0-0", "log_inprogress_1"), durable);
+        assertNull(files.read(0, null).corruption());
     }
 
     /** The new file has the name of the old one. */

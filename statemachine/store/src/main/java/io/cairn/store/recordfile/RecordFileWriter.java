@@ -5,6 +5,7 @@ import io.cairn.common.DurableFiles;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
@@ -19,11 +20,11 @@ final class RecordFileWriter {
     private final CRC32C checksum = new CRC32C();
     private long size;
 
-    /** Creates an empty file, durably. */
+    /** Creates an empty file and makes its name durable. The file itself is synced after its first append. */
     RecordFileWriter(Path directory, long number) throws IOException {
         this.number = number;
         this.path = RecordFileFormat.path(directory, number);
-        DurableFiles.writeNew(path, new byte[0]);
+        Files.createFile(path);
         DurableFiles.sync(directory);
     }
 

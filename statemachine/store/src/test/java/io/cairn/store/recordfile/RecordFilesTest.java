@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.Fsyncs;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
@@ -116,6 +117,21 @@ class RecordFilesTest {
     private static void assertCorrupt(Executable action) {
         FaultException found = assertThrows(FaultException.class, action);
         assertTrue(found.isCorruption(), found.getMessage());
+    }
+
+    /** Each sync blocks the apply thread, and therefore delays all writes. */
+    @Test
+    @Tag("thorough")
+    void shouldSyncTheDirectoryOncePerFileAndTheFileOncePerAppend() throws Throwable {
+        List<Path> synced = Fsyncs.during(() -> {
+            append("log");
+            append("log");
+        });
+
+        Path file = files().get(0);
+        assertEquals(
+                List.of(file.getParent(), file, file),
+                synced.stream().filter(path -> path.startsWith(directory)).toList());
     }
 
     @Test

@@ -23,7 +23,8 @@ public final class RaftLogDurability implements AutoCloseable {
 
     /**
      * The open segment, once its name is durable. Ratis keeps that name until it closes or truncates the segment, so
-     * there is nothing to fsync while the path exists. Log thread only.
+     * there is nothing to fsync while the path exists. It is null after startup and after a truncation. Log thread
+     * only.
      */
     private @Nullable Path durable;
 
@@ -43,17 +44,21 @@ public final class RaftLogDurability implements AutoCloseable {
         if (durable != null && Files.exists(durable)) {
             return false;
         }
-        durable = syncFiles();
+        durable = syncFiles(durable == null);
         return true;
     }
 
-    private @Nullable Path syncFiles() throws IOException {
+    /**
+     * Syncs the directory, and returns the open segment. A segment that was closed without a truncation needs no sync.
+     * Its entries are already durable, and a power loss can only bring back the zeros that followed them.
+     */
+    private @Nullable Path syncFiles(boolean possiblyTruncated) throws IOException {
         List<Segment> segments = files.segments(0);
         Path open = null;
         for (Segment segment : segments.subList(Math.max(0, segments.size() - 2), segments.size())) {
             if (segment.open()) {
                 open = files.file(segment);
-            } else {
+            } else if (possiblyTruncated) {
                 // Only the last closed segment can have been truncated.
                 DurableFiles.sync(files.file(segment));
             }

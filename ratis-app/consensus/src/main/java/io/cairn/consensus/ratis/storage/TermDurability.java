@@ -17,7 +17,10 @@ import org.jspecify.annotations.Nullable;
  * directory, so a power loss can restore the old vote and let a peer vote twice in a term. Messages of term T wait
  * here, once per term, until the file holds at least T and the directory is fsynced. A granted vote waits every time,
  * because it may be written after its term. A checksummed copy ({@link HardStateFile}) is also written, so the copy
- * covers everything ever sent.
+ * covers every promise that this peer has made.
+ *
+ * <p>The only message that does not wait is a candidate's vote request, which promises nothing. The candidate instead
+ * waits here before it counts the responses.
  */
 public final class TermDurability {
     private static final long POLL_MILLIS = 1;

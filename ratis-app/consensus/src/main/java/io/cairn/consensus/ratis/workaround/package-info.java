@@ -12,11 +12,13 @@
  *
  * <h2>Elections back off</h2>
  *
- * <p>A vote takes three fsyncs on the candidate and three on the voter. With a fixed time limit, peers with slow disks
- * would never elect a leader. A candidate therefore waits two election timeouts for its votes in the first term without
- * a leader, then 4, 8 and at most 16 ({@code ElectionTimer}). The random delay between campaigns grows in the same way.
- * A failed pre-vote starts no term and causes no backoff, so a cluster recovers from a long partition as quickly as
- * from a short one.
+ * <p>A vote takes three fsyncs on the candidate and three on the voter. The candidate sends its requests after its
+ * first fsync, so an election takes as long as four fsyncs.
+ *
+ * <p>With a fixed time limit, peers with slow disks would never elect a leader. A candidate therefore waits two election
+ * timeouts for its votes in the first term without a leader, then 4, 8 and at most 16 ({@code ElectionTimer}). The
+ * random delay between campaigns grows in the same way. A failed pre-vote starts no term and causes no backoff, so a
+ * cluster recovers from a long partition as quickly as from a short one.
  *
  * <h2>Votes depend only on the term and the Raft log</h2>
  *
