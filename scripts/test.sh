@@ -94,11 +94,13 @@ push() {
   maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
     --projects '!ratis-app/testing/conformance'
   slowest_classes
+  section "the files of all releases, and the programs of the long tier"
+  script_tests formats programs
   section "the static checks, which ran in the background"
   await_background
   # Run the tour with no other load, because the cluster rejects a membership change while a member responds slowly.
-  section "the README's tour, the files of all releases, and the programs of the long tier"
-  script_tests readme formats programs
+  section "the README's tour"
+  script_tests readme
 }
 
 # slow_tests MODULES [TAGS]: runs the slow tests. MODULES is passed to mvn --projects, and TAGS is a JUnit tag

@@ -47,6 +47,7 @@ final class FuzzedConfigTest {
     private int refused;
 
     @Test
+    @Tag("slow")
     void shouldAcceptOrRejectAnyCommandLine() {
         for (int i = 0; i < TRIES; i++) {
             String flag = "--" + GOOD.get(random.nextInt(GOOD.size()));
@@ -56,6 +57,7 @@ final class FuzzedConfigTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAcceptOrRejectAnyEnvironment() {
         for (int i = 0; i < TRIES; i++) {
             String[] pair = GOOD.get(random.nextInt(GOOD.size())).split("=", 2);
@@ -67,6 +69,7 @@ final class FuzzedConfigTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldAcceptOrRejectAnyFile() throws Exception {
         byte[] good = String.join("\n", GOOD).getBytes(StandardCharsets.UTF_8);
         Path file = directory.resolve("peer.properties");

@@ -72,6 +72,7 @@ class CorruptBackupTest {
     }
 
     @Test
+    @Tag("slow")
     void shouldNoticeAnyFlippedByte() throws Exception {
         for (Path file : all()) {
             byte[] good = Files.readAllBytes(file);

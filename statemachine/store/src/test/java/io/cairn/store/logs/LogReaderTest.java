@@ -215,7 +215,7 @@ class LogReaderTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void shouldRememberABoundedNumberOfDeletionsButNotFailACursorForThem() {
         CursorId cursor = new CursorId(LogSelector.prefix("a"), "c");
         fixture.apply(Fixture.append("a", 0, "x"), new AcquireCursor(cursor, OptionalLong.empty()));

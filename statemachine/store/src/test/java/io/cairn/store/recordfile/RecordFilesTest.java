@@ -357,7 +357,7 @@ class RecordFilesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void shouldMoveTheChunksOfManySmallFiles() throws IOException {
         int appends = 0;
         for (; !peer.store.tables().isFragmented(); appends++) {

@@ -129,7 +129,7 @@ class BlobFilesTest {
     }
 
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void shouldMergeTheFilesThatATrickleOfRecordsLeaves() throws IOException {
         try (Fixture peer = open()) {
             while (!peer.store.tables().isFragmented()) {

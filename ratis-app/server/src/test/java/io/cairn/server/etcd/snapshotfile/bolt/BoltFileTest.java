@@ -119,7 +119,7 @@ class BoltFileTest {
 
     /** Reading always terminates and reports the corruption, unless the corrupted byte did not matter. */
     @Test
-    @Tag("thorough")
+    @Tag("slow")
     void shouldNeitherHangNorCrashOnCorruption() throws IOException {
         Sample sample = Sample.of("a", 2000, 30, 60, new Random(4));
         byte[] good = Files.readAllBytes(write(List.of(sample)));
