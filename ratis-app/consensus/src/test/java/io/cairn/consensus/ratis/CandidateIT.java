@@ -1,8 +1,7 @@
 package io.cairn.consensus.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.ratis.convert.RaftIds;
@@ -23,8 +22,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.server.RaftServer.Division;
@@ -34,9 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Tests a candidate with a real Raft log. The only other voter grants every vote. A candidate that becomes leader too
- * early and then loses power forgets that it voted for itself. It could then vote for another peer in the same term, and
- * that term would have two leaders.
+ * Tests a candidate with a real Raft log. The only other voter grants every vote, and records what the candidate had
+ * persisted when the request arrived. A candidate that requests votes too early and then loses power forgets that it
+ * voted for itself. It could then vote for another peer in the same term, and that term would have two leaders.
  */
 class CandidateIT {
     private static final long CLUSTER = 9;
@@ -47,7 +44,7 @@ class CandidateIT {
     private static final long SILENCE_MILLIS = 1500;
 
     /** The state on the candidate's disk when it requested a vote in this term. */
-    private record Asked(long term, long termOnDisk, String voteOnDisk) {}
+    private record Asked(long term, long termOnDisk, String voteOnDisk, int syncs) {}
 
     @TempDir
     Path directory;
@@ -58,7 +55,6 @@ class CandidateIT {
     private final BlockingQueue<Path> syncs = new LinkedBlockingQueue<>();
     private final CountDownLatch tried = new CountDownLatch(1);
     private final CountDownLatch disk = new CountDownLatch(1);
-    private final CountDownLatch appended = new CountDownLatch(1);
     private volatile boolean broken;
     private volatile long voteMillis;
     private ScriptedPeer voter;
@@ -109,17 +105,14 @@ class CandidateIT {
     }
 
     @Test
-    void shouldRequestVotesWhileItSyncsItsOwnAndLeadOnlyAfterwards() throws Exception {
+    void shouldRequestVotesOnlyAfterItsOwnIsDurable() throws Exception {
         takePart();
-        Asked first = asked.poll(30, TimeUnit.SECONDS);
-        assertNotNull(first, "the request waited for the sync");
-        assertNeverLed();
-
+        assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS), "asked before its own vote was durable");
         disk.countDown();
-
-        assertTrue(appended.await(60, TimeUnit.SECONDS), "it did not become leader");
+        Asked first = asked.poll(60, TimeUnit.SECONDS);
         assertEquals(first.term(), first.termOnDisk(), "the term that it asks for votes in");
         assertEquals(RaftIds.peerId(CANDIDATE).toString(), first.voteOnDisk(), "its own vote");
+        assertTrue(first.syncs() > 0, "the directory that holds them was not synced");
         assertEquals(RatisLog.directory(directory, CLUSTER), syncs.peek());
     }
 
@@ -131,17 +124,12 @@ class CandidateIT {
     }
 
     @Test
-    void shouldStopWithoutLeadingWhenItsVoteCannotBeMadeDurable() throws Exception {
+    void shouldRequestNoVotesAndStopWhenItsVoteCannotBeMadeDurable() throws Exception {
         broken = true;
         disk.countDown();
         takePart();
         assertEquals("write of the term", delivered.failures.poll(60, TimeUnit.SECONDS));
-        assertNeverLed();
-    }
-
-    private void assertNeverLed() throws InterruptedException {
-        assertFalse(appended.await(SILENCE_MILLIS, TimeUnit.MILLISECONDS), "it sent a request as the leader");
-        assertFalse(server.raft().division().getInfo().isLeader(), "it counted a vote before its own was durable");
+        assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS));
     }
 
     /** The voter takes five election timeouts, as if each of its three syncs took longer than one. */
@@ -180,16 +168,11 @@ class CandidateIT {
         } catch (IOException e) {
             throw new AssertionError(e);
         }
-        return new Asked(term, Long.parseLong(written.getProperty("term")), written.getProperty("votedFor"));
+        return new Asked(
+                term, Long.parseLong(written.getProperty("term")), written.getProperty("votedFor"), syncs.size());
     }
 
     private final class Voter extends ScriptedPeer {
-        @Override
-        AppendEntriesReplyProto append(AppendEntriesRequestProto request) throws Exception {
-            appended.countDown();
-            return super.append(request);
-        }
-
         @Override
         RequestVoteReplyProto vote(RequestVoteRequestProto request) throws Exception {
             // A pre-vote promises nothing, so nothing has to be durable for it.

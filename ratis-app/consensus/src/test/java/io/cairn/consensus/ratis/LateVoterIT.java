@@ -14,6 +14,7 @@ import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -77,6 +78,15 @@ class LateVoterIT {
             long first = asked.take();
             Long next = asked.poll(60, TimeUnit.SECONDS);
             assertTrue(next != null && next - first < PATIENT.toNanos() / 2, "that was another election");
+        });
+    }
+
+    @Test
+    void shouldPrepareItsOwnVoteDuringThePreVote() throws Exception {
+        withRefusingVoter(Duration.ofMillis(200), server -> {
+            server.acceptRaftCalls();
+            Path staged = RatisLog.directory(directory, CLUSTER).resolve("raft-meta.copy.tmp");
+            Await.until("its vote is staged", Duration.ofSeconds(20), () -> Files.exists(staged));
         });
     }
 

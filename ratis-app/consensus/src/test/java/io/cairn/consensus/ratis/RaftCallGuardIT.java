@@ -17,6 +17,7 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -172,6 +173,25 @@ class RaftCallGuardIT {
         assertFalse(reply.isDone());
         disk.complete(null);
         reply.join();
+    }
+
+    @Test
+    void shouldPrepareItsVoteWhenItGrantsAPreVote() throws IOException {
+        server.acceptRaftCalls();
+        RequestVoteRequestProto preVote = ((RequestVoteRequestProto) request(RpcMethod.REQUEST_VOTE, OWN, TERM))
+                .toBuilder().setPreVote(true).build();
+
+        ScriptedPeer.send(port, RpcMethod.REQUEST_VOTE, preVote);
+
+        Path staged = server.raft().files().directory().resolve("raft-meta.copy.tmp");
+        Await.until(
+                "its vote is staged",
+                Duration.ofSeconds(20),
+                () -> staged.toFile().length() > 0);
+        String candidate = preVote.getServerRequest().getRequestorId().toStringUtf8();
+        assertEquals(
+                List.of("term=" + (TERM + 1), "votedFor=" + candidate),
+                Files.readAllLines(staged).subList(0, 2));
     }
 
     @Test

@@ -23,7 +23,7 @@ public enum CrashPoint {
     /** The term is in Ratis' file; the directory is not fsynced. */
     TERM_WRITTEN,
     TERM_DURABLE,
-    /** This peer has persisted its vote for itself and requested votes; no response was counted. */
+    /** This peer has persisted its vote for itself; no vote request was sent. */
     CAMPAIGN_READY,
     /** A vote for another peer is persisted; the response was not sent. */
     VOTE_READY,

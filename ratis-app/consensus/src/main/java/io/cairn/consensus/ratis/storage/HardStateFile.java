@@ -22,6 +22,7 @@ import java.util.zip.CRC32C;
 public record HardStateFile(Path directory) {
     static final String RATIS = "raft-meta";
     static final String COPY = "raft-meta.copy";
+    static final String STAGED_COPY = COPY + ".tmp";
     private static final Pattern COPY_FORMAT =
             Pattern.compile("term=(-?\\d{1,19})\nvotedFor=(.*)\nchecksum=([0-9a-f]{8})\n");
 
@@ -65,13 +66,29 @@ public record HardStateFile(Path directory) {
 
     /** Replaces the copy. Not durable until the directory is fsynced. */
     void copy(HardState state) throws IOException {
+        stageCopy(state);
+        publishCopy();
+    }
+
+    /** Writes and fsyncs the next copy under a temporary name, which startup ignores. */
+    void stageCopy(HardState state) throws IOException {
         String text = format(Long.toString(state.term()), state.vote());
-        replace(COPY, text + "checksum=" + checksum(text) + "\n");
+        DurableFiles.write(directory.resolve(STAGED_COPY), encode(text + "checksum=" + checksum(text) + "\n"));
+    }
+
+    boolean hasStagedCopy() {
+        return Files.exists(directory.resolve(STAGED_COPY));
+    }
+
+    /** Replaces the copy with the staged one. Not durable until the directory is fsynced. */
+    void publishCopy() throws IOException {
+        DurableFiles.rename(directory.resolve(STAGED_COPY), directory.resolve(COPY));
     }
 
     /** Replaces Ratis' file. Durable on return. Ratis must not be running. */
     public void write(HardState state) throws IOException {
-        replace(RATIS, format(Long.toString(state.term()), state.vote()));
+        DurableFiles.replace(
+                directory.resolve(RATIS), ".tmp", encode(format(Long.toString(state.term()), state.vote())));
         DurableFiles.sync(directory);
     }
 
@@ -81,12 +98,12 @@ public record HardStateFile(Path directory) {
 
     private static String checksum(String text) {
         CRC32C crc = new CRC32C();
-        crc.update(text.getBytes(StandardCharsets.ISO_8859_1));
+        crc.update(encode(text));
         return String.format("%08x", crc.getValue());
     }
 
-    private void replace(String name, String text) throws IOException {
-        DurableFiles.replace(directory.resolve(name), ".tmp", text.getBytes(StandardCharsets.ISO_8859_1));
+    private static byte[] encode(String text) {
+        return text.getBytes(StandardCharsets.ISO_8859_1);
     }
 
     /**

@@ -12,10 +12,10 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Restores the term and vote before Ratis starts. Cairn writes its checksummed copy ({@link HardStateFile}) after
- * Ratis' file, and before it responds to another peer or becomes leader in that term. The copy therefore takes
- * precedence if the two files differ. A newer value in Ratis' file never took effect, and an older value means that data
- * was lost. Only Raft log entries can have a later term than the copy. They come from a leader that has not received a
- * response yet, and no vote of this peer has been counted in that term.
+ * Ratis' file, and before it sends the term or the vote to another peer. The copy therefore takes precedence if the two
+ * files differ. A newer value in Ratis' file was never sent, and an older value means that data was lost. Only Raft log
+ * entries can have a later term than the copy. They come from a leader that has not received a response yet, and this
+ * peer has cast no vote in that term.
  */
 record HardStateRecovery(HardStateFile files, RaftLogFiles raftLog) {
     private static final Logger LOG = LoggerFactory.getLogger(HardStateRecovery.class);
@@ -61,7 +61,7 @@ record HardStateRecovery(HardStateFile files, RaftLogFiles raftLog) {
             Path file = files.directory().resolve(HardStateFile.RATIS);
             if (written != null && isAhead(written, restored)) {
                 // This can also happen after a clean shutdown, because Ratis runs until the process exits.
-                LOG.info("{} holds {}, which never took effect: restoring {}", file, written, restored);
+                LOG.info("{} holds {}, which was never sent to another peer: restoring {}", file, written, restored);
             } else {
                 LOG.warn(
                         "{} holds {}, which is corrupt: restoring {}",

@@ -23,8 +23,8 @@ public final class RaftLogDurability implements AutoCloseable {
 
     /**
      * The open segment, once its name is durable. Ratis keeps that name until it closes or truncates the segment, so
-     * there is nothing to fsync while the path exists. It is null after startup and after a truncation. Log thread
-     * only.
+     * there is nothing to fsync while the path exists. This field is null after startup and after a truncation. Log
+     * thread only.
      */
     private @Nullable Path durable;
 
@@ -49,8 +49,10 @@ public final class RaftLogDurability implements AutoCloseable {
     }
 
     /**
-     * Syncs the directory, and returns the open segment. A segment that was closed without a truncation needs no sync.
-     * Its entries are already durable, and a power loss can only bring back the zeros that followed them.
+     * Syncs the directory, and returns the open segment.
+     *
+     * @param possiblyTruncated whether to sync the last closed segment too. Without a truncation, its entries are
+     *     already durable, and a power loss can only bring back the preallocated zeros that followed them.
      */
     private @Nullable Path syncFiles(boolean possiblyTruncated) throws IOException {
         List<Segment> segments = files.segments(0);

@@ -17,10 +17,7 @@ import org.jspecify.annotations.Nullable;
  * directory, so a power loss can restore the old vote and let a peer vote twice in a term. Messages of term T wait
  * here, once per term, until the file holds at least T and the directory is fsynced. A granted vote waits every time,
  * because it may be written after its term. A checksummed copy ({@link HardStateFile}) is also written, so the copy
- * covers every promise that this peer has made.
- *
- * <p>The only message that does not wait is a candidate's vote request, which promises nothing. The candidate instead
- * waits here before it counts the responses.
+ * covers everything ever sent.
  */
 public final class TermDurability {
     private static final long POLL_MILLIS = 1;
@@ -42,6 +39,9 @@ public final class TermDurability {
     private volatile @Nullable Path directory;
     private volatile boolean open;
     private volatile long durable;
+
+    /** The contents of the staged copy, if {@link #prepareVote} has written and fsynced it. */
+    private @Nullable HardState staged;
 
     /** @param failed stops the process */
     public TermDurability(BiConsumer<String, Throwable> failed) {
@@ -90,6 +90,26 @@ public final class TermDurability {
         if (term > durable) {
             makeDurable(term, false);
         }
+    }
+
+    /**
+     * Stages the copy for a vote that this peer will probably cast, which saves one fsync if it does. This promises
+     * nothing, and the peer may still vote differently. Blocks for the disk.
+     *
+     * @return whether the copy is staged
+     */
+    public synchronized boolean prepareVote(HardState vote) {
+        Path current = directory;
+        if (current != null && open && vote.term() > durable && !vote.equals(staged)) {
+            try {
+                new HardStateFile(current).stageCopy(vote);
+                staged = vote;
+            } catch (IOException e) {
+                // The vote itself writes the file again, and stops the process if the disk still fails.
+                staged = null;
+            }
+        }
+        return vote.equals(staged);
     }
 
     /** Like {@link #ensure}, for a vote, which may rewrite the file in a term that is already durable. */
@@ -147,7 +167,7 @@ public final class TermDurability {
                 written = files.written();
             }
             CrashPoint.TERM_WRITTEN.reached();
-            files.copy(written);
+            replaceCopy(files, written);
             sync.of(current);
             CrashPoint.TERM_DURABLE.reached();
             durable = written.term();
@@ -159,5 +179,15 @@ public final class TermDurability {
             failed.accept("write of the term", e);
             throw new FaultException("term " + term + " is not durable", e);
         }
+    }
+
+    private void replaceCopy(HardStateFile files, HardState state) throws IOException {
+        // Installing a snapshot can replace the directory, and with it the staged copy.
+        boolean prepared = state.equals(staged) && files.hasStagedCopy();
+        staged = null;
+        if (!prepared) {
+            files.stageCopy(state);
+        }
+        files.publishCopy();
     }
 }

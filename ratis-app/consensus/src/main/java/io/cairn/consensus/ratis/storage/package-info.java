@@ -6,9 +6,9 @@
  * <h2>Terms and votes are synced and checksummed</h2>
  *
  * <p>After a power loss, or with one flipped bit in Ratis' metadata file, a peer could vote twice in the same term. A
- * peer therefore grants a vote, acknowledges entries or becomes leader in a new term only after it has synced both
- * Ratis' file and a copy with a checksum ({@code TermDurability}). If the two files differ at startup, the copy wins
- * ({@code HardStateRecovery}). They can differ even after a clean stop. Each election costs a few additional fsyncs.
+ * peer therefore reveals a new term or a vote only after it has synced both Ratis' file and a copy with a checksum
+ * ({@code TermDurability}). If the two files differ at startup, the copy wins ({@code HardStateRecovery}). They can
+ * differ even after a clean stop. Each election costs a few additional fsyncs.
  *
  * <h2>The Raft log is validated before Ratis opens it</h2>
  *

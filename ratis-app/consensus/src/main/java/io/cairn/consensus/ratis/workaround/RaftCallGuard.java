@@ -2,6 +2,7 @@ package io.cairn.consensus.ratis.workaround;
 
 import io.cairn.consensus.Role;
 import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.store.model.CrashPoint;
 import java.io.IOException;
@@ -136,10 +137,21 @@ public final class RaftCallGuard {
         if (reply.getServerReply().getSuccess()) {
             elections.order().rival(request);
             elections.timer().granted();
+            // A candidate has already prepared its vote for itself.
+            if (!division().getInfo().isCandidate()) {
+                prepareVote(
+                        request.getCandidateTerm() + 1,
+                        RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
+            }
         } else {
             elections.timer().refused();
         }
         return reply;
+    }
+
+    /** Begins to write the vote that is likely to follow a pre-vote. The pre-vote does not wait for the write. */
+    private void prepareVote(long term, RaftPeerId candidate) {
+        queue.submit(() -> durability.prepareVote(new HardState(term, candidate.toString())));
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
@@ -181,6 +193,7 @@ public final class RaftCallGuard {
                     && elections.timer().restartIfExpired();
             if (due) {
                 LOG.info("no heartbeat from a leader in term {}: starting an election", follower.term());
+                prepareVote(follower.term() + 1, current.getId());
                 RatisInternals.get().startPreVote(current);
             }
             return due;

@@ -21,9 +21,9 @@ import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Counts votes only after the candidate's own vote is durable, and retries voters that are not yet reachable. Ratis
- * 3.3.0 does neither. An election lasts until these requests complete, which takes at most the
- * {@link ElectionTimer#voteTimeout} unless the candidate's own disk is slower. Thread-safe.
+ * Sends vote requests only after the candidate's own vote is durable, and retries voters that are not yet reachable.
+ * Ratis 3.3.0 does neither. An election lasts until these requests complete, which takes at most the {@link
+ * ElectionTimer#voteTimeout}. Thread-safe.
  */
 public final class VoteRequests {
     /**
@@ -62,6 +62,10 @@ public final class VoteRequests {
             throw new IOException(RaftCallGuard.NOT_YET);
         }
         LatestConfiguration.leaveJoint(candidate);
+        if (!request.getPreVote()) {
+            durability.ensure(request.getCandidateTerm());
+            CrashPoint.CAMPAIGN_READY.reached();
+        }
         try {
             return count(request, sendWithRetries(candidate.getInfo(), request, attempt));
         } catch (InterruptedException decidedByOthers) {
@@ -76,9 +80,7 @@ public final class VoteRequests {
         Duration timeout = elections.timer().voteTimeout();
         while (isCandidate(own, request)) {
             try {
-                CompletableFuture<RequestVoteReplyProto> reply = attempt.send(timeout);
-                syncOwnVote(request);
-                return await(reply, own, request);
+                return await(attempt.send(timeout), own, request);
             } catch (ExecutionException failed) {
                 if (isRejection(failed.getCause()) || System.nanoTime() - retryUntil >= 0) {
                     throw IOUtils.toIOException(failed);
@@ -87,17 +89,6 @@ public final class VoteRequests {
             }
         }
         throw new IOException("the election is over");
-    }
-
-    /**
-     * Makes the candidate's own vote durable while the voters sync theirs. The request may be sent first because it
-     * promises nothing. If the candidate loses power and forgets its vote, it has never used that vote to become leader.
-     */
-    private void syncOwnVote(RequestVoteRequestProto request) {
-        if (!request.getPreVote()) {
-            durability.ensure(request.getCandidateTerm());
-            CrashPoint.CAMPAIGN_READY.reached();
-        }
     }
 
     private static RequestVoteReplyProto await(

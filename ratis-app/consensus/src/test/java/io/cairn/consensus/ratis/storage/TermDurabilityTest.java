@@ -6,6 +6,8 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.Fsyncs;
+import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
 import io.cairn.store.model.FaultException;
 import io.cairn.testkit.Await;
 import java.io.IOException;
@@ -13,9 +15,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -120,6 +124,39 @@ class TermDurabilityTest {
         write(1);
         real.ensure(1);
         assertEquals(List.of(), failures);
+    }
+
+    @Test
+    @Tag("thorough")
+    void shouldSyncOnlyTheDirectoryForAPreparedVote() throws Throwable {
+        HardStateFile files = new HardStateFile(directory);
+        HardState vote = new HardState(5, "a");
+        Path staged = directory.resolve(HardStateFile.STAGED_COPY);
+        durability.open();
+
+        assertTrue(Fsyncs.during(() -> durability.prepareVote(vote)).contains(staged));
+        assertEquals(Optional.empty(), files.copied());
+        files.write(vote);
+
+        assertFalse(Fsyncs.during(() -> durability.ensureVote(5)).contains(staged));
+        assertEquals(Optional.of(vote), files.copied());
+        assertEquals(List.of(directory), synced);
+    }
+
+    @Test
+    void shouldRecordTheActualVoteIfAnotherWasPreparedOrThePreparedFileIsGone() throws IOException {
+        HardStateFile files = new HardStateFile(directory);
+        durability.open();
+        assertTrue(durability.prepareVote(new HardState(5, "a")));
+        files.write(new HardState(5, "b"));
+        durability.ensureVote(5);
+        assertEquals(Optional.of(new HardState(5, "b")), files.copied());
+
+        assertTrue(durability.prepareVote(new HardState(6, "a")));
+        Files.delete(directory.resolve(HardStateFile.STAGED_COPY));
+        files.write(new HardState(6, "a"));
+        durability.ensureVote(6);
+        assertEquals(Optional.of(new HardState(6, "a")), files.copied());
     }
 
     private void write(long term) throws IOException {
