@@ -175,23 +175,22 @@ class RaftCallGuardIT {
         reply.join();
     }
 
-    @Test
-    void shouldPrepareItsVoteWhenItGrantsAPreVote() throws IOException {
+    /** Ratis writes its file under the division's monitor, so holding that monitor delays the write. */
+    @ParameterizedTest
+    @EnumSource(names = {"REQUEST_VOTE", "START_ELECTION"})
+    void shouldStageTheCopyOfAVoteWithoutWaitingForRatis(RpcMethod method) {
         server.acceptRaftCalls();
-        RequestVoteRequestProto preVote = ((RequestVoteRequestProto) request(RpcMethod.REQUEST_VOTE, OWN, TERM))
-                .toBuilder().setPreVote(true).build();
-
-        ScriptedPeer.send(port, RpcMethod.REQUEST_VOTE, preVote);
-
         Path staged = server.raft().files().directory().resolve("raft-meta.copy.tmp");
-        Await.until(
-                "its vote is staged",
-                Duration.ofSeconds(20),
-                () -> staged.toFile().length() > 0);
-        String candidate = preVote.getServerRequest().getRequestorId().toStringUtf8();
-        assertEquals(
-                List.of("term=" + (TERM + 1), "votedFor=" + candidate),
-                Files.readAllLines(staged).subList(0, 2));
+        CompletableFuture<?> response;
+
+        synchronized (server.raft().division()) {
+            assertFalse(Files.exists(staged));
+            response = CompletableFuture.runAsync(
+                    () -> assertDoesNotThrow(() -> ScriptedPeer.send(port, method, request(method, OWN, TERM))));
+            Await.until("its vote is staged", Duration.ofSeconds(10), () -> Files.exists(staged));
+        }
+
+        response.join();
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.cairn.consensus.ratis.workaround;
 
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.Role;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.storage.HardStateFile.HardState;
@@ -22,6 +23,7 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -137,25 +139,33 @@ public final class RaftCallGuard {
         if (reply.getServerReply().getSuccess()) {
             elections.order().rival(request);
             elections.timer().granted();
-            // A candidate has already prepared its vote for itself.
-            if (!division().getInfo().isCandidate()) {
-                prepareVote(
-                        request.getCandidateTerm() + 1,
-                        RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
-            }
         } else {
             elections.timer().refused();
         }
         return reply;
     }
 
-    /** Begins to write the vote that is likely to follow a pre-vote. The pre-vote does not wait for the write. */
-    private void prepareVote(long term, RaftPeerId candidate) {
-        queue.submit(() -> durability.prepareVote(new HardState(term, candidate.toString())));
+    /** Runs a call that writes a vote to Ratis' file, while another thread stages the copy of that vote. */
+    private <T> T whilePreparing(HardState vote, CheckedSupplier<T, IOException> call) throws IOException {
+        CompletableFuture<?> prepared = CompletableFuture.supplyAsync(
+                () -> durability.prepareVote(vote), task -> DaemonThreads.start("vote-sync", task));
+        try {
+            return call.get();
+        } finally {
+            // The next call in the queue may be an install, which changes the directory.
+            prepared.join();
+        }
+    }
+
+    private HardState nextOwnVote() {
+        return new HardState(follower.term() + 1, division().getId().toString());
     }
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
-        RequestVoteReplyProto reply = new VoteDecision(division(), request).vote();
+        HardState requested = new HardState(
+                request.getCandidateTerm(),
+                request.getServerRequest().getRequestorId().toStringUtf8());
+        RequestVoteReplyProto reply = whilePreparing(requested, new VoteDecision(division(), request)::vote);
         if (reply.getServerReply().getSuccess()) {
             durability.ensureVote(reply.getTerm());
             CrashPoint.VOTE_READY.reached();
@@ -170,7 +180,8 @@ public final class RaftCallGuard {
     public CompletableFuture<StartLeaderElectionReplyProto> startElection(StartLeaderElectionRequestProto request)
             throws IOException {
         admit(request.getServerRequest());
-        return queue.submit(() -> division().getRaftServer().startLeaderElection(request));
+        return queue.submit(() ->
+                whilePreparing(nextOwnVote(), () -> division().getRaftServer().startLeaderElection(request)));
     }
 
     /** Begins a campaign if the election timer has expired. Call at each {@link ElectionTimer#pollInterval}. */
@@ -193,7 +204,9 @@ public final class RaftCallGuard {
                     && elections.timer().restartIfExpired();
             if (due) {
                 LOG.info("no heartbeat from a leader in term {}: starting an election", follower.term());
-                prepareVote(follower.term() + 1, current.getId());
+                // Ratis writes the vote on its election thread, so the queue is free to stage the copy meanwhile.
+                HardState vote = nextOwnVote();
+                queue.submit(() -> durability.prepareVote(vote));
                 RatisInternals.get().startPreVote(current);
             }
             return due;

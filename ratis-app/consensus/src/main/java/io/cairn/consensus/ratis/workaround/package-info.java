@@ -12,8 +12,8 @@
  *
  * <h2>Elections back off</h2>
  *
- * <p>A vote takes three fsyncs on the candidate and three on the voter. Both peers begin one of them at the pre-vote
- * ({@code TermDurability.prepareVote}), so an uncontested election waits for only four consecutive fsyncs.
+ * <p>A vote takes three fsyncs on the candidate and three on the voter. Each peer runs two of them concurrently
+ * ({@code TermDurability.prepareVote}), so an election usually waits for four consecutive fsyncs.
  *
  * <p>With a fixed time limit, peers with slow disks would never elect a leader. A candidate therefore waits two election
  * timeouts for its votes in the first term without a leader, then 4, 8 and at most 16 ({@code ElectionTimer}). The
