@@ -32,7 +32,6 @@
     <module>cli</module>
     <module>embedded</module>
     <module>junit</module>
-    <module>spring</module>
     <module>rocksdb</module>
     <module>bom</module>
     <module>testing/testkit</module>
@@ -154,93 +153,109 @@
           </execution>
         </executions>
       </plugin>
-      <plugin>
-        <groupId>org.vafer</groupId>
-        <artifactId>jdeb</artifactId>
-        <executions>
-          <execution>
-            <id>debian</id>
-            <phase>package</phase>
-            <goals>
-              <goal>jdeb</goal>
-            </goals>
-            <configuration>
-              <skip>${skipPackages}</skip>
-              <deb>${project.build.directory}/cairn_${project.version}_all.deb</deb>
-              <controlDir>${project.basedir}/src/debian/control</controlDir>
-              <!-- The package consists mostly of jars, which are already compressed. -->
-              <compression>none</compression>
-              <skipPOMs>false</skipPOMs>
-              <attach>false</attach>
-              <dataSet>
-                <!-- Omits any files that peers created while running from this directory. -->
-                <data>
-                  <type>directory</type>
-                  <src>${project.build.directory}/cairn</src>
-                  <includes>LICENSE,*.md,THIRD-PARTY.txt,sbom.cdx.json,conf/**,docs/**,lib/**</includes>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/share/cairn</prefix>
-                    <filemode>644</filemode>
-                    <dirmode>755</dirmode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>directory</type>
-                  <src>${project.build.directory}/cairn</src>
-                  <includes>scripts/**</includes>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/share/cairn</prefix>
-                    <filemode>755</filemode>
-                    <dirmode>755</dirmode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/debian/cairn</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/usr/bin</prefix>
-                    <filemode>755</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/debian/cairn.service</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/lib/systemd/system</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/src/debian/cairn-backup.service</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/lib/systemd/system</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-                <data>
-                  <type>file</type>
-                  <src>${project.basedir}/../conf/peer.properties</src>
-                  <mapper>
-                    <type>perm</type>
-                    <prefix>/etc/cairn</prefix>
-                    <filemode>644</filemode>
-                  </mapper>
-                </data>
-              </dataSet>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- See the parent POM. Maven would download about 60 of Spring's BOMs just to read the Spring module's POM. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>!minimal</name>
+        </property>
+      </activation>
+      <modules>
+        <module>spring</module>
+      </modules>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.vafer</groupId>
+            <artifactId>jdeb</artifactId>
+            <executions>
+              <execution>
+                <id>debian</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>jdeb</goal>
+                </goals>
+                <configuration>
+                  <skip>${skipPackages}</skip>
+                  <deb>${project.build.directory}/cairn_${project.version}_all.deb</deb>
+                  <controlDir>${project.basedir}/src/debian/control</controlDir>
+                  <!-- The package consists mostly of jars, which are already compressed. -->
+                  <compression>none</compression>
+                  <skipPOMs>false</skipPOMs>
+                  <attach>false</attach>
+                  <dataSet>
+                    <!-- Omits any files that peers created while running from this directory. -->
+                    <data>
+                      <type>directory</type>
+                      <src>${project.build.directory}/cairn</src>
+                      <includes>LICENSE,*.md,THIRD-PARTY.txt,sbom.cdx.json,conf/**,docs/**,lib/**</includes>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/share/cairn</prefix>
+                        <filemode>644</filemode>
+                        <dirmode>755</dirmode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>directory</type>
+                      <src>${project.build.directory}/cairn</src>
+                      <includes>scripts/**</includes>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/share/cairn</prefix>
+                        <filemode>755</filemode>
+                        <dirmode>755</dirmode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/src/debian/cairn</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/usr/bin</prefix>
+                        <filemode>755</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/src/debian/cairn.service</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/lib/systemd/system</prefix>
+                        <filemode>644</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/src/debian/cairn-backup.service</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/lib/systemd/system</prefix>
+                        <filemode>644</filemode>
+                      </mapper>
+                    </data>
+                    <data>
+                      <type>file</type>
+                      <src>${project.basedir}/../conf/peer.properties</src>
+                      <mapper>
+                        <type>perm</type>
+                        <prefix>/etc/cairn</prefix>
+                        <filemode>644</filemode>
+                      </mapper>
+                    </data>
+                  </dataSet>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Both files describe the dependencies of this module, which are the distribution's lib/. -->
       <id>release</id>

@@ -70,32 +70,6 @@
   <build>
     <plugins>
       <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-enforcer-plugin</artifactId>
-        <executions>
-          <execution>
-            <id>layers</id>
-            <goals>
-              <goal>enforce</goal>
-            </goals>
-            <configuration>
-              <rules>
-                <bannedDependencies>
-                  <message>The consensus log knows neither gRPC nor etcd's API.</message>
-                  <excludes>
-                    <!-- The test scope is exempt, because the test kit contains gRPC clients. -->
-                    <exclude>io.grpc:*:*:*:compile</exclude>
-                    <exclude>io.grpc:*:*:*:runtime</exclude>
-                    <exclude>io.cairn:cairn-api:*:*:compile</exclude>
-                    <exclude>io.cairn:cairn-api:*:*:runtime</exclude>
-                  </excludes>
-                </bannedDependencies>
-              </rules>
-            </configuration>
-          </execution>
-        </executions>
-      </plugin>
-      <plugin>
         <!-- Test fixtures, for the modules that build on this one. -->
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-jar-plugin</artifactId>
@@ -111,6 +85,45 @@
   </build>
 
   <profiles>
+    <profile>
+      <!-- See the parent POM. -->
+      <id>full</id>
+      <activation>
+        <property>
+          <name>!minimal</name>
+        </property>
+      </activation>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-enforcer-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>layers</id>
+                <goals>
+                  <goal>enforce</goal>
+                </goals>
+                <configuration>
+                  <rules>
+                    <bannedDependencies>
+                      <message>The consensus log knows neither gRPC nor etcd's API.</message>
+                      <excludes>
+                        <!-- The test scope is exempt, because the test kit contains gRPC clients. -->
+                        <exclude>io.grpc:*:*:*:compile</exclude>
+                        <exclude>io.grpc:*:*:*:runtime</exclude>
+                        <exclude>io.cairn:cairn-api:*:*:compile</exclude>
+                        <exclude>io.cairn:cairn-api:*:*:runtime</exclude>
+                      </excludes>
+                    </bannedDependencies>
+                  </rules>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- Test dependencies are in a profile, so that scripts/start-cluster.sh neither downloads nor builds them. -->
       <id>tests</id>

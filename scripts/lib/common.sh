@@ -108,6 +108,9 @@ is_current() {
 # Builds are too short for the optimizing compiler to pay off. Huge pages avoid page faults while the heap grows. The
 # last flag suppresses the JVM's warning on a system without huge pages.
 readonly MAVEN_FLAGS=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX:+UseTransparentHugePages -Xlog:pagesize=off)
+# The first build is an exception, because it downloads about 200 MB over TLS, and the JDK uses the processor's AES
+# instructions only in optimized code. Maven downloaded RocksDB at 6 MB/s without these flags, and at 37 MB/s with them.
+readonly FIRST_BUILD_FLAGS=(-XX:TieredStopAtLevel=4 "${INLINING[@]}")
 
 require_build() {
   compgen -G "$CAIRN_DIST/lib/cairn-server-*.jar" >/dev/null \
@@ -161,9 +164,10 @@ require_maven() {
 
 # Builds the distribution, which contains what a peer and the command line need.
 build() {
-  local began
+  local began options=${MAVEN_OPTS:-}
   began=$(date +%s.%N)
-  build_module ratis-app
+  [[ -e $CAIRN_DIST/.built ]] || options="${FIRST_BUILD_FLAGS[*]} $options"
+  MAVEN_OPTS=$options build_module ratis-app
   # Use the start time, because changes made during the build are not included in it.
   touch -d "@$began" "$CAIRN_DIST/.built"
 }
@@ -176,7 +180,7 @@ build_module() (
   cd "$CAIRN_HOME" || exit
   mkdir -p target
   set -o pipefail
-  if ! mvn -B -T2 -Dstyle.color=never -Denforcer.skip -Dmaven.test.skip -DskipPackages --projects "$1" --also-make package 2>&1 \
+  if ! mvn -B -T4 -Dstyle.color=never -Dminimal -Dmaven.test.skip -DskipPackages --projects "$1" --also-make package 2>&1 \
     | tee target/build.log | sed -unE 's/^\[INFO\] Building (.*) [^ ]+ +(\[[0-9]+\/[0-9]+\])$/  \2 \1/p'; then
     grep -a -m 20 '^\[ERROR\]' target/build.log >&2 || true
     die "the build failed; Maven's output is in $CAIRN_HOME/target/build.log"
