@@ -23,8 +23,11 @@ readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
 readonly APPENDS=150
 # The first peer writes the archive. The other two form a majority while it is down.
 readonly NAMES=(recorded second third)
-# The index in pids of the command that writes the command line's archive.
-readonly CLI_INDEX=3
+# The indexes in pids of the JVM that runs the commands, and of the one that writes the command line's archive.
+readonly LOOP_INDEX=3 CLI_INDEX=4
+# The flags of the JVMs that write no archive. They are too short-lived for the optimizing compiler, and they run only
+# code from this build, so they skip the verification of bytecode.
+readonly UNRECORDED='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
 # This range is below the ephemeral ports, so no outgoing connection takes one of its ports.
 readonly FIRST_PORT=20000 LAST_PORT=30000
 
@@ -37,6 +40,10 @@ peers=()
 https=()
 # The flags that all peers get.
 shared=()
+# The file descriptors that connect this script to the command loop.
+commands=
+responses=
+records=
 
 clean_up() {
   local pid
@@ -69,18 +76,42 @@ choose_ports() {
   shared+=(--initial-cluster="$(IFS=, && printf '%s' "${cluster[*]}")")
 }
 
-make_certificate() {
-  "${client[@]}" cert ca --dir="$dir" && "${client[@]}" cert peer --dir="$dir" --hosts=127.0.0.1 || return 1
-  shared+=(--{,peer-}cert-file="$dir/peer.pem" --{,peer-}key-file="$dir/peer.key" --peer-trusted-ca-file="$dir/ca.pem")
+# start_command_loop: starts the one JVM that runs all commands. It gets none of the caller's settings, because the
+# caller's certificates and login are for another cluster.
+start_command_loop() {
+  CAIRN_SAVE_CLASSES='' CAIRN_CLI_JAVA_OPTS=$UNRECORDED cli_jvm "$CAIRN_HOME" "$CAIRN_DIST" '' bench
+  mkfifo "$dir"/{commands,responses,records}
+  env -i "$JAVA_HOME/bin/java" "${CLI_JVM[@]}" -cp "$CAIRN_DIST/lib/*" io.cairn.cli.CommandLoop "$dir/records" \
+    <"$dir/commands" >"$dir/responses" 2>>"$dir/${NAMES[0]}.out" &
+  pids[LOOP_INDEX]=$!
+  exec {commands}>"$dir/commands" {responses}<"$dir/responses" {records}<>"$dir/records"
 }
+
+# cairn ARGUMENT...: runs a command in that JVM. If the last argument is '&', the command runs in the background.
+cairn() {
+  local code
+  (IFS=$'\t' && say "$*" >&"$commands") || return
+  read -r -t "$READY_SECONDS" -u "$responses" code || die "could not create the class archive: 'cairn $*' did not return"
+  return "$code"
+}
+
+make_certificate() { cairn cert ca --dir="$dir" && cairn cert peer --dir="$dir" --hosts=127.0.0.1; }
 
 # make_state_machine: builds a jar if a JDK is available. If the peer compiled the source itself, its archive would
 # include the compiler's classes.
 make_state_machine() {
   [[ -x $JAVA_HOME/bin/javac && -r $CAIRN_HOME/conf/examples/Bank.java ]] || return 0
   "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CAIRN_DIST/lib/*" -d "$dir/bank" "$CAIRN_HOME/conf/examples/Bank.java" \
-    && "$JAVA_HOME/bin/jar" cf "$dir/bank.jar" -C "$dir/bank" . \
-    && shared+=(--state-machine="$dir/bank.jar")
+    && "$JAVA_HOME/bin/jar" cf "$dir/bank.jar" -C "$dir/bank" .
+}
+
+make_files() {
+  local compiler
+  make_state_machine &>>"$dir/${NAMES[0]}.out" &
+  compiler=$!
+  make_certificate && wait "$compiler" || return 1
+  shared+=(--{,peer-}cert-file="$dir/peer.pem" --{,peer-}key-file="$dir/peer.key" --peer-trusted-ca-file="$dir/ca.pem")
+  [[ ! -e $dir/bank.jar ]] || shared+=(--state-machine="$dir/bank.jar")
 }
 
 # start_peer INDEX VARIABLE=VALUE...: starts a peer without the caller's settings.
@@ -89,12 +120,12 @@ start_peer() {
   env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_LOG_FILE="$dir/$name.log" "${@:2}" \
     "$peer" --name="$name" --data-dir="$dir/$name" "${shared[@]}" \
     --listen-client-urls="http://127.0.0.1:${clients[i]},https://127.0.0.1:${secure_clients[i]}" \
-    --listen-peer-urls="https://127.0.0.1:${peers[i]}" --listen-metrics-urls="http://127.0.0.1:${https[i]}" >"$dir/$name.out" 2>&1 </dev/null &
+    --listen-peer-urls="https://127.0.0.1:${peers[i]}" --listen-metrics-urls="http://127.0.0.1:${https[i]}" &>>"$dir/$name.out" </dev/null &
   pids[i]=$!
 }
 
-# start_unrecorded INDEX: starts a peer that writes no archive. It is too short-lived for the optimizing compiler.
-start_unrecorded() { start_peer "$1" CAIRN_JAVA_OPTS=-XX:TieredStopAtLevel=1; }
+# start_unrecorded INDEX: starts a peer that writes no archive.
+start_unrecorded() { start_peer "$1" CAIRN_JAVA_OPTS="$UNRECORDED" CAIRN_GC=-XX:+UseSerialGC; }
 
 # start_recorded: starts the peer that writes the archive. It gets the caller's JVM flags, as later peers will.
 start_recorded() { start_peer 0 ${CAIRN_GC:+CAIRN_GC="$CAIRN_GC"} CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-}" CAIRN_SAVE_CLASSES="$dir/archive"; }
@@ -126,85 +157,83 @@ await_exit() {
   unset "pids[$1]"
 }
 
-# load KIND SECONDS: sends requests so that the peers load classes. It is not an error if none completes on a busy host.
-load() {
-  "${client[@]}" --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2s" "${LOAD[@]}" &>/dev/null || true
-}
+# attempt ARGUMENT...: runs a command, and only warns if it fails, because an incomplete archive is better than none.
+attempt() { cairn "$@" || warn "the class archive will be incomplete, because this command failed: cairn $*"; }
 
-# use_logs CAIRN...: appends records while a subscriber reads them.
+# on INDEX ARGUMENT...: attempts a command on one peer.
+on() { attempt --endpoints="http://127.0.0.1:${clients[$1]}" "${@:2}"; }
+
+# load KIND DURATION: sends requests so that the peers load classes.
+load() { attempt --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2" "${LOAD[@]}"; }
+
+# use_logs: appends records while a subscriber reads them.
 use_logs() {
-  local i subscriber
-  "$@" log read prepare --follow --limit="$APPENDS" &>/dev/null &
-  subscriber=$!
+  local i
+  on 0 log read prepare --follow --limit="$APPENDS" '&'
+  on 0 log append prepare '&'
   for ((i = 0; i < APPENDS; i++)); do
-    say "$i"
+    say "$i" >&"$records"
     sleep 0.01
-  done | "$@" log append prepare &>/dev/null
-  kill "$subscriber" 2>/dev/null
-}
-
-# start_recorded_cli: creates the command line's archive by saving a backup, which loads nearly all classes that other
-# commands need. The image has no archive for the command line.
-start_recorded_cli() {
-  [[ -z $image ]] || return 0
-  env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" CAIRN_SAVE_CLASSES="$dir/cli-archive" \
-    "$cli" --endpoints="http://127.0.0.1:${clients[1]}" backup save "$dir/backups" &>/dev/null </dev/null &
-  pids[CLI_INDEX]=$!
-}
-
-# keep_cli_archive: installs the command line's archive, which also speeds up the rest of this script.
-keep_cli_archive() {
-  [[ -z $image ]] || return 0
-  await_exit "$CLI_INDEX" && [[ -s $dir/cli-archive ]] && mv "$dir/cli-archive" "$CLI_ARCHIVE"
+  done
 }
 
 # recover: leaves the first peer with a Raft log to replay, and so far behind that it needs a snapshot.
 recover() {
-  local i others=("${client[@]}" --endpoints="http://127.0.0.1:${clients[1]}")
+  local i
   for i in "${!NAMES[@]}"; do
     start_unrecorded "$i"
   done
   await_ready || return 1
   kill_first
-  start_recorded_cli
-  "${others[@]}" snapshot create "${NAMES[@]:1}" &>/dev/null || true
+  on 1 snapshot create "${NAMES[@]:1}"
   start_recorded
-  keep_cli_archive || true
   await_ready
 }
 
-# serve: sends requests to the recorded peer, first as a follower and then as the leader. Failures are ignored, because
-# an incomplete archive is better than none.
+# serve: sends requests to the recorded peer, first as a follower and then as the leader.
 serve() {
-  local cairn=("${client[@]}" --endpoints="http://127.0.0.1:${clients[0]}")
-  load mixed 2
-  load watch 1
-  "${cairn[@]}" leader transfer "${NAMES[0]}" &>/dev/null || true
-  load mixed 2
-  load txn 1
-  load range 1
-  load renew 1
-  use_logs "${cairn[@]}" || true
-  "${client[@]}" --endpoints="https://127.0.0.1:${secure_clients[0]}" --cacert="$dir/ca.pem" \
-    submit '{"Deposit": {"account": "prepare", "amount": 1}}' &>/dev/null || true
-  "${cairn[@]}" snapshot create "${NAMES[0]}" &>/dev/null || true
+  load mixed 1500ms
+  load watch 500ms
+  on 0 leader transfer "${NAMES[0]}"
+  load mixed 1500ms
+  load txn 500ms
+  load range 500ms
+  load renew 500ms
+  use_logs
+  [[ ! -e $dir/bank.jar ]] || attempt --endpoints="https://127.0.0.1:${secure_clients[0]}" --cacert="$dir/ca.pem" \
+    submit '{"Deposit": {"account": "prepare", "amount": 1}}'
+  on 0 snapshot create "${NAMES[0]}"
+}
+
+# record_cli: creates the command line's archive by saving a backup, which loads nearly all classes that other commands
+# need. The command loop loads many more, and an archive of those would slow down every command.
+record_cli() {
+  env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" CAIRN_SAVE_CLASSES="$dir/cli-archive" \
+    "$CAIRN_HOME/scripts/cairn" --endpoints="http://127.0.0.1:${clients[1]}" backup save "$dir/backups" &>/dev/null </dev/null &
+  pids[CLI_INDEX]=$!
+  await_exit "$CLI_INDEX" && [[ -s $dir/cli-archive ]] && mv "$dir/cli-archive" "$CLI_ARCHIVE"
+}
+
+# write_archives: stops the recorded peer, which then uses one core to write its archive, and meanwhile records the
+# command line. The image has no archive for the command line. Replacing an archive is safe, because a running JVM keeps
+# the old file open.
+write_archives() {
+  kill -TERM "${pids[0]}"
+  [[ -n $image ]] || record_cli || true
+  await_exit 0 && [[ -s $dir/archive ]] && mv "$dir/archive" "$PEER_ARCHIVE"
 }
 
 run() {
   choose_ports
-  { make_certificate && make_state_machine; } &>"$dir/${NAMES[0]}.out" || return 1
+  start_command_loop
+  make_files || return 1
   recover || return 1
   serve
-  kill -TERM "${pids[0]}"
-  await_exit 0 || return 1
-  [[ -s $dir/archive ]] || return 1
-  # Replacing the archive is safe, because a running peer keeps the old file open.
-  mv "$dir/archive" "$PEER_ARCHIVE"
+  write_archives
 }
 
 image=
 peer=$CAIRN_HOME/scripts/start-peer.sh
-cli=$CAIRN_HOME/scripts/cairn
 case ${1:-} in
   '') ;;
   --image) image=${2:?} ;;
@@ -216,13 +245,10 @@ find_java java
 class_archives
 if [[ -n $image ]]; then
   peer=$image/usr/bin/cairn-peer
-  cli=$image/usr/bin/cairn
   PEER_ARCHIVE=$image/usr/share/cairn/peer.archive
 fi
 trap clean_up EXIT
 # The directory is on the archive's file system, so that moving the archive into place is atomic.
 dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
-# The caller's certificates and login are for another cluster.
-client=(env -i PATH="$PATH" JAVA_HOME="$JAVA_HOME" CAIRN_DATA="$dir" "$cli")
 say "creating the class archive for Java $JAVA_MAJOR (once per build, about a minute) ..."
 run || die "could not create the class archive, so peers will start more slowly: $(tail -n 3 "$dir/${NAMES[0]}.out" | cut -c 1-200)"

@@ -64,13 +64,17 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
      * hooks can finish, for example releasing a lock.
      */
     public static void main(String[] args) {
+        configureProcess();
+        System.exit(run(Console.ofProcess(), args));
+    }
+
+    /** Applies the settings that are global to the JVM. Call it once, before the first command. */
+    static void configureProcess() {
         shortenNameCache();
         silenceLogging();
         // A state machine may print to System.out during a replay. Keep that text out of the command's output. The
         // console is unaffected, because it does not use System.out.
         System.setOut(System.err);
-        int exitCode = run(Console.ofProcess(), args);
-        System.exit(exitCode);
     }
 
     /** Runs one command and returns its exit code. */
