@@ -67,9 +67,9 @@ final class KvCalls {
                 calls.anywhere(KVGrpc.getRangeMethod(), request, options::headers, Effect.NONE, deadline.left()),
                 (response, failure) -> {
                     if (failure != null || response.getHeader().getRevision() >= options.minRevision()) {
-                        result.end(response, failure);
+                        result.finish(response, failure);
                     } else if (request.getSerializable()) {
-                        result.follow(
+                        result.finishWith(
                                 read(request.toBuilder().setSerializable(false).build(), options, deadline));
                     } else {
                         String message = "the cluster has not reached revision " + options.minRevision();
@@ -104,7 +104,7 @@ final class KvCalls {
                 txn.moves(response).forEach(Cursor.Move::succeeded);
                 firstTried.forEach(Cursor.Move::withdraw);
             }
-            result.end(response, explained(failure, txn));
+            result.finish(response, explained(failure, txn));
         });
         return result;
     }
@@ -185,7 +185,7 @@ final class KvCalls {
         }
 
         private void sendPlain() {
-            result.follow(calls.anywhere(plain, request, Metadata::new, Effect.EACH_TIME, deadline.left()));
+            result.finishWith(calls.anywhere(plain, request, Metadata::new, Effect.EACH_TIME, deadline.left()));
         }
 
         private void sendIn(CompletableFuture<Session> pendingSession) {
@@ -212,7 +212,7 @@ final class KvCalls {
                             series.release(session, failure);
                         }
                         if (failure == null || impliesSessions()) {
-                            result.end(response, failure);
+                            result.finish(response, failure);
                         } else {
                             failed(failure);
                         }

@@ -42,7 +42,7 @@ final class RangeDelete {
             if (isTooLarge(failure) && !range.end().isEmpty()) {
                 findPart(range, PART_KEYS);
             } else {
-                result.end(outcome, failure);
+                result.finish(outcome, failure);
             }
         });
         return result;

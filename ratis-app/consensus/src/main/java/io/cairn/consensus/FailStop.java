@@ -13,10 +13,10 @@ public interface FailStop {
     void stop(String description, Throwable cause);
 
     /** Stop cause: this peer's state may differ from the others'. A restart will not help. */
-    final class DivergedException extends Exception {
+    final class HistoryConflictException extends Exception {
         private static final long serialVersionUID = 1L;
 
-        public DivergedException(String message) {
+        public HistoryConflictException(String message) {
             super(message);
         }
     }

@@ -86,7 +86,7 @@ public final class CallQueue {
                 late || result.isDone() ? CompletableFuture.failedFuture(overloaded()) : send(call, deadline);
         result.after(started, (response, failure) -> {
             leave();
-            result.end(response, failure);
+            result.finish(response, failure);
         });
     }
 

@@ -34,11 +34,11 @@ public final class PendingCall<T> extends CompletableFuture<T> {
     }
 
     /** Completes with the outcome of this final step. */
-    public void follow(CompletableFuture<T> step) {
-        after(step, this::end);
+    public void finishWith(CompletableFuture<T> step) {
+        after(step, this::finish);
     }
 
-    public void end(T response, @Nullable Throwable failure) {
+    public void finish(T response, @Nullable Throwable failure) {
         if (failure == null) {
             complete(response);
         } else {

@@ -185,7 +185,7 @@ public final class Applier implements CommitListener {
                             + " another process runs on a copy of it. It may have forgotten votes and entries, so it must"
                             + " not be used again. Stop any such process, run `cairn member reset` on this directory, and"
                             + " start this peer: it fetches the data from the other members";
-            failStop.stop(message, new FailStop.DivergedException(message));
+            failStop.stop(message, new FailStop.HistoryConflictException(message));
             throw new FaultException(message);
         }
     }

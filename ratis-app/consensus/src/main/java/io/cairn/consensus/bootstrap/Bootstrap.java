@@ -196,7 +196,7 @@ public final class Bootstrap {
             server.createRaftLog(identity.clusterId(), identity.initialConfiguration());
         }
         CrashPoint.LOG_FORMED.reached();
-        directory.started();
+        directory.markStarted();
         CrashPoint.LOG_STARTED.reached();
         server.acceptRaftCalls();
     }

@@ -56,7 +56,7 @@ final class ExistingClusterDetector {
             addresses.put(hello.getMe().getName(), hello.getMe().getPeerUrl());
         } else if (hasBootstrappedAlone(identity)) {
             String message = advice(identity, hello);
-            failStop.stop(message, new FailStop.DivergedException(message));
+            failStop.stop(message, new FailStop.HistoryConflictException(message));
         }
     }
 
@@ -79,6 +79,6 @@ final class ExistingClusterDetector {
                 + ". To rejoin that cluster, start it on another, empty directory with --initial-cluster="
                 + RecoveryAdvice.quoted(members) + "; whatever it has acknowledged on its own is only in "
                 + directory.path() + ". To keep the new cluster instead, stop the members of the old one and delete "
-                + directory.divergedMarker();
+                + directory.historyConflictMarker();
     }
 }

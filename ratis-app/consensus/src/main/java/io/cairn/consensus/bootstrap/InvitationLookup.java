@@ -142,7 +142,7 @@ public final class InvitationLookup {
         if (invitedId == 0) {
             return false;
         }
-        directory.invited(
+        directory.acceptInvitation(
                 response.getClusterId(), HelloService.participantsWith(response, invitedId, hello.self()), invitedId);
         LOG.info("invited to cluster {} as {}", Long.toHexString(response.getClusterId()), Long.toHexString(invitedId));
         return true;

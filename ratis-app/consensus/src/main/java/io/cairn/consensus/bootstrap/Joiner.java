@@ -76,11 +76,11 @@ record Joiner(
                 clock.sleep(backoff.next());
                 listen(self);
             }
-            directory.listed();
+            directory.markListed();
         }
         JoinResponse voting = retryUntilDone(self, Step.VOTE);
         CrashPoint.JOINED.reached();
-        directory.started();
+        directory.markStarted();
         LOG.info("{} caught up and {}", self.getName(), voting.getLearner() ? "remains a learner" : "is a voter");
     }
 
@@ -88,7 +88,7 @@ record Joiner(
         JoinResponse listening = retryUntilDone(self, Step.LISTEN);
         LOG.info("added as a learner; catching up to entry {}", listening.getCommit());
         if (listening.getReplacesVoter()) {
-            directory.listed();
+            directory.markListed();
         }
         catchUp.await(listening.getCommit());
     }

@@ -42,7 +42,7 @@ public final class DataDirectory implements AutoCloseable {
     /**
      * Marker file: this peer's history has diverged from its cluster's. The file contains the reason and the remedy.
      */
-    static final String DIVERGED = "diverged";
+    static final String HISTORY_CONFLICT = "diverged";
 
     /** The name of the file in which {@link CopySources} are stored. */
     private static final String COPY_SOURCES = "provenance";
@@ -75,7 +75,7 @@ public final class DataDirectory implements AutoCloseable {
             SUSPECT,
             DIVERGENCE_MARKER,
             RepairEvidence.NAME,
-            DIVERGED,
+            HISTORY_CONFLICT,
             COPY_SOURCES,
             MACHINE);
 
@@ -101,12 +101,12 @@ public final class DataDirectory implements AutoCloseable {
             FileChannel lockFile = lock(path);
             try {
                 IdentityFile file = new IdentityFile(path);
-                Identity known = file.exists() ? known(file, path, name, token) : fresh(name, token);
-                Identity counted = known.nextIncarnation();
-                file.write(counted);
+                Identity stored = file.exists() ? existingIdentity(file, path, name, token) : newIdentity(name, token);
+                Identity incremented = stored.nextIncarnation();
+                file.write(incremented);
                 // Permissions are restricted only now that the path is certain to be a data directory, and not a typo.
                 OwnerOnly.restrict(path);
-                return new DataDirectory(path, lockFile, file, counted);
+                return new DataDirectory(path, lockFile, file, incremented);
             } catch (IOException | StartRefusedException | RuntimeException | Error e) {
                 lockFile.close();
                 throw e;
@@ -158,14 +158,14 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    private static Identity known(IdentityFile file, Path path, String name, String token)
+    private static Identity existingIdentity(IdentityFile file, Path path, String name, String token)
             throws IOException, StartRefusedException {
         Identity identity = read(file, path);
         if (identity.phase() == Phase.NEW
                 && !(identity.name().equals(name) && identity.token().equals(token))) {
             // This peer has not voted or acknowledged anything, so it can start over. Its first startup may have failed
             // because of a mistyped name or token.
-            return fresh(name, token);
+            return newIdentity(name, token);
         }
         if (!identity.name().equals(name)) {
             throw new StartRefusedException("the data directory " + path + " belongs to the peer '" + identity.name()
@@ -175,8 +175,8 @@ public final class DataDirectory implements AutoCloseable {
             throw new StartRefusedException("the data directory " + path + " belongs to the cluster with token '"
                     + identity.token() + "', not to '" + token + "'; correct --data-dir or --initial-cluster-token");
         }
-        if (Files.exists(path.resolve(DIVERGED))) {
-            throw new StartRefusedException(Files.readString(path.resolve(DIVERGED)));
+        if (Files.exists(path.resolve(HISTORY_CONFLICT))) {
+            throw new StartRefusedException(Files.readString(path.resolve(HISTORY_CONFLICT)));
         }
         if (identity.phase() == Phase.REMOVED) {
             throw new StartRefusedException("the data directory " + path
@@ -221,7 +221,7 @@ public final class DataDirectory implements AutoCloseable {
         return IGNORED_WHEN_NEW.contains(name) || INSTALLER_FILES.contains(name) || DirectoryReset.isSetAside(name);
     }
 
-    private static Identity fresh(String name, String token) {
+    private static Identity newIdentity(String name, String token) {
         return new Identity(Identity.randomId(), name, token, Phase.NEW, 0, List.of(), 0, 0);
     }
 
@@ -242,22 +242,22 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Accepts an invitation: this directory takes the reserved id, unless another directory already has. */
-    public void invited(long clusterId, List<Participant> members, long invitedId) throws IOException {
+    public void acceptInvitation(long clusterId, List<Participant> members, long invitedId) throws IOException {
         save(identity.invited(clusterId, members, invitedId));
     }
 
     /** Records that this peer's membership is certain. See {@link Phase#LISTED}. */
-    public void listed() throws IOException {
+    public void markListed() throws IOException {
         save(identity.in(Phase.LISTED));
     }
 
     /** Records that the peer was removed from its cluster, which makes the directory unusable. */
-    public void removed() throws IOException {
+    public void markRemoved() throws IOException {
         save(identity.in(Phase.REMOVED));
     }
 
     /** Records that other peers may now rely on this peer's votes and acknowledgements. */
-    public void started() throws IOException {
+    public void markStarted() throws IOException {
         save(identity.in(Phase.STARTED));
     }
 
@@ -290,8 +290,8 @@ public final class DataDirectory implements AutoCloseable {
     }
 
     /** Makes every later startup fail with this message. */
-    public void diverged(String reason) throws IOException {
-        writeMarker(divergedMarker(), reason);
+    public void markHistoryConflict(String reason) throws IOException {
+        writeMarker(historyConflictMarker(), reason);
     }
 
     private void writeMarker(Path marker, String reason) throws IOException {
@@ -303,8 +303,8 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
-    public Path divergedMarker() {
-        return path.resolve(DIVERGED);
+    public Path historyConflictMarker() {
+        return path.resolve(HISTORY_CONFLICT);
     }
 
     public boolean isSuspect() {

@@ -1,7 +1,7 @@
 package io.cairn.consensus.directory;
 
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.FailStop.DivergedException;
+import io.cairn.consensus.FailStop.HistoryConflictException;
 import io.cairn.consensus.FailStop.DivergedFromMajorityException;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.FailStop.RepairableException;
@@ -39,9 +39,9 @@ public record RecordingFailStop(DataDirectory directory, FailStop failStop) impl
 
     private void record(String what, Throwable cause) throws IOException {
         if (cause instanceof RemovedException) {
-            directory.removed();
-        } else if (cause instanceof DivergedException) {
-            directory.diverged(what);
+            directory.markRemoved();
+        } else if (cause instanceof HistoryConflictException) {
+            directory.markHistoryConflict(what);
         } else if (cause instanceof DivergedFromMajorityException diverged) {
             directory.markDiverged(
                     new DivergenceMarker(diverged.index(), diverged.majority(), diverged.isSuperseded()));

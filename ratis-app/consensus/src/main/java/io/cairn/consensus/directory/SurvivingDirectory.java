@@ -76,7 +76,7 @@ public final class SurvivingDirectory implements AutoCloseable {
 
     /** Returns the reason that {@link DataDirectory#diverged} has recorded, which may be empty; null if unmarked. */
     public @Nullable String divergedReason() throws IOException {
-        Path marker = path.resolve(DataDirectory.DIVERGED);
+        Path marker = path.resolve(DataDirectory.HISTORY_CONFLICT);
         return Files.exists(marker) ? new String(Files.readAllBytes(marker), StandardCharsets.UTF_8) : null;
     }
 

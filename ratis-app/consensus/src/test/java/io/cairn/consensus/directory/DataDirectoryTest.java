@@ -180,7 +180,7 @@ class DataDirectoryTest {
         try (DataDirectory directory = open("n1", "t")) {
             assertEquals(Phase.ADOPTED, directory.identity().phase());
             assertEquals(9, directory.identity().clusterId());
-            directory.started();
+            directory.markStarted();
         }
         try (DataDirectory directory = open("n1", "t")) {
             assertEquals(Phase.STARTED, directory.identity().phase());
@@ -232,12 +232,12 @@ class DataDirectoryTest {
     @EnabledOnOs(OS.LINUX)
     void shouldSyncTheNamesOfMarkersEvenOnAFullDisk() throws Throwable {
         try (DataDirectory directory = open("n1", "t")) {
-            assertSyncs(directory.path(), () -> directory.diverged("reason"));
+            assertSyncs(directory.path(), () -> directory.markHistoryConflict("reason"));
             assertSyncs(directory.path(), () -> directory.markSuspect("reason"));
 
-            Files.delete(directory.divergedMarker());
-            Files.createSymbolicLink(directory.divergedMarker(), Path.of("/dev/full"));
-            assertSyncs(directory.path(), () -> assertThrows(IOException.class, () -> directory.diverged("reason")));
+            Files.delete(directory.historyConflictMarker());
+            Files.createSymbolicLink(directory.historyConflictMarker(), Path.of("/dev/full"));
+            assertSyncs(directory.path(), () -> assertThrows(IOException.class, () -> directory.markHistoryConflict("reason")));
         }
     }
 

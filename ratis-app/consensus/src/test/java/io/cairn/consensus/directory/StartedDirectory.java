@@ -10,7 +10,7 @@ public final class StartedDirectory {
     /** Marks the directory as if its peer had already participated in its cluster. */
     public static void mark(Path path, String name, String token) throws Exception {
         try (DataDirectory directory = DataDirectory.open(path, name, token)) {
-            directory.started();
+            directory.markStarted();
         }
     }
 
@@ -18,7 +18,7 @@ public final class StartedDirectory {
     public static DataDirectory open(Path path, long clusterId) throws Exception {
         DataDirectory directory = DataDirectory.open(path, "n1", "t");
         directory.acceptInitialMembers(clusterId, List.of());
-        directory.started();
+        directory.markStarted();
         return directory;
     }
 }

@@ -66,7 +66,7 @@ class OpenedStateTest {
     void start() throws Exception {
         directory = DataDirectory.open(folder, "n1", "t");
         directory.acceptInitialMembers(CLUSTER, TWO);
-        directory.started();
+        directory.markStarted();
     }
 
     @AfterEach
@@ -268,7 +268,7 @@ class OpenedStateTest {
         directory.join(CLUSTER, TWO);
         refuses("it has lost its votes and acknowledged entries");
         deleteStore();
-        directory.listed();
+        directory.markListed();
         refuses("it has lost its votes and acknowledged entries");
     }
 

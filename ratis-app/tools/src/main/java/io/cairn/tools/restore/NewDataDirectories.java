@@ -166,7 +166,7 @@ final class NewDataDirectories implements AutoCloseable {
         try (Store store = Store.open(workspace(), StoreOptions.DEFAULTS);
                 View view = store.view()) {
             warnOfUserData(view);
-            warnOfIdleMachine(view.machineState());
+            warnOfInactiveMachine(view.machineState());
             return new Contents(source.clusterId(), view.lastEntry().index(), view.revision(), view.stateHash());
         }
     }
@@ -196,7 +196,7 @@ final class NewDataDirectories implements AutoCloseable {
         }
     }
 
-    private void warnOfIdleMachine(MachineState state) {
+    private void warnOfInactiveMachine(MachineState state) {
         if (state.source() == MachineState.Source.RESTORED) {
             MachineCode code = state.kept().get(0).code();
             listener.warn("the backup has the state machine " + code.name()

@@ -282,7 +282,7 @@ class RecoveryTest {
     void shouldUseAnOutdatedCopyButNotCountItAsIntact() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         try (DataDirectory directory = SampleSurvivors.locked(n1, "n1", TOKEN)) {
-            directory.diverged("an outdated copy");
+            directory.markHistoryConflict("an outdated copy");
         }
         Recovery.Plan plan = RECOVERY.plan(request(n1, sample.make("n2", 5, 8, 1)));
 

@@ -33,7 +33,7 @@ public final class Access {
 
     private final Versions versions;
 
-    private final ConcurrentMap<String, UserRights> known = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, UserRights> rightsByUser = new ConcurrentHashMap<>();
 
     private Access(@Nullable TokenKey tokenKey, Versions versions) {
         this.versions = versions;
@@ -127,11 +127,11 @@ public final class Access {
     }
 
     private @Nullable UserRights rights(State state, String user) {
-        UserRights rights = known.get(user);
+        UserRights rights = rightsByUser.get(user);
         if (rights == null) {
             rights = UserRights.of(new AuthTable(state.meta()), user, versions);
             if (rights != null) {
-                known.put(user, rights);
+                rightsByUser.put(user, rights);
             }
         }
         return rights;

@@ -51,7 +51,7 @@ final class CachedCursor implements State.Cursor {
                 emptyParts++;
             }
             State.Cursor finished = part;
-            part = emptyParts < EMPTY_PARTS_MAX ? open(rest) : stored.apply(take(rest, null));
+            part = emptyParts < EMPTY_PARTS_MAX ? open(rest) : stored.apply(nextPart(rest, null));
             finished.close();
         }
         return true;
@@ -60,24 +60,24 @@ final class CachedCursor implements State.Cursor {
     private State.Cursor open(Bytes start) {
         RangeCache.Page page = cache.from(start);
         if (page == null || !page.range().contains(start)) {
-            KeyRange unknown = take(start, page == null ? null : page.range().start());
-            return new CacheFillingCursor(cache, stored.apply(unknown), unknown, revision, false);
+            KeyRange uncached = nextPart(start, page == null ? null : page.range().start());
+            return new CacheFillingCursor(cache, stored.apply(uncached), uncached, revision, false);
         }
-        KeyRange known = take(start, page.range().end());
+        KeyRange cached = nextPart(start, page.range().end());
         List<KeyValue> kvs = page.kvs();
         if (page.revision() > revision) {
-            return stored.apply(known);
+            return stored.apply(cached);
         }
         if (kvs == null) {
-            return new CacheFillingCursor(cache, stored.apply(known), known, revision, true);
+            return new CacheFillingCursor(cache, stored.apply(cached), cached, revision, true);
         }
-        Bytes end = known.end();
+        Bytes end = cached.end();
         return new PageCursor(
                 kvs.subList(RangeCache.indexOf(kvs, start), end == null ? kvs.size() : RangeCache.indexOf(kvs, end)));
     }
 
     /** Returns the next part, which ends at {@code end} or at the end of the range, whichever comes first. */
-    private KeyRange take(Bytes start, @Nullable Bytes end) {
+    private KeyRange nextPart(Bytes start, @Nullable Bytes end) {
         rest = end != null && range.contains(end) ? end : range.end();
         return new KeyRange(start, rest);
     }

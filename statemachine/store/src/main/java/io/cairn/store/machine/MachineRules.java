@@ -160,8 +160,8 @@ public final class MachineRules {
         return Objects.requireNonNull(current);
     }
 
-    private static void require(boolean fits) {
-        if (!fits) {
+    private static void require(boolean condition) {
+        if (!condition) {
             throw new CommandRejectedException(Reason.MACHINE_CHANGED);
         }
     }

@@ -34,7 +34,7 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
     private final Caller caller = Caller.ofCall();
     private @Nullable WatchStream stream;
     /** Whether to read the next request as soon as the call is writable again. Pump thread only. */
-    private boolean owesRequest;
+    private boolean readDeferred;
 
     WatchCall(ServerCallStreamObserver<WatchResponse> call, ServiceContext context) {
         this.call = call;
@@ -45,7 +45,7 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
         WatchStream opened = pump.open(this, caller.principal());
         stream = opened;
         call.disableAutoRequest();
-        call.setOnReadyHandler(() -> opened.ready(this::readOwedRequest));
+        call.setOnReadyHandler(() -> opened.ready(this::resumeReading));
         call.setOnCancelHandler(() -> opened.close(() -> {}));
         call.setOnCloseHandler(() -> opened.close(() -> {}));
         call.request(1);
@@ -91,13 +91,13 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
         if (call.isReady()) {
             call.request(1);
         } else {
-            owesRequest = true;
+            readDeferred = true;
         }
     }
 
-    private void readOwedRequest() {
-        if (owesRequest) {
-            owesRequest = false;
+    private void resumeReading() {
+        if (readDeferred) {
+            readDeferred = false;
             call.request(1);
         }
     }
