@@ -12,7 +12,7 @@ public interface FailStop {
      */
     void stop(String description, Throwable cause);
 
-    /** Stop cause: this peer's state may differ from the others'. A restart will not help. */
+    /** Stop cause: this peer's history conflicts with that of its cluster. A restart will not help. */
     final class HistoryConflictException extends Exception {
         private static final long serialVersionUID = 1L;
 

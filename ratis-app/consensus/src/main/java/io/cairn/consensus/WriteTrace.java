@@ -2,7 +2,10 @@ package io.cairn.consensus;
 
 import org.jspecify.annotations.Nullable;
 
-/** Traces a command through the proposer. Called on several threads, even after completion; must be quick. */
+/**
+ * Traces a command through the proposer. The methods must not block. They are called on several threads, and possibly
+ * after the command has completed.
+ */
 public interface WriteTrace {
     /** Decides which commands are traced. */
     @FunctionalInterface

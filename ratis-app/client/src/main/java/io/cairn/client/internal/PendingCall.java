@@ -38,6 +38,7 @@ public final class PendingCall<T> extends CompletableFuture<T> {
         after(step, this::finish);
     }
 
+    /** Completes with the failure, or with the response if the failure is null. */
     public void finish(T response, @Nullable Throwable failure) {
         if (failure == null) {
             complete(response);

@@ -40,7 +40,7 @@ public final class DataDirectory implements AutoCloseable {
     static final String DIVERGENCE_MARKER = "outvoted";
 
     /**
-     * Marker file: this peer's history has diverged from its cluster's. The file contains the reason and the remedy.
+     * Marker file: this peer's history conflicts with its cluster's. The file contains the reason and the remedy.
      */
     static final String HISTORY_CONFLICT = "diverged";
 

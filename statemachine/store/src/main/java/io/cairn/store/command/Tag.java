@@ -73,23 +73,29 @@ final class Tag {
     static final int ENABLE_AUTH = 40;
     static final int DISABLE_AUTH = 41;
 
+    // The forms of a key range.
     static final int SINGLE_KEY = 0;
     static final int HALF_OPEN = 1;
     static final int OPEN_END = 2;
 
+    // The flags of a put. A delete has only the first.
     static final int PREV_KV = 1;
     static final int IGNORE_VALUE = 1 << 1;
     static final int IGNORE_LEASE = 1 << 2;
 
+    // The flags of a range read.
     static final int KEYS_ONLY = 1;
     static final int COUNT_ONLY = 1 << 1;
 
+    // The flags of a member that is added.
     static final int LEARNER = 1;
     static final int NAMED = 2;
 
+    // The flags of an alarm, a maintenance mark and an activation of code.
     static final int ACTIVE = 1;
     static final int AUTOMATIC = 1 << 1;
 
+    // The flag of a user that is added.
     static final int NO_PASSWORD = 1;
 
     private Tag() {}

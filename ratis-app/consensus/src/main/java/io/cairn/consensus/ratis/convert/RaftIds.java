@@ -15,7 +15,10 @@ import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.protocol.TermIndex;
 
-/** Converts ids, positions and configurations between Cairn's types and Ratis'. */
+/**
+ * Converts IDs, indexes and configurations between Cairn's types and those of Ratis. Cairn numbers the entries of the
+ * Raft log from 1, whereas Ratis numbers them from 0.
+ */
 public final class RaftIds {
     private RaftIds() {}
 
