@@ -17,9 +17,12 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Calls the members that this peer should hear from but does not. The calls have two purposes. From the responses, this
- * peer learns whether it was removed while it was down. From the calls, a member that has lost its disk learns where
- * its cluster is (see {@link ExistingClusterDetector}). The state of this class is confined to the scheduler.
+ * Polls other members when contact with them is lost. The leader calls each member that has not responded for an
+ * election timeout. Any other peer calls all members while it does not hear from a leader.
+ *
+ * <p>The calls have two purposes. From the responses, this peer learns whether it was removed while it was down. From
+ * the calls, a member that has lost its disk learns where its cluster is (see {@link ExistingClusterDetector}). The
+ * state of this class is confined to the scheduler.
  */
 public final class MemberWatch implements AutoCloseable {
     /**

@@ -21,8 +21,8 @@ import java.util.concurrent.Future;
  */
 final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
     /**
-     * The number of files read in parallel. Most files are small, so the store's latency would otherwise limit the
-     * speed. This many full-size files fit into a small heap.
+     * The number of files read in parallel. Most files are small, so the latency of the backup storage would otherwise
+     * limit the speed. This many full-size files fit into a small heap.
      */
     private static final int READ_AHEAD = 4;
 
@@ -37,7 +37,7 @@ final class ArchiveReader implements ArchiveReplay.Source, AutoCloseable {
         this.plan = plan;
     }
 
-    /** Waits for the next file. Needs no deadline, because the store sets a deadline for each read. */
+    /** Waits for the next file. Needs no deadline, because each read from S3 has its own timeout. */
     @Override
     public CommittedEntries next() throws IOException {
         while (reads.size() < READ_AHEAD && taken + reads.size() < plan.files().size()) {

@@ -25,7 +25,10 @@ final class DataLoss {
                 + " yet, if there is any: these disks do not record it";
     }
 
-    /** Returns a prefix that describes the loss due to wrong data, or an empty string if there is no such loss. */
+    /**
+     * Returns a warning to put before the description of the loss if the chosen directory's store has diverged from the
+     * majority. Otherwise, returns an empty string.
+     */
     static String ofWrongData(Survivor chosen) {
         return chosen.isOutvoted() ? "whatever is wrong in the data of " + chosen.name() + "; apart from that, " : "";
     }

@@ -15,8 +15,8 @@ import software.amazon.awssdk.profiles.ProfileFile;
 import software.amazon.awssdk.profiles.ProfileFileSystemSetting;
 
 /**
- * The certificate authorities to trust for a store, in place of the JVM's. The AWS CLI reads this setting, but the SDK
- * for Java does not.
+ * A PEM file with the certificate authorities to trust for S3 connections, in place of the JVM's. It is configured as
+ * for the AWS CLI. The AWS SDK for Java ignores those settings, so this class reads them.
  *
  * @param origin the setting that names the file
  */

@@ -54,7 +54,7 @@ public final class StoreSeeder {
     }
 
     /**
-     * Creates stores by copying a database's files, which are read only once. Syncs nothing.
+     * Creates stores by copying a database's files. Reads each source file once, and syncs nothing.
      *
      * @param directories the new stores' directories; they must not exist, but their parents must
      * @return the size and the checksum of each copied file

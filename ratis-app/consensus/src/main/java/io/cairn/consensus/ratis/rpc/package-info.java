@@ -28,8 +28,10 @@
  * </ul>
  *
  * <p>A peer with readers does not reply to a message that only commits entries it has already acknowledged. If such a
- * message is lost, the next heartbeat repeats the commit index. The cost of the 20 ms interval is that the peer's
- * serializable reads are up to 20 ms staler, as are the events in the first second of its first watch.
+ * message is lost, the next heartbeat repeats the commit index.
+ *
+ * <p>On a peer without readers, the 20 ms interval makes serializable reads up to 20 ms staler. When a client opens the
+ * first watch on such a peer, its events are delayed by the same amount until the peer requests a read index.
  *
  * <h2>A follower outside the fastest majority receives small entries in groups</h2>
  *

@@ -20,8 +20,8 @@ final class LeaseLimits {
     static final Duration BACKOFF_MAX = Duration.ofSeconds(4);
 
     /**
-     * The maximum number of queued changes, which take about 10 MB. Beyond this limit, the apply thread drains the
-     * queue itself.
+     * The maximum number of applied grants and revocations that wait in {@link LeaseChanges} for the lessor. A full
+     * queue takes about 10 MB, and the apply thread then drains it itself.
      */
     static final int CHANGES_MAX = 200_000;
 

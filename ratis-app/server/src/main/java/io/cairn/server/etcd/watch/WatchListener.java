@@ -1,8 +1,8 @@
 package io.cairn.server.etcd.watch;
 
 /**
- * One client's stream, as the pump writes to it. All methods are called by the pump's thread and must not block; the
- * listener must buffer or send what it is given immediately.
+ * Receives the responses for one client's watch stream. The thread of the {@link WatchPump} calls all methods, so they
+ * must not block. The listener must immediately buffer or send what it is given.
  */
 public interface WatchListener {
     /**
@@ -71,7 +71,7 @@ public interface WatchListener {
         EMPTY_RANGE,
         /** The id is already in use on this stream. */
         DUPLICATE_ID,
-        /** A start revision below 0. */
+        /** The start revision is negative. The client receives the same error text as for a compacted revision. */
         COMPACTED,
         /** This peer has reached its watch limit. */
         TOO_MANY
