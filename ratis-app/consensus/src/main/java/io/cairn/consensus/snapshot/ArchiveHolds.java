@@ -44,7 +44,7 @@ final class ArchiveHolds implements RaftLogHolds {
     }
 
     @Override
-    public long outrunNeedMillis() {
-        return transfers.outrunNeedMillis();
+    public long remainingCatchUpMillis() {
+        return transfers.remainingCatchUpMillis();
     }
 }

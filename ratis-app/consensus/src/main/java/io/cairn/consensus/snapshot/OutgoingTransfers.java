@@ -133,7 +133,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
     }
 
     @Override
-    public long outrunNeedMillis() {
+    public long remainingCatchUpMillis() {
         long now = clock.nanoTime();
         return byPeer.values().stream()
                 .filter(s -> s.needsThrottle(now) && throttlesFor.test(s.peer()))

@@ -30,7 +30,7 @@ public interface RaftLogHolds {
      *
      * @return milliseconds, or -1 if there is no such peer
      */
-    default long outrunNeedMillis() {
+    default long remainingCatchUpMillis() {
         return -1;
     }
 }

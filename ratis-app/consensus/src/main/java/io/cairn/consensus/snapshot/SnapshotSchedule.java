@@ -80,7 +80,7 @@ public final class SnapshotSchedule {
     /** Records the Raft log's size on disk. */
     public void raftLogMeasured(long bytes) {
         raftLogBytes = bytes;
-        throttle.update(policy.headroomBytes(bytes), holds.outrunNeedMillis());
+        throttle.update(policy.headroomBytes(bytes), holds.remainingCatchUpMillis());
     }
 
     /**

@@ -39,7 +39,7 @@ final class WriteThrottle {
 
     /**
      * @param headroomBytes how much the Raft log may grow before it is purged regardless of holds
-     * @param needMillis how much longer receivers need the Raft log; see {@link RaftLogHolds#outrunNeedMillis}
+     * @param needMillis how much longer receivers need the Raft log; see {@link RaftLogHolds#remainingCatchUpMillis}
      */
     void update(long headroomBytes, long needMillis) {
         long before = bytesPerSecond;

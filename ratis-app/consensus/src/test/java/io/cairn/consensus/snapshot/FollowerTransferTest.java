@@ -293,7 +293,7 @@ class FollowerTransferTest {
         assertFilesOf(2);
         assertEquals(TABLE_BYTES, senders.get(2L).outgoing.sentBytes());
         assertEquals(List.of(50L), senders.get(2L).holds());
-        assertEquals(-1, senders.get(2L).outgoing.outrunNeedMillis(), "no writer has outrun it");
+        assertEquals(-1, senders.get(2L).outgoing.remainingCatchUpMillis(), "no writer has outrun it");
     }
 
     /** The log fails a pending fetch when the leader changes; the new leader may request the same one. */
@@ -427,6 +427,6 @@ class FollowerTransferTest {
         senders.get(3L).snapshot(3, 55);
         raftLogStart = 46;
         assertEquals(new EntryId(5, 55), fetch(46));
-        assertEquals(0, senders.get(2L).outgoing.outrunNeedMillis(), "writers wait for it");
+        assertEquals(0, senders.get(2L).outgoing.remainingCatchUpMillis(), "writers wait for it");
     }
 }

@@ -118,12 +118,12 @@ class OutgoingTransfersTest {
     /** Writers have priority over a first transfer. */
     @Test
     void shouldNotCountAFirstOrRestartedTransferAsOutrun() {
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
         advance(IDLE + 1);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
     }
 
     @Test
@@ -131,20 +131,20 @@ class OutgoingTransfersTest {
         sendChunk(900, 100);
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
-        assertEquals(0, outgoing.outrunNeedMillis(), "no estimate yet");
+        assertEquals(0, outgoing.remainingCatchUpMillis(), "no estimate yet");
         advance(SECOND);
         sendChunk(300, 100);
-        assertEquals(6000, outgoing.outrunNeedMillis());
+        assertEquals(6000, outgoing.remainingCatchUpMillis());
         assertTrue(outgoing.holds()
                 .get(0)
                 .reason()
                 .endsWith("writes are throttled because the Raft log was purged during its previous transfer"));
         advance(SECOND);
         sendChunk(900, 100);
-        assertEquals(0, outgoing.outrunNeedMillis(), "until it has caught up from the log");
+        assertEquals(0, outgoing.remainingCatchUpMillis(), "until it has caught up from the log");
         commit = 200;
         outgoing.holds();
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
     }
 
     /** The new source has a newer snapshot, but the entries after the receiver's first snapshot were not purged. */
@@ -152,9 +152,9 @@ class OutgoingTransfersTest {
     void shouldNotCountAChangeOfSourceAsOutrun() {
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, 100);
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
         outgoing.hold(3, "n3", new TransferredSnapshot(new EntryId(1, 300), 500, "n2"), 201);
-        assertEquals(0, outgoing.outrunNeedMillis());
+        assertEquals(0, outgoing.remainingCatchUpMillis());
     }
 
     @Test
@@ -182,9 +182,9 @@ class OutgoingTransfersTest {
         leads = false;
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, 200);
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
         leads = true;
-        assertEquals(0, outgoing.outrunNeedMillis());
+        assertEquals(0, outgoing.remainingCatchUpMillis());
     }
 
     @Test
@@ -193,7 +193,7 @@ class OutgoingTransfersTest {
         snapshot = create(200);
         outgoing.begun(LEARNER, "n4", snapshot, 1000, snapshot.index());
 
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
         assertEquals(List.of(100L, 200L), heldFrom());
     }
 
@@ -201,9 +201,9 @@ class OutgoingTransfersTest {
     void shouldNotThrottleForASilentPeer() {
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
-        assertEquals(0, outgoing.outrunNeedMillis());
+        assertEquals(0, outgoing.remainingCatchUpMillis());
         advance(IDLE + 1);
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
     }
 
     @Test
@@ -211,16 +211,16 @@ class OutgoingTransfersTest {
         snapshot = create(200);
         outgoing.begun(3, "n3", snapshot, 1000, snapshot.index());
         sendChunk(900, 100);
-        assertEquals(0, outgoing.outrunNeedMillis());
+        assertEquals(0, outgoing.remainingCatchUpMillis());
         long end = TransferLimits.CATCH_UP_THROTTLE_MAX.toNanos();
         for (long elapsed = 0; elapsed <= end; elapsed += SECOND) {
             commit++;
             outgoing.holds();
-            assertEquals(0, outgoing.outrunNeedMillis());
+            assertEquals(0, outgoing.remainingCatchUpMillis());
             advance(SECOND);
         }
         outgoing.holds();
-        assertEquals(-1, outgoing.outrunNeedMillis());
+        assertEquals(-1, outgoing.remainingCatchUpMillis());
         assertEquals(1, outgoing.holds().size(), "the log is still kept for it");
     }
 }

@@ -81,7 +81,7 @@ class OutrunTransferTest {
             time.advance(Duration.ofNanos(STEP_NANOS));
             write(holdNanos);
             outgoing.holds();
-            throttle.update(policy.headroomBytes(raftLogBytes), outgoing.outrunNeedMillis());
+            throttle.update(policy.headroomBytes(raftLogBytes), outgoing.remainingCatchUpMillis());
         }
     }
 
@@ -109,14 +109,14 @@ class OutrunTransferTest {
         assertEquals(2, transfers(throttle::delayNanos));
         assertTrue(throttle.delayNanos(ENTRY) > ENTRY_NANOS, "slower, until it has caught up");
         outgoing.holds();
-        throttle.update(policy.headroomBytes(raftLogBytes), outgoing.outrunNeedMillis());
+        throttle.update(policy.headroomBytes(raftLogBytes), outgoing.remainingCatchUpMillis());
         assertEquals(0, throttle.delayNanos(ENTRY), "at full speed again");
     }
 
     @Test
     void shouldNotThrottleDuringTheFirstTransfer() {
         begin(5_000_000);
-        throttle.update(policy.headroomBytes(raftLogBytes), outgoing.outrunNeedMillis());
+        throttle.update(policy.headroomBytes(raftLogBytes), outgoing.remainingCatchUpMillis());
         assertEquals(0, throttle.delayNanos(ENTRY));
         assertFalse(purged);
     }

@@ -11,7 +11,7 @@ import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.RestorableRange;
 import io.cairn.tools.storage.Scrub;
 import io.cairn.tools.storage.StoredBackup;
-import io.cairn.tools.storage.TransientStoreException;
+import io.cairn.tools.storage.TransientStorageException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -167,7 +167,7 @@ final class BackupLoop {
                     throw new IOException("the backup was saved, but not all outdated backups could be deleted");
                 }
                 return;
-            } catch (TransientStoreException | CairnException e) {
+            } catch (TransientStorageException | CairnException e) {
                 if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isTransient()) {
                     throw e;
                 }
@@ -192,7 +192,7 @@ final class BackupLoop {
             backups = inventory(clusterId);
             StoredBackup added = BackupStore.named(backups.own(), name)
                     .filter(StoredBackup::isGood)
-                    .orElseThrow(() -> new TransientStoreException(
+                    .orElseThrow(() -> new TransientStorageException(
                             name + " is not listed as a good backup of this cluster", null));
             recordLatest(backups.good());
             scrub(backups, added);

@@ -10,7 +10,7 @@ import java.util.function.Predicate;
 
 /**
  * The object store operations that backups need. If the store is unresponsive or far too slow, calls fail with a
- * one-line message for the operator. The exception is a {@link TransientStoreException} if retrying may help.
+ * one-line message for the operator. The exception is a {@link TransientStorageException} if retrying may help.
  */
 interface Bucket extends AutoCloseable {
     /** An object without its content. */

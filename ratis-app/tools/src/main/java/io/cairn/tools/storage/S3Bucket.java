@@ -277,7 +277,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
             return request.get();
         } catch (S3Exception e) {
             throw isTransient(e)
-                    ? new TransientStoreException(describe(e, action), e)
+                    ? new TransientStorageException(describe(e, action), e)
                     : new IOException(describe(e, action), e);
         } catch (SdkException | UncheckedIOException e) {
             throw explain(e);
@@ -310,7 +310,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
             return new IOException("the certificate of " + endpoint() + " is not valid: " + root.getMessage(), failure);
         }
         String reason = root instanceof UnknownHostException ? "unknown host " + root.getMessage() : root.getMessage();
-        return new TransientStoreException("cannot reach " + endpoint() + ": " + reason, failure);
+        return new TransientStorageException("cannot reach " + endpoint() + ": " + reason, failure);
     }
 
     /** Names the store in error messages. Includes a custom endpoint, since that may be the cause of the error. */

@@ -18,7 +18,7 @@ import io.cairn.tools.storage.MemoryBucket;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.SampleArchive;
 import io.cairn.tools.storage.SampleBackups;
-import io.cairn.tools.storage.TransientStoreException;
+import io.cairn.tools.storage.TransientStorageException;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -222,7 +222,7 @@ class ArchiverTest implements Clock {
     void shouldAskForABackupAndShowTheGapAfterTheBucketWasAwayForAnHour() throws IOException {
         entryBytes = 10_000;
         bucket.hook = (verb, key) -> {
-            throw new TransientStoreException("the bucket is away", null);
+            throw new TransientStorageException("the bucket is away", null);
         };
         run(60, 10);
         bucket.hook = (verb, key) -> {};

@@ -167,7 +167,7 @@ class BucketBackupsTest {
         upload(1, "shared");
         bucket.hook = (verb, key) -> {
             if (verb.equals("read") && key.equals(key("shared")) && !bucket.requests.contains("put " + key)) {
-                throw new TransientStoreException("HTTP 500", null);
+                throw new TransientStorageException("HTTP 500", null);
             }
         };
         bucket.requests.clear();
@@ -180,9 +180,9 @@ class BucketBackupsTest {
         upload(1, "a");
         StoredBackup backup = backups.list().get(0);
         bucket.hook = (verb, key) -> {
-            throw new TransientStoreException("cannot reach", null);
+            throw new TransientStorageException("cannot reach", null);
         };
-        assertThrows(TransientStoreException.class, () -> backups.check(backup, SampleBackups.file("a")));
+        assertThrows(TransientStorageException.class, () -> backups.check(backup, SampleBackups.file("a")));
     }
 
     @Test

@@ -78,7 +78,7 @@ class S3BucketIT {
     private void assertRefusal(int status, String code, boolean passing, String advice) {
         answerWithError(status, code);
         IOException failure = assertThrows(IOException.class, this::read);
-        assertEquals(passing, failure instanceof TransientStoreException, code);
+        assertEquals(passing, failure instanceof TransientStorageException, code);
         assertTrue(String.valueOf(failure.getMessage()).contains(advice), failure.toString());
     }
 
@@ -98,7 +98,7 @@ class S3BucketIT {
     @Test
     void shouldNotTakeABrokenDownloadForTheObject() throws IOException {
         responses.add(new Answer(200, "ha", 5));
-        assertThrows(TransientStoreException.class, this::read);
+        assertThrows(TransientStorageException.class, this::read);
 
         responses.add(new Answer(200, "whole", 5));
         assertEquals(Optional.of("whole"), read());

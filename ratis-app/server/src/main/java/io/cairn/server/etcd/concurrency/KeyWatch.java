@@ -79,8 +79,8 @@ final class KeyWatch implements WatchListener {
                     case NO_USER -> EtcdError.USER_NAME_EMPTY.exception();
                     case LOGGED_OUT -> EtcdError.INVALID_TOKEN.exception();
                     case DENIED -> EtcdError.PERMISSION_DENIED.exception();
-                    case FENCED -> EtcdError.MACHINE_SUSPENDED.exception();
-                    case EMPTY_RANGE, DUPLICATE_ID, COMPACTED, TOO_MANY ->
+                    case MACHINE_SUSPENDED -> EtcdError.MACHINE_SUSPENDED.exception();
+                    case EMPTY_RANGE, DUPLICATE_ID, NEGATIVE_REVISION, TOO_MANY ->
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS);
                 });
     }

@@ -99,7 +99,7 @@ final class WatchDispatcher {
         return switch (reason) {
             case NO_USER -> Rejection.NO_USER;
             case LOGGED_OUT -> Rejection.LOGGED_OUT;
-            case MACHINE_SUSPENDED -> Rejection.FENCED;
+            case MACHINE_SUSPENDED -> Rejection.MACHINE_SUSPENDED;
             default -> Rejection.DENIED;
         };
     }
@@ -129,7 +129,7 @@ final class WatchDispatcher {
 
     private @Nullable Rejection check(WatchStream stream, WatchSpec spec) {
         if (spec.start() < 0) {
-            return Rejection.COMPACTED;
+            return Rejection.NEGATIVE_REVISION;
         }
         if (spec.range().isEmpty()) {
             return Rejection.EMPTY_RANGE;

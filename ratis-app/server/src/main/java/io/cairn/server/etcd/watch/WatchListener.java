@@ -66,13 +66,13 @@ public interface WatchListener {
         /** The user may not read all keys of the range. */
         DENIED,
         /** The range has keys that may differ between peers while the state machine is suspended. */
-        FENCED,
+        MACHINE_SUSPENDED,
         /** The range ends where it begins, or before. */
         EMPTY_RANGE,
         /** The id is already in use on this stream. */
         DUPLICATE_ID,
         /** The start revision is negative. The client receives the same error text as for a compacted revision. */
-        COMPACTED,
+        NEGATIVE_REVISION,
         /** This peer has reached its watch limit. */
         TOO_MANY
     }

@@ -238,7 +238,7 @@ class WatchDispatcherTest {
         assertEquals(List.of("5 k", "6 k", "7 k", "8 k", "9 k", "10 k"), listener.events(1));
         dispatcher.create(stream, new WatchSpec(0, KeyRange.all(), -1, true, true, false, false, false));
         assertEquals(
-                "COMPACTED",
+                "NEGATIVE_REVISION",
                 listener.responses.get(listener.responses.size() - 1).getCancelReason());
     }
 
