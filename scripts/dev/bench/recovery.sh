@@ -115,7 +115,7 @@ snapshots_under_load() {
   done
   end_load "puts with one snapshot after the other on the leader"
   say "cairn: snapshots took, us: ${took[*]}"
-  say "cairn: longest gap between applies in each, us: ${held[*]}"
+  say "cairn: longest wait of a committed entry in each, us: ${held[*]}"
   row+=" $(in_seconds "$(($(median "${took[@]}" | sed 's/\..*//') / 1000))") $(median "${held[@]}") $(highest "${held[@]}")"
 }
 
