@@ -6,8 +6,9 @@
  * <h2>Hazards and their guards</h2>
  *
  * <ul>
- *   <li>A first peer that lost its disk leads a second cluster. Guarded by {@code MemberWatch} and
- *       {@code ExistingClusterDetector}. Tested by {@code GrownClusterIT}.
+ *   <li>A cluster has grown from a single peer, whose flags still list only itself. That peer loses its disk and
+ *       bootstraps a second, empty cluster. Guarded by {@code MemberWatch} and {@code ExistingClusterDetector}. Tested
+ *       by {@code GrownClusterIT}.
  *   <li>A crash during bootstrap leaves no cluster, or two. Guarded by {@code Bootstrap} and {@code InitialCluster}.
  *       Tested by {@code InitialClusterTest}, {@code WipedPeerIT} and {@code CrashPointIT}.
  *   <li>A new peer votes too early, or blocks the cluster when it crashes. Guarded by {@code Bootstrap} and

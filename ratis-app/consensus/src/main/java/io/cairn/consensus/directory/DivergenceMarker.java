@@ -17,7 +17,9 @@ import org.jspecify.annotations.Nullable;
  *
  * @param index the entry after which the data was compared
  * @param majority the ids of the members that agreed
- * @param superseded whether the state machine caused the difference, so that there is no sign of corruption
+ * @param superseded true if this peer's data is not corrupt, but must be replaced because the state machine stalled or
+ *     was nondeterministic, and the cluster continued with the data of the members in {@code majority}. In this case,
+ *     those members may be a minority
  */
 public record DivergenceMarker(long index, Set<Long> majority, boolean superseded) {
     private static final String SUPERSEDED = "superseded ";

@@ -3,15 +3,15 @@ package io.cairn.consensus.leadership;
 import java.time.Duration;
 
 /**
- * The thresholds at which a leader counts as clearly behind. All times are derived from the election timeout, because
- * that setting expresses how much delay the operator tolerates. The values given here are for the default of one
- * second.
+ * The thresholds at which {@link LeaderWatchdog} considers a leader too slow, and transfers leadership. All times are
+ * derived from the election timeout, because that setting expresses how much delay the operator tolerates. The values
+ * given here are for the default of one second.
  */
 record LeadershipLimits(Duration electionTimeout) {
     /**
      * The factor by which a leader must be slower than the other peers to count as slow. For example, if the others
-     * would need 100 ms, work must wait for the leader for more than 400 ms. Among equal peers, the leader takes up to
-     * twice as long, because an entry may have to wait for the sync of the previous entry.
+     * would need 100 ms for an entry, the leader is slow if it needs more than 400 ms. Even a leader that is as fast as
+     * the others takes up to twice as long, because an entry may have to wait for the sync of the previous entry.
      */
     private static final int SLOWDOWN_MIN = 4;
 

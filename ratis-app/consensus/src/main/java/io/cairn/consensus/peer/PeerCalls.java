@@ -143,8 +143,8 @@ public final class PeerCalls {
     }
 
     /**
-     * Sends a ping that is padded with this many bytes, which tests whether the link carries larger frames, and how fast. A padded ping
-     * does not use the quick connection, where it would hold up reads.
+     * Sends a ping with {@code bytes} of padding, to test whether and how fast the link carries larger frames. A padded
+     * ping does not use the connection of {@link #quickCall}, because it would delay the reads on that connection.
      */
     public CompletableFuture<PeerResponse> ping(long peer, int bytes, Duration timeout) {
         PeerRequest.Builder request = PeerRequest.newBuilder()

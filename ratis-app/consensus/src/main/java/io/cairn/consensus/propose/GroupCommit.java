@@ -165,8 +165,8 @@ public final class GroupCommit implements ProposalTarget {
             encoded.add(waiting.proposed().bytes());
         }
         long since = clock.nanoTime();
-        // If the cluster's time is not known yet, reject the batches so that they are retried. Any majority that could
-        // commit the entry also reports its clocks within one round trip.
+        // If the cluster's time is not known yet, reject the batches so that they are retried. The delay is short: if a
+        // majority is reachable to commit the entry, ClusterClock can sample its clocks within one round trip.
         long timeMillis =
                 clusterMillis.get().orElseThrow(() -> new RefusedException(RefusedException.Reason.NOT_READY));
         Entry entry = new Entry(timeMillis, batches);

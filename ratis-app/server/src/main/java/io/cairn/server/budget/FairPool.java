@@ -9,7 +9,7 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** A bounded thread pool that serves clients round-robin, one task at a time. Thread-safe. */
+/** A bounded thread pool that serves clients round-robin, with one task per client in each round. Thread-safe. */
 public final class FairPool {
     private final int waitingMax;
     private final FairQueue<Runnable> queue = new FairQueue<>();

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Admits the commands of an embedding application to the Raft log, in the order of their submission. Early commands
- * wait for the {@link Activation}. Thread-safe.
+ * Admits the commands of an embedding application to the Raft log, in the order of their submission. A command that
+ * is submitted before the state machine is active waits for its {@link Activation}. Thread-safe.
  */
 final class Submissions implements AutoCloseable {
     /** The maximum number of waiting commands. The proposer would not queue more than this either. */

@@ -6,7 +6,7 @@ import io.cairn.store.model.TokenKey;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Users and roles in one state. */
+/** A read-only view of the users and roles in the store. */
 public interface AuthView {
     /** Returns the auth revision, which counts the changes of users and roles and is 1 before the first change. */
     long revision();

@@ -365,9 +365,9 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /**
-     * Sends the commit index without requesting a reply. A follower with readers gets a message for each commit. If it
-     * has acknowledged the entries, a reply would only compete with those readers. Should the message be lost, the next
-     * heartbeat has the same commit index.
+     * Sends the commit index without requesting a reply. A follower whose clients read or watch gets a message for each
+     * commit. If the follower has already acknowledged the committed entries, the leader needs no reply, and sending
+     * one would only slow down those clients. If the message is lost, the next heartbeat carries the commit index.
      */
     private void announceCommit() {
         sentCommit = Math.max(sentCommit, progress.commit(getFollower().getNextIndex()));
@@ -399,8 +399,9 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /**
-     * Decides whether to delay the next entries. Call before the match index rises, so that of two followers only the
-     * one that replies later is delayed.
+     * Delays the next entries for this follower if a majority has acknowledged the request's entries without it (see
+     * {@link Hedging}). Call before raising this follower's match index. Otherwise, two followers that reply
+     * concurrently could each see a majority without themselves, and both would be delayed.
      */
     private void hedgeAfter(AppendEntriesRequestProto request) {
         hedgeEnd.cancel(false);

@@ -12,10 +12,14 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.util.LifeCycle;
 
 /**
- * Keeps Ratis' role in line with the latest configuration in the Raft log. This peer is a follower if it is among the
- * new voters, and otherwise a listener. Ratis 3.3.0 promotes a listener only after the joint configuration, so the peer
- * with the longest log may be unable to campaign, and the promotion can deadlock. Ratis also shuts down a follower that
- * campaigns without being a voter, although the others may still need its vote. Thread-safe.
+ * Sets this peer's role in Ratis from the latest configuration in the Raft log. The peer is a follower if it is a voter
+ * in that configuration, and otherwise a listener, which is Ratis' term for a learner. In a joint configuration, only
+ * the new set of voters counts. Thread-safe.
+ *
+ * <p>This works around two problems in Ratis 3.3.0. First, Ratis promotes a listener only after joint consensus has
+ * ended. Until then, that peer cannot campaign even if it has the longest Raft log. The promotion can also deadlock.
+ * Second, Ratis shuts down a follower that campaigns while it is being removed, although the other peers may still need
+ * its vote.
  */
 public final class VoterRole {
     private VoterRole() {}

@@ -10,8 +10,8 @@ import java.util.Objects;
 
 /**
  * Checks linearizability per key, without trusting revisions. The operations on each key must have an order that
- * explains every response and respects real time. The event log is used only for writes whose outcome no response
- * shows.
+ * explains every response and respects real time. If no response shows what a write changed, for example after a
+ * timeout, the check takes the changes from the store's watch events. It uses those events for nothing else.
  *
  * <p>The search is fast only with few clients and operations, so a key that exceeds the limits is a bug in the
  * workload. A key for which the search is undecided counts as a violation.
