@@ -1,8 +1,8 @@
 package io.cairn.consensus.directory;
 
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.FailStop.HistoryConflictException;
 import io.cairn.consensus.FailStop.DivergedFromMajorityException;
+import io.cairn.consensus.FailStop.HistoryConflictException;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.FailStop.RepairableException;
 import io.cairn.store.model.FaultException;

@@ -237,7 +237,9 @@ class DataDirectoryTest {
 
             Files.delete(directory.historyConflictMarker());
             Files.createSymbolicLink(directory.historyConflictMarker(), Path.of("/dev/full"));
-            assertSyncs(directory.path(), () -> assertThrows(IOException.class, () -> directory.markHistoryConflict("reason")));
+            assertSyncs(
+                    directory.path(),
+                    () -> assertThrows(IOException.class, () -> directory.markHistoryConflict("reason")));
         }
     }
 

@@ -60,7 +60,8 @@ final class CachedCursor implements State.Cursor {
     private State.Cursor open(Bytes start) {
         RangeCache.Page page = cache.from(start);
         if (page == null || !page.range().contains(start)) {
-            KeyRange uncached = nextPart(start, page == null ? null : page.range().start());
+            KeyRange uncached =
+                    nextPart(start, page == null ? null : page.range().start());
             return new CacheFillingCursor(cache, stored.apply(uncached), uncached, revision, false);
         }
         KeyRange cached = nextPart(start, page.range().end());

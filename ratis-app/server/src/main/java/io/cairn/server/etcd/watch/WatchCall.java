@@ -185,7 +185,8 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
             // Clients match on these texts, which are in grpc-go's format.
             case NO_USER -> "rpc error: code = InvalidArgument desc = " + EtcdError.USER_NAME_EMPTY.text();
             case LOGGED_OUT -> "rpc error: code = Unauthenticated desc = " + EtcdError.INVALID_TOKEN.text();
-            case MACHINE_SUSPENDED -> "rpc error: code = FailedPrecondition desc = " + EtcdError.MACHINE_SUSPENDED.text();
+            case MACHINE_SUSPENDED ->
+                "rpc error: code = FailedPrecondition desc = " + EtcdError.MACHINE_SUSPENDED.text();
             case DENIED -> "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
             case EMPTY_RANGE -> "mvcc: watcher range is empty";
             case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
