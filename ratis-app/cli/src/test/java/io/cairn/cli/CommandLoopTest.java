@@ -25,7 +25,7 @@ class CommandLoopTest {
 
         List<Integer> responses = run("version\nno-such-command\ncert\tca\t--dir=" + certificates + "\n");
 
-        assertThat(responses).containsExactly(ExitCode.OK, ExitCode.BAD_ARGS, ExitCode.OK);
+        assertThat(responses).containsExactly(ExitCode.OK, ExitCode.ERROR, ExitCode.OK);
         assertThat(errors.toString(StandardCharsets.UTF_8)).contains("no-such-command");
         assertThat(certificates.resolve("ca.pem")).exists();
     }
