@@ -66,11 +66,15 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
             return true;
         }
         try {
-            return Files.exists(STANDARD_INPUT)
-                    ? !Files.readSymbolicLink(STANDARD_INPUT).startsWith("/dev")
-                    : System.console() == null;
+            return Files.exists(STANDARD_INPUT) ? isPipeOrFile(STANDARD_INPUT) : System.console() == null;
         } catch (IOException unreadable) {
             return System.console() == null;
         }
+    }
+
+    /** Returns whether a link in /proc/self/fd refers to a pipe or a file, including a file in /dev/shm. */
+    static boolean isPipeOrFile(Path descriptor) throws IOException {
+        return Files.isRegularFile(descriptor)
+                || !Files.readSymbolicLink(descriptor).startsWith("/dev");
     }
 }
