@@ -9,13 +9,13 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
     Recovery.Plan plan() throws IOException {
         requireTargetsOutside();
         Survivor mostAdvanced = survivors.mostAdvanced().orElseThrow(() -> new ToolException(unusable()));
+        requireConsistent(mostAdvanced);
         Survivor chosen = request.from().map(survivors::in).orElse(mostAdvanced);
         if (chosen.isOutvoted() && request.from().isEmpty()) {
             throw new ToolException(chosen.directory().path() + " is the most advanced, but " + SurvivorReader.OUTVOTED
                     + ". Use --from to choose another directory, or to accept the data of this one");
         }
         String lost = DataLoss.ofWrongData(chosen) + lost(mostAdvanced, chosen);
-        requireConsistent(chosen);
         return new Recovery.Plan(DirectoryReport.of(chosen, survivors), lost, survivors.isMajority());
     }
 
@@ -63,11 +63,11 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
      * Fails if a peer applied entries beyond the end of the most advanced Raft log, because the directories then cannot
      * come from the same history.
      */
-    private void requireConsistent(Survivor chosen) {
-        if (request.loseEntries() == 0 && chosen.end().index() < survivors.committedIndex()) {
+    private void requireConsistent(Survivor mostAdvanced) {
+        if (mostAdvanced.end().index() < survivors.committedIndex()) {
             throw new ToolException("these directories contradict each other: entry " + survivors.committedIndex()
                     + " was applied, but the most advanced Raft log ends at "
-                    + chosen.end().index()
+                    + mostAdvanced.end().index()
                     + ". Specify only directories that were never copied or restored manually");
         }
     }

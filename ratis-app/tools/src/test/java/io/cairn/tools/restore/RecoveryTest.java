@@ -322,6 +322,20 @@ class RecoveryTest {
         assertEquals(6, RECOVERY.commit(both.from(n3, 3)).oldRevision());
     }
 
+    /** The number of lost entries would not include the entries that only n1 has applied. */
+    @Test
+    void shouldRejectDirectoriesThatContradictEachOtherEvenIfALossIsConfirmed() throws Exception {
+        Path n1 = sample.make("n1", 8, 9, 1);
+        Path n2 = sample.make("n2", 3, 6, 2);
+        Path n3 = sample.make("n3", 3, 4, 1);
+        RecoveryRequest all = request(n1, n2, n3);
+
+        for (RecoveryRequest request : List.of(all, all.from(n2, 1), all.from(n3, 2))) {
+            String refusal = refusal(request);
+            assertTrue(refusal.startsWith("these directories contradict each other: entry 8 was applied"), refusal);
+        }
+    }
+
     @Test
     void shouldDoWithoutADamagedStore() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
