@@ -74,7 +74,10 @@ public final class SurvivingDirectory implements AutoCloseable {
         return Files.exists(path.resolve(DataDirectory.DIVERGENCE_MARKER));
     }
 
-    /** Returns the reason that {@link DataDirectory#diverged} has recorded, which may be empty; null if unmarked. */
+    /**
+     * Returns the reason that {@link DataDirectory#markHistoryConflict} has recorded, which may be empty. Returns null if
+     * there is no such marker.
+     */
     public @Nullable String divergedReason() throws IOException {
         Path marker = path.resolve(DataDirectory.HISTORY_CONFLICT);
         return Files.exists(marker) ? new String(Files.readAllBytes(marker), StandardCharsets.UTF_8) : null;
