@@ -78,7 +78,7 @@ public final class SurvivingDirectory implements AutoCloseable {
      * Returns the reason that {@link DataDirectory#markHistoryConflict} has recorded, which may be empty. Returns null if
      * there is no such marker.
      */
-    public @Nullable String divergedReason() throws IOException {
+    public @Nullable String historyConflictReason() throws IOException {
         Path marker = path.resolve(DataDirectory.HISTORY_CONFLICT);
         return Files.exists(marker) ? new String(Files.readAllBytes(marker), StandardCharsets.UTF_8) : null;
     }

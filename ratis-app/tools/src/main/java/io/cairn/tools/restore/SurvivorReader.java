@@ -65,7 +65,7 @@ final class SurvivorReader {
             problems.add(OUTVOTED);
         }
         // The data of a directory with this marker is valid, but it may lack entries that the member acknowledged.
-        String diverged = directory.divergedReason();
+        String diverged = directory.historyConflictReason();
         if (diverged != null) {
             problems.add("it is marked as diverged and will not start" + (diverged.isEmpty() ? "" : ": " + diverged));
         }
