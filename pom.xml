@@ -73,8 +73,11 @@
          also wait for timeouts. -->
     <test.forks.unit>2</test.forks.unit>
     <test.forks.integration>4</test.forks.integration>
-    <!-- Tests are too short-lived for the optimizing compiler to pay off. -->
-    <test.jvm.small>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC</test.jvm.small>
+    <!-- Test JVMs are short-lived and spend much of their time loading classes. They therefore run without the optimizing
+         compiler, without the collections that growing class metadata triggers, and without bytecode verification. The
+         peers that tests start as separate processes still verify their classes. -->
+    <test.jvm.loading>-XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.loading>
+    <test.jvm.small>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${test.jvm.loading}</test.jvm.small>
     <!-- JVM flags for tests; the jdk24 profile adds some. -->
     <test.jvm.flags>${test.jvm.small}</test.jvm.flags>
     <test.jvm.module />
