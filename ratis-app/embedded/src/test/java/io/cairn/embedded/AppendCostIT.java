@@ -18,10 +18,12 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Limits the bytes that an append writes and allocates. Unlike time, these do not depend on the host or its load. */
+@Tag("slow")
 class AppendCostIT {
     private static final int PEERS = 3;
     private static final int LOGS = 16;

@@ -24,6 +24,8 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Detects a slower recovery by counting entries and bytes. Unlike durations, counts do not depend on the host. */
+@Tag("slow")
+@Tag("storage")
 class RecoveryCostIT {
     private static final int PUTS = 1000;
 
@@ -66,8 +68,6 @@ class RecoveryCostIT {
 
     /** A follower without disk space receives no entries, so it must be able to purge without a new entry. */
     @Test
-    @Tag("slow")
-    @Tag("storage")
     void shouldPurgeAfterARestartThatReplayedNothing() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess peer = cluster.awaitLeader();
