@@ -15,6 +15,8 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.LockSupport;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -25,7 +27,10 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -40,6 +45,12 @@ class MembershipElectionIT {
     private static final long STRANGER = 7;
     private static final long TERM = 1;
     private static final TermIndex FIRST = TermIndex.valueOf(TERM, 0);
+
+    /** The point at which Ratis has added a request's entries to its Raft log, and has released its monitor. */
+    private static final String AFTER_LOG_APPEND = "RaftServerImpl.appendEntries.logComplete";
+
+    /** How long to wait for a commit that must not happen. Without the workaround, it happens within milliseconds. */
+    private static final Duration COMMIT_WAIT = Duration.ofMillis(500);
 
     @TempDir
     Path directory;
@@ -72,6 +83,7 @@ class MembershipElectionIT {
 
     @AfterEach
     void stop() throws IOException {
+        CodeInjectionForTesting.remove(AFTER_LOG_APPEND);
         List<String> failures = List.copyOf(delivered.failures);
         server.close();
         assertEquals(List.of(), failures);
@@ -173,6 +185,46 @@ class MembershipElectionIT {
         assertEquals(4, server.raft().configuration().current().size());
     }
 
+    /**
+     * The configurations are reloaded under the division's monitor. The test holds that monitor from the moment when
+     * Ratis has truncated the Raft log, which leaves Ratis time to sync and commit the new entry.
+     */
+    @Test
+    void shouldNotCommitATruncatingAppendBeforeItsConfigurationIsInUse() throws Exception {
+        start(OWN, 2, 3);
+        append(FIRST, entry(TERM, 1, new long[] {OWN, 2, 3}, new long[0]));
+        AppendEntriesRequestProto truncating = request(
+                        FIRST, entry(TERM + 1, 1, new long[] {OWN, 2, 3, 4}, new long[0]))
+                .setLeaderCommit(1)
+                .build();
+        CompletableFuture<Long> commitBeforeReload = new CompletableFuture<>();
+        CodeInjectionForTesting.put(AFTER_LOG_APPEND, (local, remote, arguments) -> {
+            CompletableFuture<Void> held = new CompletableFuture<>();
+            commitBeforeReload.completeAsync(() -> commitWhileHoldingMonitor(held));
+            held.join();
+            return true;
+        });
+
+        assertTrue(ForgedHeartbeat.isTaken(truncating, port));
+
+        assertEquals(RaftLog.INVALID_LOG_INDEX, commitBeforeReload.join());
+        assertEquals(4, server.raft().configuration().current().size());
+        assertEquals(1, server.raft().division().getRaftLog().getLastCommittedIndex());
+    }
+
+    private long commitWhileHoldingMonitor(CompletableFuture<Void> held) {
+        Division division = server.raft().division();
+        RaftLog raftLog = division.getRaftLog();
+        synchronized (division) {
+            held.complete(null);
+            long deadline = System.nanoTime() + COMMIT_WAIT.toNanos();
+            while (raftLog.getLastCommittedIndex() < 0 && System.nanoTime() - deadline < 0) {
+                LockSupport.parkNanos(COMMIT_WAIT.toNanos() / 100);
+            }
+            return raftLog.getLastCommittedIndex();
+        }
+    }
+
     /** A leader sends less than the follower has if a reply was lost, or if the entries do not fit in one request. */
     @Test
     void shouldKeepTheConfigurationsBeyondAnAppendThatItAlreadyHas() throws Exception {
@@ -216,6 +268,10 @@ class MembershipElectionIT {
     }
 
     private void append(@Nullable TermIndex previous, LogEntryProto entry) throws Exception {
+        assertTrue(ForgedHeartbeat.isTaken(request(previous, entry).build(), port));
+    }
+
+    private AppendEntriesRequestProto.Builder request(@Nullable TermIndex previous, LogEntryProto entry) {
         AppendEntriesRequestProto.Builder append = AppendEntriesRequestProto.newBuilder()
                 .setServerRequest(header(2).toBuilder().setCallId(++callId))
                 .setLeaderTerm(entry.getTerm())
@@ -224,7 +280,7 @@ class MembershipElectionIT {
         if (previous != null) {
             append.setPreviousLog(previous.toProto());
         }
-        assertTrue(ForgedHeartbeat.isTaken(append.build(), port));
+        return append;
     }
 
     private static LogEntryProto entry(long term, long index, long[] current, long[] previous) {

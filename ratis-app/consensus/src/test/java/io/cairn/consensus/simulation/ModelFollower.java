@@ -92,6 +92,15 @@ final class ModelFollower implements LeaderRequests.Follower {
     }
 
     @Override
+    public boolean overlaps(AppendEntriesRequestProto request) {
+        if (request.getEntriesCount() == 0) {
+            return false;
+        }
+        long first = request.getEntries(0).getIndex();
+        return first < raftLog.next() && first > raft.commitIndex();
+    }
+
+    @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
         int leader = sender(request.getServerRequest());
         AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()

@@ -21,23 +21,27 @@ final class LatestConfiguration {
     /**
      * Passes an append to Ratis. If the append overlaps the Raft log, Ratis loses track of configurations that the Raft
      * log still contains. If the append truncates the Raft log, Ratis loses the configurations in the request.
-     * Otherwise, it loses those that follow the request's last entry. This method reloads them. Appends must not run
-     * concurrently.
+     * Otherwise, it loses those that follow the request's last entry. This method reloads them. Until it returns, the
+     * configuration is outdated, so the caller must neither start another append nor let the commit index advance.
      */
     static CompletableFuture<AppendEntriesReplyProto> append(Division division, AppendEntriesRequestProto request)
             throws IOException {
-        RaftLog raftLog = division.getRaftLog();
-        long first = request.getEntriesCount() == 0
-                ? Long.MAX_VALUE
-                : request.getEntries(0).getIndex();
-        // Ratis rejects a request with entries that it has committed.
-        boolean overlaps = first < raftLog.getNextIndex() && first > raftLog.getLastCommittedIndex();
+        boolean overlaps = overlaps(division.getRaftLog(), request);
         CompletableFuture<AppendEntriesReplyProto> reply =
                 division.getRaftServer().appendEntriesAsync(request);
         if (overlaps) {
-            reload(division, first);
+            reload(division, request.getEntries(0).getIndex());
         }
         return reply;
+    }
+
+    /** Returns whether a request repeats or replaces uncommitted entries. Ratis rejects it if they are committed. */
+    static boolean overlaps(RaftLog raftLog, AppendEntriesRequestProto request) {
+        if (request.getEntriesCount() == 0) {
+            return false;
+        }
+        long first = request.getEntries(0).getIndex();
+        return first < raftLog.getNextIndex() && first > raftLog.getLastCommittedIndex();
     }
 
     private static void reload(Division division, long first) throws IOException {

@@ -26,6 +26,8 @@ public final class LeaderRequests {
      */
     static final long WAITING_BYTES_MAX = 2 * Pipelining.BYTES_MAX;
 
+    private static final TermIndex NOTHING_ACKNOWLEDGED = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
+
     /** The follower that the requests are for. Only {@link #append} and {@link #install} are called by the queue. */
     public interface Follower {
         long term();
@@ -37,6 +39,9 @@ public final class LeaderRequests {
 
         /** Returns whether {@link #append} would return without waiting for the disk. */
         boolean isRoutine(AppendEntriesRequestProto request);
+
+        /** Returns whether the request repeats or replaces uncommitted entries of the Raft log. */
+        boolean overlaps(AppendEntriesRequestProto request);
 
         /** Handles an append or a heartbeat. The reply completes when the entries and the term are on disk. */
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
@@ -62,7 +67,10 @@ public final class LeaderRequests {
     private long latestCallId;
 
     /** The term of a leader, and the last index up to which this follower has that leader's entries on disk. */
-    private volatile TermIndex acknowledged = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
+    private volatile TermIndex acknowledged = NOTHING_ACKNOWLEDGED;
+
+    /** Held while a heartbeat commits {@link #acknowledged} entries, and while those entries are withdrawn. */
+    private final Object commitLock = new Object();
 
     public LeaderRequests(RaftCallQueue queue, Follower follower) {
         this.queue = queue;
@@ -104,9 +112,31 @@ public final class LeaderRequests {
 
     private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request) throws IOException {
         requireInOrder(request.getLeaderTerm(), request.getServerRequest());
-        return follower.append(request).thenApply(reply -> {
+        CompletableFuture<AppendEntriesReplyProto> written =
+                follower.overlaps(request) ? appendThenCommit(request) : follower.append(request);
+        return written.thenApply(reply -> {
             if (reply.getResult() == AppendResult.SUCCESS && request.getEntriesCount() > 0) {
                 acknowledged = TermIndex.valueOf(request.getLeaderTerm(), reply.getMatchIndex());
+            }
+            return reply;
+        });
+    }
+
+    /**
+     * Keeps the commit index from advancing until an overlapping append is complete. During such an append, Ratis uses
+     * an outdated configuration (see {@link LatestConfiguration}), so this peer could otherwise apply a configuration
+     * that Raft does not use yet.
+     */
+    private CompletableFuture<AppendEntriesReplyProto> appendThenCommit(AppendEntriesRequestProto request)
+            throws IOException {
+        synchronized (commitLock) {
+            acknowledged = NOTHING_ACKNOWLEDGED;
+        }
+        AppendEntriesRequestProto withoutCommit =
+                request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
+        return follower.append(withoutCommit).thenApply(reply -> {
+            if (reply.getResult() == AppendResult.SUCCESS) {
+                follower.commit(Math.min(request.getLeaderCommit(), reply.getMatchIndex()));
             }
             return reply;
         });
@@ -149,13 +179,15 @@ public final class LeaderRequests {
      * leader, and no later leader replaces a committed entry.
      */
     private AppendEntriesReplyProto respondWithoutRatis(AppendEntriesRequestProto heartbeat, long commitBefore) {
-        TermIndex onDisk = acknowledged;
         long commit = commitBefore;
-        if (onDisk.getTerm() == heartbeat.getLeaderTerm()) {
-            commit = Math.max(commit, Math.min(heartbeat.getLeaderCommit(), onDisk.getIndex()));
-        }
-        if (commit > commitBefore) {
-            follower.commit(commit);
+        synchronized (commitLock) {
+            TermIndex onDisk = acknowledged;
+            if (onDisk.getTerm() == heartbeat.getLeaderTerm()) {
+                commit = Math.max(commit, Math.min(heartbeat.getLeaderCommit(), onDisk.getIndex()));
+            }
+            if (commit > commitBefore) {
+                follower.commit(commit);
+            }
         }
         return AppendEntriesReplyProto.newBuilder()
                 .setServerReply(replyTo(heartbeat.getServerRequest(), true))

@@ -74,6 +74,11 @@ public record RatisFollower(
     }
 
     @Override
+    public boolean overlaps(AppendEntriesRequestProto request) {
+        return LatestConfiguration.overlaps(division().getRaftLog(), request);
+    }
+
+    @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException {
         Division current = division();
         endCampaign(current, request.getLeaderTerm());

@@ -10,6 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
@@ -29,6 +30,7 @@ class LeaderRequestsTest {
     private long callId;
     private long term = 1;
     private long commit;
+    private boolean overlapping;
 
     private final class Follower implements LeaderRequests.Follower {
         @Override
@@ -49,6 +51,11 @@ class LeaderRequestsTest {
         @Override
         public boolean isRoutine(AppendEntriesRequestProto request) {
             return true;
+        }
+
+        @Override
+        public boolean overlaps(AppendEntriesRequestProto request) {
+            return overlapping;
         }
 
         @Override
@@ -196,6 +203,35 @@ class LeaderRequestsTest {
         append(0, 2);
         assertTrue(
                 requests.heartbeat(request(2, 0, 0).setLeaderCommit(2).build()).isDone());
+        assertEquals(0, commit);
+    }
+
+    /** While Ratis handles the repeated entry 2, it ignores any configuration in entry 3. */
+    @Test
+    void shouldNotCommitDuringAnAppendThatRepeatsEntries() {
+        append(0, 3);
+        sync();
+        overlapping = true;
+        requests.append(request(1, 1, 0).setLeaderCommit(3).build());
+        assertTrue(
+                requests.heartbeat(request(3, 0, 0).setLeaderCommit(3).build()).isDone());
+        assertEquals(0, commit);
+        assertEquals(-1, handled.get(1).request().getLeaderCommit());
+
+        sync();
+        assertEquals(2, commit, "the request verifies only the entries up to its last one");
+    }
+
+    @Test
+    void shouldNotCommitAnOverlappingAppendThatRatisRejects() {
+        overlapping = true;
+        requests.append(request(1, 1, 0).setLeaderCommit(2).build());
+        handled.get(0)
+                .reply()
+                .complete(AppendEntriesReplyProto.newBuilder()
+                        .setResult(AppendResult.INCONSISTENCY)
+                        .setMatchIndex(-1)
+                        .build());
         assertEquals(0, commit);
     }
 
