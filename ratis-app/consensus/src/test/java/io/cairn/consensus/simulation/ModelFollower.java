@@ -92,7 +92,7 @@ final class ModelFollower implements LeaderRequests.Follower {
     }
 
     @Override
-    public boolean overlaps(AppendEntriesRequestProto request) {
+    public boolean mayOverlap(AppendEntriesRequestProto request) {
         if (request.getEntriesCount() == 0) {
             return false;
         }

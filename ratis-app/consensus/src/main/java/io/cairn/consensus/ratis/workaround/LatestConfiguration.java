@@ -26,27 +26,39 @@ final class LatestConfiguration {
      */
     static CompletableFuture<AppendEntriesReplyProto> append(Division division, AppendEntriesRequestProto request)
             throws IOException {
-        boolean overlaps = overlaps(division.getRaftLog(), request);
+        boolean mayOverlap = mayOverlap(division, request);
         CompletableFuture<AppendEntriesReplyProto> reply =
                 division.getRaftServer().appendEntriesAsync(request);
-        if (overlaps) {
+        if (mayOverlap) {
             reload(division, request.getEntries(0).getIndex());
         }
         return reply;
     }
 
-    /** Returns whether a request repeats or replaces uncommitted entries. Ratis rejects it if they are committed. */
-    static boolean overlaps(RaftLog raftLog, AppendEntriesRequestProto request) {
+    /**
+     * Returns whether a request may repeat or replace entries of the Raft log. A request that begins with a committed
+     * entry does not, because Ratis rejects it.
+     */
+    static boolean mayOverlap(Division division, AppendEntriesRequestProto request) {
         if (request.getEntriesCount() == 0) {
             return false;
         }
+        // A leader adds entries of its own until the request makes it step down, and a candidate may become the leader.
+        // The role is read first, because the end of the Raft log is fixed only once this peer has neither role.
+        RaftPeerRole role = division.getInfo().getCurrentRole();
+        boolean mayGrow = role == RaftPeerRole.LEADER || role == RaftPeerRole.CANDIDATE;
+        RaftLog raftLog = division.getRaftLog();
         long first = request.getEntries(0).getIndex();
-        return first < raftLog.getNextIndex() && first > raftLog.getLastCommittedIndex();
+        return first > raftLog.getLastCommittedIndex() && (mayGrow || first < raftLog.getNextIndex());
     }
 
     private static void reload(Division division, long first) throws IOException {
         RaftLog raftLog = division.getRaftLog();
-        for (LogEntryHeader header : raftLog.getEntries(first, raftLog.getNextIndex())) {
+        long end = raftLog.getNextIndex();
+        if (first >= end) {
+            return;
+        }
+        for (LogEntryHeader header : raftLog.getEntries(first, end)) {
             if (header.getLogEntryBodyCase() == LogEntryProto.LogEntryBodyCase.CONFIGURATIONENTRY) {
                 RaftConfiguration logged = LogProtoUtils.toRaftConfiguration(raftLog.get(header.getIndex()));
                 synchronized (division) {

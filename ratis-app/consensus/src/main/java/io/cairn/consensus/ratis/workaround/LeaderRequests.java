@@ -28,7 +28,7 @@ public final class LeaderRequests {
 
     private static final TermIndex NOTHING_ACKNOWLEDGED = TermIndex.valueOf(0, RaftLog.INVALID_LOG_INDEX);
 
-    /** The follower that the requests are for. Only {@link #append} and {@link #install} are called by the queue. */
+    /** The follower that the requests are for. Only the queue calls {@link #append} and {@link #install}. */
     public interface Follower {
         long term();
 
@@ -40,8 +40,8 @@ public final class LeaderRequests {
         /** Returns whether {@link #append} would return without waiting for the disk. */
         boolean isRoutine(AppendEntriesRequestProto request);
 
-        /** Returns whether the request repeats or replaces uncommitted entries of the Raft log. */
-        boolean overlaps(AppendEntriesRequestProto request);
+        /** Returns whether the request may repeat or replace entries of the Raft log. */
+        boolean mayOverlap(AppendEntriesRequestProto request);
 
         /** Handles an append or a heartbeat. The reply completes when the entries and the term are on disk. */
         CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) throws IOException;
@@ -66,10 +66,13 @@ public final class LeaderRequests {
 
     private long latestCallId;
 
-    /** The term of a leader, and the last index up to which this follower has that leader's entries on disk. */
+    /**
+     * The term of a leader, and the last index up to which this follower has that leader's entries on disk. It is reset
+     * before an overlapping append, so that no heartbeat commits entries during that append.
+     */
     private volatile TermIndex acknowledged = NOTHING_ACKNOWLEDGED;
 
-    /** Held while a heartbeat commits {@link #acknowledged} entries, and while those entries are withdrawn. */
+    /** Held while a heartbeat commits {@link #acknowledged} entries, and while that field is reset. */
     private final Object commitLock = new Object();
 
     public LeaderRequests(RaftCallQueue queue, Follower follower) {
@@ -113,7 +116,7 @@ public final class LeaderRequests {
     private CompletableFuture<AppendEntriesReplyProto> write(AppendEntriesRequestProto request) throws IOException {
         requireInOrder(request.getLeaderTerm(), request.getServerRequest());
         CompletableFuture<AppendEntriesReplyProto> written =
-                follower.overlaps(request) ? appendThenCommit(request) : follower.append(request);
+                follower.mayOverlap(request) ? appendThenCommit(request) : follower.append(request);
         return written.thenApply(reply -> {
             if (reply.getResult() == AppendResult.SUCCESS && request.getEntriesCount() > 0) {
                 acknowledged = TermIndex.valueOf(request.getLeaderTerm(), reply.getMatchIndex());
@@ -135,10 +138,11 @@ public final class LeaderRequests {
         AppendEntriesRequestProto withoutCommit =
                 request.toBuilder().setLeaderCommit(RaftLog.INVALID_LOG_INDEX).build();
         return follower.append(withoutCommit).thenApply(reply -> {
-            if (reply.getResult() == AppendResult.SUCCESS) {
-                follower.commit(Math.min(request.getLeaderCommit(), reply.getMatchIndex()));
+            if (reply.getResult() != AppendResult.SUCCESS) {
+                return reply;
             }
-            return reply;
+            follower.commit(Math.min(request.getLeaderCommit(), reply.getMatchIndex()));
+            return reply.toBuilder().setFollowerCommit(follower.commitIndex()).build();
         });
     }
 

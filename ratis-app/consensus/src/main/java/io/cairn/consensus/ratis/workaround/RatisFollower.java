@@ -74,8 +74,8 @@ public record RatisFollower(
     }
 
     @Override
-    public boolean overlaps(AppendEntriesRequestProto request) {
-        return LatestConfiguration.overlaps(division().getRaftLog(), request);
+    public boolean mayOverlap(AppendEntriesRequestProto request) {
+        return LatestConfiguration.mayOverlap(division(), request);
     }
 
     @Override

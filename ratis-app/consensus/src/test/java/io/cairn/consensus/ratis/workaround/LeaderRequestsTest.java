@@ -54,7 +54,7 @@ class LeaderRequestsTest {
         }
 
         @Override
-        public boolean overlaps(AppendEntriesRequestProto request) {
+        public boolean mayOverlap(AppendEntriesRequestProto request) {
             return overlapping;
         }
 
@@ -206,13 +206,14 @@ class LeaderRequestsTest {
         assertEquals(0, commit);
     }
 
-    /** While Ratis handles the repeated entry 2, it ignores any configuration in entry 3. */
+    /** Entry 3 could be a configuration, which Ratis would not use while it handles the repeated entry 2. */
     @Test
     void shouldNotCommitDuringAnAppendThatRepeatsEntries() {
         append(0, 3);
         sync();
         overlapping = true;
-        requests.append(request(1, 1, 0).setLeaderCommit(3).build());
+        CompletableFuture<AppendEntriesReplyProto> reply =
+                requests.append(request(1, 1, 0).setLeaderCommit(3).build());
         assertTrue(
                 requests.heartbeat(request(3, 0, 0).setLeaderCommit(3).build()).isDone());
         assertEquals(0, commit);
@@ -220,6 +221,7 @@ class LeaderRequestsTest {
 
         sync();
         assertEquals(2, commit, "the request verifies only the entries up to its last one");
+        assertEquals(2, reply.join().getFollowerCommit());
     }
 
     @Test
@@ -230,7 +232,7 @@ class LeaderRequestsTest {
                 .reply()
                 .complete(AppendEntriesReplyProto.newBuilder()
                         .setResult(AppendResult.INCONSISTENCY)
-                        .setMatchIndex(-1)
+                        .setMatchIndex(2)
                         .build());
         assertEquals(0, commit);
     }
