@@ -662,10 +662,10 @@
           <version>3.11.0</version>
           <configuration>
             <java>
+              <!-- The formatter also sorts the imports, and removes the unused ones. -->
               <palantirJavaFormat>
                 <version>2.103.0</version>
               </palantirJavaFormat>
-              <removeUnusedImports />
             </java>
           </configuration>
         </plugin>

@@ -88,8 +88,9 @@ build() {
 lint() { nice -n 19 "$DEV/lint.sh"; }
 
 push() {
-  section "unit and integration tests"
   start_in_background lint
+  build
+  section "unit and integration tests"
   # Run only the test goals, because another build would replace the archive that the tour unpacks.
   maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
     --projects '!ratis-app/testing/conformance'
@@ -182,11 +183,9 @@ require_maven
 case "$*" in
   --quick) quick; exit 0 ;;
   '')
-    build
     push
     ;;
   --all)
-    build
     push
     long_tier "${PARTS[@]}"
     ;;

@@ -15,16 +15,30 @@ esac
 require_maven
 cd "$CAIRN_HOME"
 
-mapfile -t scripts < <(find scripts .ci ratis-app/src/image -type f \( -name '*.sh' -o -name 'cairn*' -o -name run \))
-for script in "${scripts[@]}"; do
-  bash -n "$script"
-done
-if command -v shellcheck >/dev/null; then
-  shellcheck -x -P SCRIPTDIR "${scripts[@]}"
-fi
+check_scripts() {
+  local scripts script
+  mapfile -t scripts < <(find scripts .ci ratis-app/src/image -type f \( -name '*.sh' -o -name 'cairn*' -o -name run \))
+  for script in "${scripts[@]}"; do
+    bash -n "$script"
+  done
+  if command -v shellcheck >/dev/null; then
+    shellcheck -x -P SCRIPTDIR "${scripts[@]}"
+  fi
+}
 
+# check_java GOAL
 # A concurrent build may download the same files. Disabling resumption gives each download its own temporary file.
 # Do not use -q, which would hide the warnings that fail the build.
-MAVEN_OPTS="${MAVEN_OPTS:-} -Dorg.slf4j.simpleLogger.defaultLogLevel=warn" \
-  mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint compile spotless:check
+check_java() {
+  MAVEN_OPTS="${MAVEN_OPTS:-} -Dorg.slf4j.simpleLogger.defaultLogLevel=warn" \
+    mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint "$1"
+}
+
+# Each check uses only one core, and Error Prone takes longer than the others together.
+check_java compile &
+compiler=$!
+trap 'wait "$compiler" || true' EXIT
+check_scripts
+check_java spotless:check
+wait "$compiler"
 say "passed: the static checks"
