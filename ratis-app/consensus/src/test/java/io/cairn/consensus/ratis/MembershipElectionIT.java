@@ -10,13 +10,14 @@ import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.transport.RpcMethod;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.LockSupport;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.stream.LongStream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
@@ -29,7 +30,6 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
-import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.util.CodeInjectionForTesting;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
@@ -197,31 +197,26 @@ class MembershipElectionIT {
                         FIRST, entry(TERM + 1, 1, new long[] {OWN, 2, 3, 4}, new long[0]))
                 .setLeaderCommit(1)
                 .build();
-        CompletableFuture<Long> commitBeforeReload = new CompletableFuture<>();
+        AtomicReference<CompletableFuture<Void>> beforeReload = new AtomicReference<>();
         CodeInjectionForTesting.put(AFTER_LOG_APPEND, (local, remote, arguments) -> {
             CompletableFuture<Void> held = new CompletableFuture<>();
-            commitBeforeReload.completeAsync(() -> commitWhileHoldingMonitor(held));
+            beforeReload.set(CompletableFuture.runAsync(() -> assertNoCommitWhileHoldingMonitor(held)));
             held.join();
             return true;
         });
 
         assertTrue(ForgedHeartbeat.isTaken(truncating, port));
 
-        assertEquals(RaftLog.INVALID_LOG_INDEX, commitBeforeReload.join());
+        Await.result(beforeReload.get());
         assertEquals(4, server.raft().configuration().current().size());
         assertEquals(1, server.raft().division().getRaftLog().getLastCommittedIndex());
     }
 
-    private long commitWhileHoldingMonitor(CompletableFuture<Void> held) {
+    private void assertNoCommitWhileHoldingMonitor(CompletableFuture<Void> held) {
         Division division = server.raft().division();
-        RaftLog raftLog = division.getRaftLog();
         synchronized (division) {
             held.complete(null);
-            long deadline = System.nanoTime() + COMMIT_WAIT.toNanos();
-            while (raftLog.getLastCommittedIndex() < 0 && System.nanoTime() - deadline < 0) {
-                LockSupport.parkNanos(COMMIT_WAIT.toNanos() / 100);
-            }
-            return raftLog.getLastCommittedIndex();
+            Await.holds("nothing is committed", COMMIT_WAIT, () -> server.raft().commit() == 0);
         }
     }
 
