@@ -1,6 +1,10 @@
 package io.cairn.consensus.raft;
 
-/** The Raft log rejected a proposal or configuration change. This attempt appended nothing. */
+/**
+ * The Raft log rejected a proposal or configuration change. This attempt appended nothing, with one exception: a leader
+ * that steps down directly after appending a proposal reports {@link Reason#NOT_LEADER}, and its successor may still
+ * commit that proposal.
+ */
 public final class RefusedException extends Exception {
     private static final long serialVersionUID = 1L;
 

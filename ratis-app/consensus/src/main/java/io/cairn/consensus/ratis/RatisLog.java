@@ -261,8 +261,8 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
                 .setType(RaftClientRequest.writeRequestType())
                 .build();
         try {
-            // An immediate reply means the entry was not appended. Later outcomes are reported when the entry is
-            // applied, and not through this reply.
+            // An immediate failure means that Ratis rejected the entry, or has just stepped down. Later outcomes are
+            // reported when the entry is applied, and not through this reply.
             CompletableFuture<RaftClientReply> reply =
                     ((RaftClientAsynchronousProtocol) current).submitClientRequestAsync(request);
             if (reply.isDone()) {

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.consensus.raft.RefusedException;
+import io.cairn.consensus.ratis.workaround.OpenSegment;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchCodec;
 import io.cairn.store.command.Entry;
@@ -26,6 +27,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import org.apache.ratis.server.RaftServer.Division;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -94,6 +96,21 @@ class RatisLogIT {
         append(2);
         assertEquals(server.raft().term(), delivered.last.term());
         assertEquals(server.raft().commit(), delivered.last.index());
+    }
+
+    /** Ratis' leader reads the segments under the division's monitor alone when it advances the commit index. */
+    @Test
+    void shouldNotCloseASegmentWhileRatisHoldsItsMonitor() throws Exception {
+        append(1);
+        Division division = server.raft().division();
+        Thread closing = new Thread(server.raft()::closeSegment);
+        synchronized (division) {
+            closing.start();
+            Await.until("it waits or ends", () -> closing.getState() == Thread.State.BLOCKED || !closing.isAlive());
+            assertNotEquals(0, OpenSegment.bytes(division));
+        }
+        Await.termination(closing);
+        assertEquals(0, OpenSegment.bytes(division));
     }
 
     /** Another peer may send a proposal too early. That must not terminate the thread that handles it. */

@@ -30,7 +30,9 @@ final class LatestConfiguration {
         CompletableFuture<AppendEntriesReplyProto> reply =
                 division.getRaftServer().appendEntriesAsync(request);
         if (mayOverlap) {
-            reload(division, request.getEntries(0).getIndex());
+            synchronized (division) {
+                reload(division, request.getEntries(0).getIndex());
+            }
         }
         return reply;
     }
@@ -52,6 +54,7 @@ final class LatestConfiguration {
         return first > raftLog.getLastCommittedIndex() && (mayGrow || first < raftLog.getNextIndex());
     }
 
+    /** Call under the division's monitor, which also keeps {@link OpenSegment} from changing the segments. */
     private static void reload(Division division, long first) throws IOException {
         RaftLog raftLog = division.getRaftLog();
         long end = raftLog.getNextIndex();
@@ -61,10 +64,8 @@ final class LatestConfiguration {
         for (LogEntryHeader header : raftLog.getEntries(first, end)) {
             if (header.getLogEntryBodyCase() == LogEntryProto.LogEntryBodyCase.CONFIGURATIONENTRY) {
                 RaftConfiguration logged = LogProtoUtils.toRaftConfiguration(raftLog.get(header.getIndex()));
-                synchronized (division) {
-                    if (logged.getLogEntryIndex() > division.getRaftConf().getLogEntryIndex()) {
-                        RatisInternals.get().setConfiguration(division, logged);
-                    }
+                if (logged.getLogEntryIndex() > division.getRaftConf().getLogEntryIndex()) {
+                    RatisInternals.get().setConfiguration(division, logged);
                 }
             }
         }

@@ -14,10 +14,15 @@ public final class OpenSegment {
     /** Closes the segment if it has entries. The next entry begins a new one, as it does after a truncation. */
     public static void close(Division division) {
         RaftLogBase raftLog = (RaftLogBase) division.getRaftLog();
-        AutoCloseableLock lock = raftLog.writeLock();
-        try (lock) {
-            if (raftLog.isOpened()) {
-                RatisInternals.get().closeOpenSegment(raftLog);
+        // The write lock excludes only appends. The monitor excludes the leader's thread that advances the commit
+        // index,
+        // which would fail if the open segment disappeared while it reads a range of entries.
+        synchronized (division) {
+            AutoCloseableLock lock = raftLog.writeLock();
+            try (lock) {
+                if (raftLog.isOpened()) {
+                    RatisInternals.get().closeOpenSegment(raftLog);
+                }
             }
         }
     }
