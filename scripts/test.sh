@@ -38,6 +38,8 @@ readonly DEV=$CAIRN_HOME/scripts/dev
 readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
 # No new scenario or chaos run starts after this many minutes, so that each part completes within 25 minutes.
 readonly CAMPAIGN_MINUTES=20
+# The modules that take about half of the time of the unit and integration tests.
+readonly FIRST_GROUP=ratis-app/consensus,ratis-app/client,ratis-app/embedded,ratis-app/testing/system,ratis-app/testing/explorer
 
 # section NAME: starts a new section, and records the duration of the previous one in the array "times".
 times=()
@@ -79,24 +81,45 @@ quick() {
     --projects '!ratis-app/spring,!ratis-app/junit,!ratis-app/testing/explorer,!ratis-app/testing/conformance'
 }
 
+# build [MAVEN_OPTION...]
 build() {
   section "build with JDK $JAVA_MAJOR"
-  install_cairn
+  install_cairn "$@"
 }
 
-# The static checks have the lowest priority, so they use the core that is idle while tests wait.
+# The static checks have the lowest priority, so they use the CPU time that the build and the tests leave idle.
 lint() { nice -n 19 "$DEV/lint.sh"; }
+
+# test_group NUMBER MODULES: runs the unit and integration tests of the modules, with half of the usual test JVMs. It runs
+# only the test goals, because another build would replace the archive that the tour unpacks.
+test_group() {
+  local maven_log=$CAIRN_HOME/target/maven-$1.log forks=2
+  maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow --projects "$2" \
+    -Dtest.forks.unit=1 -Dtest.forks.integration=$forks -Dcairn.fork.offset=$((($1 - 1) * forks))
+  slowest_classes
+}
+
+first_group() { test_group 1 "$FIRST_GROUP"; }
+
+second_group() {
+  test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance"
+  script_tests formats programs
+}
+
+# Tests two groups of modules concurrently. Each test JVM spends seconds on loading and compiling classes, so this needs
+# less CPU time than testing one module at a time with twice as many JVMs. The subshell has its own background command.
+both_groups() (
+  start_in_background second_group
+  first_group
+  await_background
+)
 
 push() {
   start_in_background lint
-  build
-  section "unit and integration tests"
-  # Run only the test goals, because another build would replace the archive that the tour unpacks.
-  maven_tests surefire:test failsafe:integration-test failsafe:verify -DexcludedGroups=slow \
-    --projects '!ratis-app/testing/conformance'
-  slowest_classes
-  section "the files of all releases, and the programs of the long tier"
-  script_tests formats programs
+  # The static checks include those of Javadoc, and the part "packages" checks the generated pages.
+  build -DskipJavadoc
+  section "unit and integration tests, the files of all releases, and the programs of the long tier"
+  both_groups
   section "the static checks, which ran in the background"
   await_background
   # Run the tour with no other load, because the cluster rejects a membership change while a member responds slowly.
@@ -187,6 +210,7 @@ case "$*" in
     ;;
   --all)
     push
+    build
     long_tier "${PARTS[@]}"
     ;;
   *)

@@ -150,6 +150,9 @@ else
   step "install Cairn's artifacts"
   (cd "$CAIRN_HOME" && mvn -B -q -DskipTests -Dspotless.check.skip install -am -pl ratis-app/junit,ratis-app/spring,ratis-app/rocksdb,ratis-app/bom)
 fi
+for kind in sources javadoc; do
+  compgen -G "$CAIRN_HOME/ratis-app/client/target/cairn-client-*-$kind.jar" >/dev/null || die "mvn install has not built the client's $kind"
+done
 (($# == 0)) || programs=("$@")
 
 step "resolve the class paths"

@@ -10,6 +10,8 @@ source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
 readonly RELEASES=$CAIRN_HOME/scripts/dev/test/formats MEMBERS=n1=http://127.0.0.1:2380
 export CAIRN_MEMORY_LIMIT=256MiB CAIRN_DISK_RESERVE_BYTES=0
+# These peers are too short-lived for the optimizing compiler.
+export CAIRN_JAVA_OPTS=-XX:TieredStopAtLevel=1
 unset CAIRN_ENDPOINTS CAIRN_CACERT CAIRN_CERT CAIRN_KEY CAIRN_USER
 
 require_build
@@ -96,8 +98,16 @@ save() {
   tar --create --gzip --exclude=LOG --owner=0 --group=0 --numeric-owner --file="$RELEASES/$version.tar.gz" data backups bulk
 }
 
+# Creates the command line's class archive unless prepare.sh has, which speeds up each of the following commands.
+archive_classes() {
+  find_java java
+  class_archives
+  is_current "$CLI_ARCHIVE" || CAIRN_SAVE_CLASSES=$CLI_ARCHIVE quietly cairn get color || true
+}
+
 has_all_data() {
   local -x CAIRN_USER=root:secret
+  archive_classes
   expect "a key" '^blue$' cairn get color
   expect "a leased key" '"lease":"[0-9a-f]+"' cairn get leased -w json
   expect "a log, from its cursor on" '^long +,last$' eval 'cairn log read orders --cursor=billing | paste -sd ,'

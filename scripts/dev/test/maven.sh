@@ -1,8 +1,9 @@
 # shellcheck shell=bash
 # Runs Maven for test.sh and summarizes its reports. Sourced after common.sh.
 
-readonly MAVEN_LOG=$CAIRN_HOME/target/maven.log
-readonly SLOWEST_CLASSES=15
+# Each concurrent run of Maven overrides this with a local variable.
+maven_log=$CAIRN_HOME/target/maven.log
+readonly SLOWEST_CLASSES=10
 # The timeout of one test. When it expires, JUnit prints a thread dump and interrupts the test.
 readonly TEST_MINUTES=12
 # The timeout after which a test JVM or a group of script tests is killed.
@@ -15,16 +16,17 @@ readonly OUTPUT_LINES=200
 # maven ARGUMENT...: runs Maven without the formatting check, which lint.sh performs.
 maven() { (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.skip "$@"); }
 
-# install_cairn: builds without tests, installs the artifacts in the local repository, and marks the build as current.
+# install_cairn [OPTION...]: builds without tests, installs the artifacts in the local repository, and marks the build as
+# current.
 install_cairn() {
   local began
   began=$(date +%s.%N)
-  maven -q -T2 -DskipTests install
+  maven -q -T2 -DskipTests install "$@"
   # Use the start time: changes made during the build are not included in it.
   touch -d "@$began" "$CAIRN_DIST/.built"
 }
 
-# maven_tests ARGUMENT...: prints a line for each module and the number of tests. Maven's own output goes to MAVEN_LOG.
+# maven_tests ARGUMENT...: prints a line for each module and the number of tests. Maven's own output goes to $maven_log.
 maven_tests() {
   local began=$SECONDS options=(
     -DskipJavadoc
@@ -34,10 +36,10 @@ maven_tests() {
   [[ -z ${CAIRN_ETCD_BIN:-} ]] || options+=("-Dcairn.etcd.bin=$(realpath -- "$CAIRN_ETCD_BIN")")
   [[ -z ${OLDER_ETCD:-} ]] || options+=("-Dcairn.etcd.older=$(realpath -- "$OLDER_ETCD")")
   [[ -z ${WEED_BIN:-} ]] || options+=("-Dcairn.s3.bin=$(realpath -- "$WEED_BIN")")
-  mkdir -p "${MAVEN_LOG%/*}"
-  if ! maven "${options[@]}" "$@" 2>&1 | tee "$MAVEN_LOG" | sed -nuE 's|^\[INFO\] Building (.*) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])$|\2 \1|p'; then
+  mkdir -p "${maven_log%/*}"
+  if ! maven "${options[@]}" "$@" 2>&1 | tee "$maven_log" | sed -nuE 's|^\[INFO\] Building (.*) [0-9][^ ]* +(\[[0-9]+/[0-9]+\])$|\2 \1|p'; then
     report_failure
-    die "the build or its tests failed; Maven's output is in ${MAVEN_LOG#"$CAIRN_HOME/"}"
+    die "the build or its tests failed; Maven's output is in ${maven_log#"$CAIRN_HOME/"}"
   fi
   count_tests $((SECONDS - began))
 }
@@ -48,21 +50,21 @@ report_failure() {
   while read -r class; do
     say "---- the last output of $class ----"
     find "$CAIRN_HOME" -name "$class-output.txt" -exec grep -hv "^[[:space:]]at " {} + | tail -n "$OUTPUT_LINES" || true
-  done < <(sed -nE 's/^\[ERROR\] Tests run: .* -- in ([^ ]+)$/\1/p' "$MAVEN_LOG" | sort -u)
-  grep -A 8 -E '<<< (FAILURE|ERROR)!$' "$MAVEN_LOG" || true
-  grep -E '^\[(ERROR|WARNING)\] .' "$MAVEN_LOG" | tail -n "$ERROR_LINES" || true
+  done < <(sed -nE 's/^\[ERROR\] Tests run: .* -- in ([^ ]+)$/\1/p' "$maven_log" | sort -u)
+  grep -A 8 -E '<<< (FAILURE|ERROR)!$' "$maven_log" || true
+  grep -E '^\[(ERROR|WARNING)\] .' "$maven_log" | tail -n "$ERROR_LINES" || true
 }
 
 # count_tests SECONDS: adds up Maven's totals for the modules, and fails if no test ran.
 count_tests() {
   awk -v seconds="$1" '/ Tests run: .*Skipped: [0-9]+$/ { run += $4; skipped += $NF }
-    END { printf "%d tests passed and %d were skipped, in %d s\n", run - skipped, skipped, seconds; exit run == skipped }' "$MAVEN_LOG"
+    END { printf "%d tests passed and %d were skipped, in %d s\n", run - skipped, skipped, seconds; exit run == skipped }' "$maven_log"
 }
 
 # Prints the slowest test classes. Start with these when the tests take too long.
 slowest_classes() {
   say "the slowest classes:"
-  sed -nE 's/.* Time elapsed: ([0-9.,]+) s.* -- in (.*)/\1 \2/p' "$MAVEN_LOG" | tr -d , | sort -rn \
+  sed -nE 's/.* Time elapsed: ([0-9.,]+) s.* -- in (.*)/\1 \2/p' "$maven_log" | tr -d , | sort -rn \
     | awk -v most="$SLOWEST_CLASSES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
 }
 

@@ -17,7 +17,4 @@ mapfile -t programs < <(grep -rl --include='*.java' '^import io\.cairn\.' "$CAIR
 "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -d "$classes" \
   -cp "$CAIRN_DIST/lib/*:$CAIRN_HOME/ratis-app/embedded/target/classes" \
   -sourcepath "$(dirname "${programs[@]}" | sort -u | paste -sd :)" "${programs[@]}"
-for kind in sources javadoc; do
-  compgen -G "$CAIRN_HOME/ratis-app/client/target/cairn-client-*-$kind.jar" >/dev/null || die "mvn install has not built the client's $kind"
-done
 say "passed: ${#programs[@]} programs compile"

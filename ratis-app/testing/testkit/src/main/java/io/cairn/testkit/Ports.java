@@ -20,9 +20,11 @@ public final class Ports {
      */
     private static final int FORKS = System.getProperty("cairn.fork") == null ? 1 : 4;
 
+    /** Two builds that run concurrently both number their forks from 1, so the second one adds an offset. */
+    private static final int FORK = Integer.getInteger("cairn.fork", 1) + Integer.getInteger("cairn.fork.offset", 0);
+
     private static final int PER_FORK = 8_000 / FORKS;
-    private static final int LOWEST =
-            14_000 + (Integer.parseInt(System.getProperty("cairn.fork", "1")) - 1) % FORKS * PER_FORK;
+    private static final int LOWEST = 14_000 + (FORK - 1) % FORKS * PER_FORK;
     private static final int END = LOWEST + PER_FORK;
     private static final int ATTEMPTS = 1000;
 
