@@ -99,12 +99,12 @@ test_group() {
   slowest_classes
 }
 
-first_group() { test_group 1 "$FIRST_GROUP"; }
-
-second_group() {
-  test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance"
+first_group() {
+  test_group 1 "$FIRST_GROUP"
   script_tests formats programs
 }
+
+second_group() { test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance"; }
 
 # Tests two groups of modules concurrently. Each test JVM spends seconds on loading and compiling classes, so this needs
 # less CPU time than testing one module at a time with twice as many JVMs. The subshell has its own background command.
@@ -120,11 +120,11 @@ push() {
   build -DskipJavadoc
   section "unit and integration tests, the files of all releases, and the programs of the long tier"
   both_groups
-  section "the static checks, which ran in the background"
-  await_background
-  # Run the tour with no other load, because the cluster rejects a membership change while a member responds slowly.
+  # Run the tour after the other tests, because the cluster rejects a membership change while a member responds slowly.
   section "the README's tour"
   script_tests readme
+  section "the static checks, which ran in the background"
+  await_background
 }
 
 # slow_tests MODULES [TAGS]: runs the slow tests. MODULES is passed to mvn --projects, and TAGS is a JUnit tag

@@ -13,8 +13,11 @@ readonly ERROR_LINES=60
 # Enough for the last log lines of three peers.
 readonly OUTPUT_LINES=200
 
-# maven ARGUMENT...: runs Maven without the formatting check, which lint.sh performs.
-maven() { (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.skip "$@"); }
+# maven ARGUMENT...: runs Maven without the formatting check, which lint.sh performs. Concurrent runs may download the
+# same files, and disabling resumption gives each download its own temporary file.
+maven() {
+  (cd "$CAIRN_HOME" && mvn -B -ntp -Dstyle.color=never -Dspotless.check.skip -Daether.connector.resumeDownloads=false "$@")
+}
 
 # install_cairn [OPTION...]: builds without tests, installs the artifacts in the local repository, and marks the build as
 # current.
