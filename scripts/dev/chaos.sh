@@ -36,9 +36,8 @@ build_module_if_needed ratis-app/testing/chaos
 find_java java
 quiet_jvm_flags
 class_archives
-# Create the class archive, because every run starts at least three peers. Mutants do not need it, because the JVM
-# cannot use it with the Java agent that injects their bug. A CHAOS_BUILD has its own archive.
-[[ " $* " == *" --mutant "* || -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
+# Create the class archive, because every run starts at least three peers. A CHAOS_BUILD has its own archive.
+[[ -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
 
 # Removes what a killed harness leaves behind: peers, network namespaces (named after its pid), and disks.
 clean_up() {

@@ -92,6 +92,7 @@
           <archive>
             <manifestEntries>
               <Premain-Class>io.cairn.chaos.mutant.Agent</Premain-Class>
+              <Can-Redefine-Classes>true</Can-Redefine-Classes>
               <Class-Path>byte-buddy-${byte-buddy.version}.jar</Class-Path>
             </manifestEntries>
           </archive>

@@ -1,15 +1,13 @@
 package io.cairn.chaos.mutant;
 
-import java.lang.instrument.ClassFileTransformer;
+import java.lang.instrument.ClassDefinition;
 import java.lang.instrument.Instrumentation;
+import java.lang.instrument.UnmodifiableClassException;
 import java.net.URISyntaxException;
 import java.nio.file.Path;
-import java.security.ProtectionDomain;
 import java.util.Arrays;
-import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** The Java agent: {@code -javaagent:cairn-chaos.jar=NAME[,NAME]} applies the named mutants to a peer. */
 public final class Agent {
@@ -22,24 +20,18 @@ public final class Agent {
      * @throws IllegalArgumentException if a name is unknown
      * @throws IllegalStateException if the code to mutate no longer exists
      */
-    public static void premain(String names, Instrumentation peer) {
+    public static void premain(String names, Instrumentation peer)
+            throws ClassNotFoundException, UnmodifiableClassException {
         List<Mutant> mutants =
                 Arrays.stream(names.split(",")).map(Mutants::named).toList();
-        Map<String, byte[]> rewritten = new HashMap<>();
-        new Rewriting(ClassLoader.getSystemClassLoader())
-                .of(mutants)
-                .forEach((type, bytes) -> rewritten.put(type.replace('.', '/'), bytes));
-        peer.addTransformer(new ClassFileTransformer() {
-            @Override
-            public byte @Nullable [] transform(
-                    @Nullable ClassLoader loader,
-                    String type,
-                    @Nullable Class<?> redefined,
-                    ProtectionDomain domain,
-                    byte[] original) {
-                return rewritten.get(type);
-            }
-        });
+        ClassLoader loader = ClassLoader.getSystemClassLoader();
+        // The classes are redefined rather than transformed as they load, because Java 25 has already loaded those
+        // that are in its AOT cache.
+        for (Map.Entry<String, byte[]> rewritten :
+                new Rewriting(loader).of(mutants).entrySet()) {
+            Class<?> type = Class.forName(rewritten.getKey(), false, loader);
+            peer.redefineClasses(new ClassDefinition(type, rewritten.getValue()));
+        }
         mutants.forEach(mutant -> System.err.println("cairn: running with a deliberate bug: " + mutant.description()));
     }
 
