@@ -15,8 +15,7 @@ public final class OpenSegment {
     public static void close(Division division) {
         RaftLogBase raftLog = (RaftLogBase) division.getRaftLog();
         // The write lock excludes only appends. The monitor excludes the leader's thread that advances the commit
-        // index,
-        // which would fail if the open segment disappeared while it reads a range of entries.
+        // index, which would fail if the open segment disappeared while it reads a range of entries.
         synchronized (division) {
             AutoCloseableLock lock = raftLog.writeLock();
             try (lock) {
