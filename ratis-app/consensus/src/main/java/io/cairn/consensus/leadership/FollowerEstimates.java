@@ -5,6 +5,7 @@ import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.protocol.EstimateRequest;
 import io.cairn.protocol.EstimateResponse;
 import io.cairn.protocol.PeerRequest;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -13,7 +14,8 @@ import java.util.Set;
 
 /**
  * The latest estimates that the leader has received from the {@link EstimateService} of each other voter. Each voter is
- * queried once per election timeout, and more often while an entry is overdue. Thread-safe; never blocks.
+ * queried once per election timeout, and more often while an entry is overdue or the calls between the two are slow.
+ * Thread-safe; never blocks.
  */
 final class FollowerEstimates {
     /**
@@ -39,8 +41,8 @@ final class FollowerEstimates {
             return overdue && 2 * request.getEntryBytes() >= entryBytes;
         }
 
-        boolean isDue(long nowNanos, long intervalNanos) {
-            return nowNanos - answeredNanos >= Math.max(intervalNanos, REST_FACTOR * response.getSampleNanos());
+        boolean isDue(long nowNanos, Duration interval) {
+            return nowNanos - answeredNanos >= Math.max(interval.toNanos(), REST_FACTOR * response.getSampleNanos());
         }
     }
 
@@ -68,13 +70,21 @@ final class FollowerEstimates {
     synchronized void refresh(List<Long> followers, boolean overdue) {
         estimates.keySet().retainAll(followers);
         long now = clock.nanoTime();
-        long interval = (overdue ? limits.delayMin() : limits.electionTimeout()).toNanos();
         for (long follower : followers) {
             Estimate last = estimates.get(follower);
-            if ((last == null || last.isDue(now, interval)) && asked.add(follower)) {
+            if ((last == null || last.isDue(now, interval(last, overdue))) && asked.add(follower)) {
                 ask(follower, overdue);
             }
         }
+    }
+
+    /** A slow call is repeated soon, so that a single delay does not count against the leader for long. */
+    private Duration interval(Estimate last, boolean overdue) {
+        return overdue || hasSlowCalls(last.response()) ? limits.delayMin() : limits.electionTimeout();
+    }
+
+    private boolean hasSlowCalls(EstimateResponse response) {
+        return limits.isClearlyBehind(response.getLeaderNanos(), response.getProposalNanos());
     }
 
     /**
@@ -87,14 +97,30 @@ final class FollowerEstimates {
                 .setEntryBytes(overdue ? local.entryBytes() : 0)
                 .setProposalBytes(proposalBytes())
                 .build();
+        long askedNanos = clock.nanoTime();
         calls.call(follower, PeerRequest.newBuilder().setEstimate(request), limits.stall())
                 .handle((response, failure) -> {
                     if (failure == null) {
-                        return response.getEstimate();
+                        return withRoundTrip(response.getEstimate(), clock.nanoTime() - askedNanos);
                     }
                     return EstimateService.isUnknownCall(failure) ? ASSUMED : EstimateResponse.getDefaultInstance();
                 })
                 .thenAccept(response -> answered(follower, new Estimate(request, overdue, response, clock.nanoTime())));
+    }
+
+    /**
+     * Counts the call for an estimate among the calls between the follower and the leader, without the time that the
+     * follower spent on its pings. The follower reports its own ping of the leader only with the next estimate, which
+     * takes seconds on a congested link.
+     */
+    private static EstimateResponse withRoundTrip(EstimateResponse response, long callNanos) {
+        if (!response.getCanLead()) {
+            return response;
+        }
+        long linkNanos = callNanos - response.getProposalNanos();
+        return response.toBuilder()
+                .setLeaderNanos(Math.max(response.getLeaderNanos(), linkNanos))
+                .build();
     }
 
     /**
@@ -142,7 +168,7 @@ final class FollowerEstimates {
             }
             if (estimate.covers(entryBytes) && limits.isClearlyBehind(pendingNanos, response.getEntryNanos())) {
                 faster.put(follower, pendingNanos);
-            } else if (limits.isClearlyBehind(response.getLeaderNanos(), response.getProposalNanos())) {
+            } else if (hasSlowCalls(response)) {
                 faster.put(follower, response.getLeaderNanos());
             }
         });

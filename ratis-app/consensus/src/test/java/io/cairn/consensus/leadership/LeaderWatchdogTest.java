@@ -166,6 +166,38 @@ class LeaderWatchdogTest {
         assertTrue(awaitTransfer(HANDOVER_MAX.plusSeconds(1)) > 1);
     }
 
+    /** Each estimate takes two seconds, so the leader cannot afford to wait for a second one. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 5})
+    void shouldHandOverIfEvenItsSmallCallsWaitInTheQueueOfItsLink(int voters) {
+        cluster = new ModelCluster(voters);
+        start();
+        assertStaysFor(Duration.ofMillis(3210));
+        cluster.leader.delay = Duration.ofSeconds(2);
+        assertTrue(awaitTransfer(HANDOVER_MAX) > 1);
+    }
+
+    /** The delay can affect both the request for an estimate and the ping that the follower sends in return. */
+    @Test
+    void shouldStayThroughOneShortDelayOfItsLink() {
+        for (int startMillis = 3000; startMillis < 4200; startMillis += 100) {
+            cluster = new ModelCluster(3);
+            start();
+            assertStaysFor(Duration.ofMillis(startMillis));
+            cluster.leader.delay = Duration.ofMillis(300);
+            assertStaysFor(Duration.ofMillis(500));
+            cluster.leader.delay = Duration.ofMillis(2);
+            assertStaysFor(Duration.ofSeconds(5));
+        }
+    }
+
+    @Test
+    void shouldStayWithDistantFollowersOfTheFirstVersion() {
+        cluster.all().forEach(peer -> peer.delay = Duration.ofMillis(200));
+        cluster.leader.startWatchdog();
+        assertStaysFor(LONG);
+    }
+
     /** The followers already have the large entries, so the entry size must not inflate their latency estimates. */
     @Test
     void shouldHandOverAHungDiskBetweenDistantPeersWithLargeEntries() {
