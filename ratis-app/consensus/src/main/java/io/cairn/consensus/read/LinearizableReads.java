@@ -24,6 +24,9 @@ import java.util.function.BooleanSupplier;
  * waits for the applied index to reach that index. Reads that arrive while a request is in flight share the next one.
  */
 public final class LinearizableReads implements ReadBarrier, AutoCloseable {
+    /** A request for a read index, and the term in which it was sent. */
+    private record Request(long term, CompletableFuture<Long> index) {}
+
     private final AppliedIndex applied;
     private final ReadIndex readIndex;
     private final BooleanSupplier cutOff;
@@ -38,6 +41,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
 
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicBoolean polling = new AtomicBoolean();
+    private volatile Request latest = new Request(0, CompletableFuture.completedFuture(0L));
     private volatile boolean closed;
 
     /**
@@ -121,6 +125,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     private void poll() {
         failExpired();
         long term = readIndex.term();
+        cancelRequestBefore(term);
         inProgress.stream().filter(round -> round.isOutdated(term)).toList().forEach(this::retry);
         polling.set(false);
         if (count.get() > 0) {
@@ -128,8 +133,17 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
         }
     }
 
+    /** A former leader may never respond, and no other request is sent until this one has completed. */
+    private void cancelRequestBefore(long term) {
+        Request request = latest;
+        if (request.term() < term) {
+            request.index().cancel(false);
+        }
+    }
+
     private void run(List<WaitingRead> reads) {
-        ReadRound round = new ReadRound(reads, readIndex.term(), clock.nanoTime());
+        long term = readIndex.term();
+        ReadRound round = new ReadRound(reads, term, clock.nanoTime());
         inProgress.add(round);
         if (closed) {
             // This object may have been closed while these reads were neither queued nor in progress.
@@ -137,7 +151,9 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
             return;
         }
         long requested = freshness.now();
-        readIndex.fromLeader().whenComplete((index, failure) -> {
+        Request request = new Request(term, readIndex.fromLeader());
+        latest = request;
+        request.index().whenComplete((index, failure) -> {
             rounds.finished();
             if (failure == null) {
                 round.receivedIndex(clock.nanoTime());

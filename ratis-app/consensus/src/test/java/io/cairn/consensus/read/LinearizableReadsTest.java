@@ -157,6 +157,26 @@ class LinearizableReadsTest {
         read.get(60, TimeUnit.SECONDS);
     }
 
+    /** For example, the host of the former leader has lost power, so the call would fail only at its timeout. */
+    @Test
+    void shouldAskTheNextLeaderWithoutWaitingForTheResponseOfTheLast() throws Exception {
+        CompletableFuture<Long> sent = reads.linearizable();
+        Sent unanswered = transport.next();
+        CompletableFuture<Long> queued = reads.linearizable();
+        time.advance(Duration.ofSeconds(1));
+        assertTrue(transport.sent.isEmpty());
+
+        raft.term++;
+        time.advance(ReadLimits.POLL_INTERVAL.plus(ReadLimits.RETRY_AFTER));
+        assertEquals(1, transport.sent.size());
+        answer(unanswered, applied.last());
+        assertEquals(List.of(false, false), List.of(sent.isDone(), queued.isDone()));
+
+        answer(transport.next(), applied.last());
+        answer(transport.next(), applied.last());
+        assertEquals(List.of(true, true), List.of(sent.isDone(), queued.isDone()));
+    }
+
     @Test
     void shouldRetryWhenTheLeaderFailsOrRejects() throws Exception {
         CompletableFuture<Long> read = reads.linearizable();

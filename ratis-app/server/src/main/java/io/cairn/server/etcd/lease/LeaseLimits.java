@@ -4,7 +4,10 @@ import java.time.Duration;
 
 /** Limits and timeouts for lease handling. */
 final class LeaseLimits {
-    /** The interval at which the lessor checks for a leadership change. Leases expire on time regardless of it. */
+    /**
+     * The interval at which the lessor and a call to the leader check for a leadership change. Leases expire on time
+     * regardless of it.
+     */
     static final Duration POLL_INTERVAL = Duration.ofMillis(250);
 
     /**

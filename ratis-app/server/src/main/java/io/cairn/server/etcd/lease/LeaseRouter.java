@@ -22,6 +22,7 @@ import java.util.OptionalLong;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -185,8 +186,21 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
         if (leader == self) {
             return LeaseCallService.execute(lessor, request);
         }
-        return calls.quickCall(leader, PeerRequest.newBuilder().setLease(request), LeaseLimits.CALL_TIMEOUT)
+        CompletableFuture<LeaseResponse> call = calls.quickCall(
+                        leader, PeerRequest.newBuilder().setLease(request), LeaseLimits.CALL_TIMEOUT)
                 .thenApply(PeerResponse::getLease);
+        cancelAtLeaderChange(call, leader);
+        return call;
+    }
+
+    /** A former leader may never respond, and a short lease could expire on the new leader before the timeout. */
+    private void cancelAtLeaderChange(CompletableFuture<LeaseResponse> call, long leader) {
+        Future<?> poll = scheduler.every(LeaseLimits.POLL_INTERVAL, () -> {
+            if (raft.leader() != leader) {
+                call.cancel(false);
+            }
+        });
+        call.whenComplete((response, failure) -> poll.cancel(false));
     }
 
     private void complete(List<PendingRequest> batch, LeaseResponse response) {

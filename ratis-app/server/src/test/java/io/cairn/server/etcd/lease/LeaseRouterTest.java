@@ -121,6 +121,22 @@ class LeaseRouterTest {
         assertEquals(70, get(third));
     }
 
+    /** For example, the host of the former leader has lost power, so the call would fail only at its timeout. */
+    @Test
+    void shouldAskTheNextLeaderWithoutWaitingForTheResponseOfTheLast() throws Exception {
+        run.raft.leader = 2;
+        CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
+        transport.next();
+        run.time.advance(Duration.ofSeconds(1));
+        assertNull(transport.sent.poll());
+
+        run.raft.leader = 3;
+        run.time.advance(LeaseLimits.POLL_INTERVAL.plus(LeaseLimits.RETRY_DELAY));
+        assertEquals(List.of("3"), transport.sent.stream().map(Sent::address).toList());
+        transport.next().answer(renewed(50L));
+        assertEquals(50, get(renewed));
+    }
+
     @Test
     void shouldRetryAfterALeaderChangeAndWhileTheLeaseIsExpiring() throws Exception {
         run.raft.leader = 2;
