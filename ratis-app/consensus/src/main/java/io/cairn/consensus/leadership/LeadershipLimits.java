@@ -7,7 +7,7 @@ import java.time.Duration;
  * derived from the election timeout, because that setting expresses how much delay the operator tolerates. The values
  * given here are for the default of one second.
  */
-record LeadershipLimits(Duration electionTimeout) {
+public record LeadershipLimits(Duration electionTimeout) {
     /**
      * The factor by which a leader must be slower than the other peers to count as slow. For example, if the others
      * would need 100 ms for an entry, the leader is slow if it needs more than 400 ms. Even a leader that is as fast as
@@ -59,7 +59,7 @@ record LeadershipLimits(Duration electionTimeout) {
     }
 
     /** Returns whether work has waited clearly longer for the leader than the other peers would need for it. */
-    boolean isClearlyBehind(long waitedNanos, long othersNanos) {
+    public boolean isClearlyBehind(long waitedNanos, long othersNanos) {
         return waitedNanos >= delayMin().toNanos() && waitedNanos / SLOWDOWN_MIN > othersNanos;
     }
 }

@@ -5,10 +5,13 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.LeaderTransfer;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
+import io.cairn.consensus.leadership.LeadershipLimits;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.protocol.TermResponse;
 import io.cairn.store.cluster.ClusterState;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
@@ -18,6 +21,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers leadership to a voter that is in sync, and waits until that voter is known to be the leader.
  *
+ * @param syncLatency how long a sync takes on this peer's disk
  * @param blocking the executor that begins a transfer, which may wait for a lock of Ratis
  */
 public record LeaderTransfers(
@@ -25,6 +29,8 @@ public record LeaderTransfers(
         MemberChanges raft,
         PeerCalls calls,
         Supplier<ClusterState> cluster,
+        LeadershipLimits limits,
+        Supplier<Duration> syncLatency,
         Clock clock,
         Scheduler scheduler,
         Executor blocking)
@@ -55,8 +61,20 @@ public record LeaderTransfers(
         if (probe.isCatchingUp(member) && clock.nanoTime() - deadline < 0) {
             return later(() -> transferOnceInSync(member, deadline));
         }
-        return probe.check(member)
+        return probe.check(member, this::slowDisk)
                 .thenComposeAsync(cause -> cause.isEmpty() ? begin(member) : refuse(member, cause.get()), blocking);
+    }
+
+    /**
+     * Rejects a member whose disk is clearly slower than the leader's. Writes would wait for several of its syncs
+     * during the transfer, and then again until its watchdog had given up the leadership.
+     */
+    private Optional<String> slowDisk(TermResponse response) {
+        Duration sync = Duration.ofMillis(response.getSyncMillis());
+        if (!limits.isClearlyBehind(sync.toNanos(), syncLatency.get().toNanos())) {
+            return Optional.empty();
+        }
+        return Optional.of("has a much slower disk than the leader: a sync takes at least " + sync.toMillis() + " ms");
     }
 
     private CompletableFuture<Result> refuse(long member, String cause) {

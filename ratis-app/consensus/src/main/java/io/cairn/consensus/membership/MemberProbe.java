@@ -6,10 +6,12 @@ import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.TermRequest;
+import io.cairn.protocol.TermResponse;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 
 /**
  * Checks whether a membership change or a leadership transfer can rely on a member. The member must be
@@ -40,6 +42,11 @@ record MemberProbe(MemberChanges raft, PeerCalls calls) {
      * available.
      */
     CompletableFuture<Optional<String>> check(long id) {
+        return check(id, response -> Optional.empty());
+    }
+
+    /** Like {@link #check(long)}, with a further check of the response of a member that is otherwise available. */
+    CompletableFuture<Optional<String>> check(long id, Function<TermResponse, Optional<String>> further) {
         Optional<String> known = cause(raft.replication(id));
         if (known.isPresent() || id == raft.leader()) {
             return CompletableFuture.completedFuture(known);
@@ -47,16 +54,17 @@ record MemberProbe(MemberChanges raft, PeerCalls calls) {
         PeerRequest.Builder request = PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance());
         return calls.among(raft.configuration())
                 .quickCall(id, request, CALL_TIMEOUT)
-                .thenApply(MemberProbe::cause)
+                .thenApply(PeerResponse::getTerm)
+                .thenApply(response -> cause(response).or(() -> further.apply(response)))
                 .exceptionally(failure -> Optional.of(SILENT))
                 .completeOnTimeout(Optional.of(SILENT), CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    private static Optional<String> cause(PeerResponse response) {
-        if (response.getTerm().getStopping()) {
+    private static Optional<String> cause(TermResponse response) {
+        if (response.getStopping()) {
             return Optional.of("is shutting down");
         }
-        return response.getTerm().getApplyStalled() ? Optional.of("has stopped applying entries") : Optional.empty();
+        return response.getApplyStalled() ? Optional.of("has stopped applying entries") : Optional.empty();
     }
 
     static Optional<String> cause(ReplicationState state) {

@@ -33,6 +33,7 @@ import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.disk.DiskWatch;
 import io.cairn.consensus.leadership.LeaderWatchdog;
+import io.cairn.consensus.leadership.LeadershipLimits;
 import io.cairn.consensus.membership.JoinService;
 import io.cairn.consensus.membership.LeaderHandover;
 import io.cairn.consensus.membership.LeaderTransfers;
@@ -167,7 +168,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
         listeners.add(resources.push(ticker()));
         applier = applier();
         stalls = resources.push(new StallWatch(context));
-        new ReadIndexService(context.raft(), readIndex, applier::isStopping, stalls::isApplyStalled)
+        new ReadIndexService(
+                        context.raft(), readIndex, applier::isStopping, stalls::isApplyStalled, stalls::syncLatency)
                 .register(context.network().service());
         resources.push(RatisRegistries.export(context.id(), host.metrics()));
         ratis = resources.push(ratis(host.tls()));
@@ -431,6 +433,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 context.raft(),
                 context.calls(),
                 context.store()::cluster,
+                new LeadershipLimits(context.options().electionTimeout()),
+                stalls::syncLatency,
                 context.clock(),
                 new PooledScheduler("leader-transfer"),
                 task -> DaemonThreads.start("transfer", task));

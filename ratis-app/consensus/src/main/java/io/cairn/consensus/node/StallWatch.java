@@ -45,6 +45,11 @@ final class StallWatch implements AutoCloseable {
         return apply.stalledFor().compareTo(applyWaitMax) >= 0;
     }
 
+    /** Returns how long a sync takes, as in {@link Stalls#sync}. Never blocks. */
+    Duration syncLatency() {
+        return disk.latency();
+    }
+
     /** Returns the current measurements. Never blocks. */
     Stalls stalls() {
         return new Stalls(

@@ -10,9 +10,11 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
 import io.cairn.protocol.TermResponse;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 
 /** Serves other peers' read barriers: reports this peer's term and, on the leader, a read index. */
 public final class ReadIndexService {
@@ -20,17 +22,24 @@ public final class ReadIndexService {
     private final ReadIndex readIndex;
     private final BooleanSupplier stopping;
     private final BooleanSupplier applyStalled;
+    private final Supplier<Duration> syncLatency;
 
     /**
      * @param stopping whether this peer has begun to shut down
      * @param applyStalled whether this peer has stopped applying entries
+     * @param syncLatency how long a sync takes on this peer's disk
      */
     public ReadIndexService(
-            RaftState raft, ReadIndex readIndex, BooleanSupplier stopping, BooleanSupplier applyStalled) {
+            RaftState raft,
+            ReadIndex readIndex,
+            BooleanSupplier stopping,
+            BooleanSupplier applyStalled,
+            Supplier<Duration> syncLatency) {
         this.raft = raft;
         this.readIndex = readIndex;
         this.stopping = stopping;
         this.applyStalled = applyStalled;
+        this.syncLatency = syncLatency;
     }
 
     public void register(PeerService service) {
@@ -44,7 +53,8 @@ public final class ReadIndexService {
                         .setRound(request.getTerm().getRound())
                         .setTerm(raft.term())
                         .setStopping(stopping.getAsBoolean())
-                        .setApplyStalled(applyStalled.getAsBoolean())));
+                        .setApplyStalled(applyStalled.getAsBoolean())
+                        .setSyncMillis(syncLatency.get().toMillis())));
     }
 
     private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.LeaderTransfer.Result;
 import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.leadership.LeadershipLimits;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -22,6 +23,7 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.EnumSource.Mode;
 
@@ -30,17 +32,29 @@ class LeaderTransfersTest {
     private final ScriptedRaft raft = new ScriptedRaft();
     private final PeerCalls calls =
             new PeerCalls((address, request, timeout, quick) -> respond(), 1, () -> 0, id -> null);
-    private final LeaderTransfers moves =
-            new LeaderTransfers(1, raft, calls, () -> StoreMetadata.EMPTY, time, time.newScheduler(), Runnable::run);
+    private Duration leaderSync = Duration.ofMillis(2);
+    private final LeaderTransfers moves = new LeaderTransfers(
+            1,
+            raft,
+            calls,
+            () -> StoreMetadata.EMPTY,
+            new LeadershipLimits(Duration.ofSeconds(1)),
+            () -> leaderSync,
+            time,
+            time.newScheduler(),
+            Runnable::run);
     private boolean stopped;
     private boolean applyStalled;
+    private long syncMillis;
 
     private CompletableFuture<byte[]> respond() {
         return stopped
                 ? CompletableFuture.failedFuture(new IOException("connection refused"))
                 : CompletableFuture.completedFuture(PeerResponse.newBuilder()
                         .setResponder(2)
-                        .setTerm(TermResponse.newBuilder().setApplyStalled(applyStalled))
+                        .setTerm(TermResponse.newBuilder()
+                                .setApplyStalled(applyStalled)
+                                .setSyncMillis(syncMillis))
                         .build()
                         .toByteArray());
     }
@@ -70,6 +84,21 @@ class LeaderTransfersTest {
     void shouldNotTransferToAVoterThatHasStoppedApplyingEntries() {
         applyStalled = true;
         assertEquals("2 has stopped applying entries", refusal());
+    }
+
+    @Test
+    void shouldNotTransferToAVoterWithAMuchSlowerDisk() {
+        syncMillis = 700;
+        assertEquals("2 has a much slower disk than the leader: a sync takes at least 700 ms", refusal());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"2, 200", "700, 700", "700, 1400", "700, 2"})
+    void shouldTransferToAVoterWhoseDiskIsFastOrNotMuchSlower(long leaderMillis, long voterMillis) {
+        leaderSync = Duration.ofMillis(leaderMillis);
+        syncMillis = voterMillis;
+        moves.transfer(2);
+        assertEquals(List.of(2L), raft.transferred);
     }
 
     @Test

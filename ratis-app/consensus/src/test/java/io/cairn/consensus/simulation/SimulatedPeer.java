@@ -93,7 +93,7 @@ final class SimulatedPeer {
         StepLoop loop = SimulatedTime.loopOn(thread);
         proposer = proposer(identity, slow, loop);
         ReadIndex readIndex = new ReadIndex(id, raft, progress, calls);
-        new ReadIndexService(raft, readIndex, () -> false, () -> false).register(service);
+        new ReadIndexService(raft, readIndex, () -> false, () -> false, () -> Duration.ZERO).register(service);
         reads = new LinearizableReads(
                 progress.appliedIndex(), readIndex, () -> false, slow, world.time, thread, Runnable::run);
         applier = new Applier(
