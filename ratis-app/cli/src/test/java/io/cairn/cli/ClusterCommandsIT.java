@@ -405,6 +405,19 @@ class ClusterCommandsIT {
                 at(0, "leader", "transfer", "--away=n2").out());
     }
 
+    @Test
+    void shouldTransferLeadershipAwayToTheNextVoterIfTheLeaderRejectsOne() {
+        cluster.rejectTransfersTo(0xf3L);
+        assertEquals(
+                "Leadership transferred from n2 to n1\n",
+                at(0, "leader", "transfer", "--away=n2").out());
+
+        cluster.rejectTransfersTo(0xf1L, 0xf3L);
+        CommandLineRun rejected = at(0, "leader", "transfer", "--away=n2");
+        assertEquals(1, rejected.exitCode());
+        assertTrue(rejected.err().contains("f1 has a slow disk"), rejected.err());
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"n3", "f3", "n1", "n3 --plan"})
     void shouldRejectAReplacementWithTheNameOfAMember(String old) {

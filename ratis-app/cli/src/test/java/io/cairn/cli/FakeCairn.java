@@ -56,12 +56,14 @@ import io.cairn.server.rpc.Failures;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Ports;
+import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.Status;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -93,6 +95,7 @@ final class FakeCairn implements AutoCloseable {
     /** Additional fields that are merged into every status response. */
     volatile PeerStatusResponse extraStatus = PeerStatusResponse.getDefaultInstance();
 
+    private volatile List<Long> rejectedTransferees = List.of();
     private volatile Follower.State thirdState = Follower.State.IN_SYNC;
     private volatile Role thirdRole = Role.FOLLOWER;
     private volatile PeerStatusResponse thirdStatus = PeerStatusResponse.getDefaultInstance();
@@ -184,6 +187,11 @@ final class FakeCairn implements AutoCloseable {
     void describeThird(Follower.State state, PeerStatusResponse status) {
         thirdState = state;
         thirdStatus = status;
+    }
+
+    /** Makes the leader reject a leadership transfer to the members with these IDs. */
+    void rejectTransfersTo(Long... ids) {
+        rejectedTransferees = List.of(ids);
     }
 
     /** Closes the client port of n3, as if n3 were still catching up. Only the other members can then reach it. */
@@ -505,6 +513,17 @@ final class FakeCairn implements AutoCloseable {
 
         @Override
         public void moveLeader(MoveLeaderRequest request, StreamObserver<MoveLeaderResponse> reply) {
+            if (rejectedTransferees.contains(request.getTargetID())) {
+                Metadata trailers = new Metadata();
+                trailers.put(
+                        Metadata.Key.of("cairn-detail-bin", Metadata.BINARY_BYTE_MARSHALLER),
+                        (Long.toHexString(request.getTargetID()) + " has a slow disk")
+                                .getBytes(StandardCharsets.UTF_8));
+                reply.onError(Status.FAILED_PRECONDITION
+                        .withDescription("etcdserver: bad leader transferee")
+                        .asRuntimeException(trailers));
+                return;
+            }
             leadersMade.add(name(peer) + " " + Long.toHexString(request.getTargetID()));
             response(reply, MoveLeaderResponse.getDefaultInstance());
         }

@@ -18,7 +18,8 @@ public interface LeaderTransfer {
 
     /**
      * Transfers leadership to a member. Fails with {@link MemberControl.MemberChangeException} if the member is not in
-     * sync. Writes pause during a transfer, so a transfer to such a member would block them until it had caught up.
+     * sync, or has a much slower disk than the leader. Writes pause during a transfer, so a transfer to such a member
+     * would block them for several seconds.
      */
     CompletableFuture<Result> transfer(long member);
 }

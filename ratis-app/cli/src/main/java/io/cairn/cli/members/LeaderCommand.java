@@ -11,6 +11,7 @@ import io.cairn.cli.text.GoQuoted;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.Header;
 import io.cairn.client.admin.Members.MemberProgress;
 import io.cairn.client.admin.PeerStatus.Replication;
@@ -78,10 +79,7 @@ public final class LeaderCommand extends ClientCommand {
         @Override
         protected int run(CairnClient client) {
             Peer leader = Peers.leading(client);
-            long target = target(client, leader);
-            if (target != leader.id()) {
-                client.members().moveLeader(leader.endpoint(), target);
-            }
+            long target = transfer(client, leader, candidates(client, leader));
             List<Peer> peers = Peers.allOrEndpoints(client);
             Peer now = peers.stream()
                     .filter(peer -> peer.id() == target)
@@ -101,32 +99,52 @@ public final class LeaderCommand extends ClientCommand {
             return ExitCode.OK;
         }
 
-        private long target(CairnClient client, Peer leader) {
+        /** Transfers leadership to the first candidate that the leader does not reject, and returns its ID. */
+        private static long transfer(CairnClient client, Peer leader, List<Long> candidates) {
+            long target = candidates.get(0);
+            try {
+                if (target != leader.id()) {
+                    client.members().moveLeader(leader.endpoint(), target);
+                }
+                return target;
+            } catch (CairnException e) {
+                boolean rejected = !e.detail().isEmpty();
+                if (!rejected || candidates.size() == 1) {
+                    throw e;
+                }
+                return transfer(client, leader, candidates.subList(1, candidates.size()));
+            }
+        }
+
+        private List<Long> candidates(CairnClient client, Peer leader) {
             if (away.isEmpty()) {
-                return Peers.memberId(client, args.get(0));
+                return List.of(Peers.memberId(client, args.get(0)));
             }
             long id = Peers.memberId(client, away);
             if (id != leader.id() && Peers.allOrEndpoints(client).stream().noneMatch(peer -> peer.id() == id)) {
                 throw badArguments("no member has the name or ID " + away);
             }
-            return id == leader.id() ? successor(client, leader) : leader.id();
+            return id == leader.id() ? successors(client, leader) : List.of(leader.id());
         }
 
         /**
-         * Returns the most up-to-date responsive voter, because it can take over soonest. A voter that is not in sync
-         * ranks last, because the leader would reject it.
+         * Returns the responsive voters. The most up-to-date one comes first, because it can take over soonest. A voter
+         * that is not in sync comes last, because the leader would reject it.
          */
-        private static long successor(CairnClient client, Peer leader) {
+        private static List<Long> successors(CairnClient client, Peer leader) {
             Map<Long, Replication> followers =
                     client.status().peer(leader.endpoint()).followers();
             Comparator<MemberProgress> bySync =
                     Comparator.comparing(s -> mayBeInSync(followers.getOrDefault(s.id(), Replication.UNKNOWN)));
-            return client.members().replication(leader.endpoint()).members().stream()
+            List<Long> voters = client.members().replication(leader.endpoint()).members().stream()
                     .filter(s -> s.voter() && s.responsive() && s.id() != leader.id())
-                    .max(bySync.thenComparingLong(MemberProgress::commit))
+                    .sorted(bySync.thenComparingLong(MemberProgress::commit).reversed())
                     .map(MemberProgress::id)
-                    .orElseThrow(() ->
-                            new CliException("no other voter responds, so " + leader.label() + " remains the leader"));
+                    .toList();
+            if (voters.isEmpty()) {
+                throw new CliException("no other voter responds, so " + leader.label() + " remains the leader");
+            }
+            return voters;
         }
 
         private static boolean mayBeInSync(Replication state) {

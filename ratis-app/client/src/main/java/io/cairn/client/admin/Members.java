@@ -256,7 +256,7 @@ public final class Members {
 
     /**
      * Transfers leadership and waits until the new leader has taken over. Fails with FAILED_PRECONDITION if the target
-     * member is not in sync with the leader.
+     * member is not in sync with the leader, or has a much slower disk than the leader.
      *
      * @param endpoint the endpoint of the leader. On any other peer, the call fails with FAILED_PRECONDITION.
      * @param id the ID of the voter that becomes leader

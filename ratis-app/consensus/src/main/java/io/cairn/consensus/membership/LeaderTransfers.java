@@ -10,6 +10,7 @@ import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.protocol.TermResponse;
 import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.model.Alarm;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -21,7 +22,7 @@ import org.slf4j.LoggerFactory;
 /**
  * Transfers leadership to a voter that is in sync, and waits until that voter is known to be the leader.
  *
- * @param syncLatency how long a sync takes on this peer's disk
+ * @param syncLatency how long a sync takes on this peer's disk, or zero if that is not known yet
  * @param blocking the executor that begins a transfer, which may wait for a lock of Ratis
  */
 public record LeaderTransfers(
@@ -71,10 +72,16 @@ public record LeaderTransfers(
      */
     private Optional<String> slowDisk(TermResponse response) {
         Duration sync = Duration.ofMillis(response.getSyncMillis());
-        if (!limits.isClearlyBehind(sync.toNanos(), syncLatency.get().toNanos())) {
+        Duration ownSync = syncLatency.get();
+        if (ownSync.isZero() || !limits.isClearlyBehind(sync.toNanos(), ownSync.toNanos()) || isDataDisputed()) {
             return Optional.empty();
         }
         return Optional.of("has a much slower disk than the leader: a sync takes at least " + sync.toMillis() + " ms");
+    }
+
+    /** During a dispute, writes are rejected anyway, and the member with the correct data has to become the leader. */
+    private boolean isDataDisputed() {
+        return cluster.get().alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT);
     }
 
     private CompletableFuture<Result> refuse(long member, String cause) {

@@ -12,9 +12,14 @@ import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.TermResponse;
+import io.cairn.store.cluster.ClusterMetadata;
+import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.SpareTable;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
@@ -32,12 +37,13 @@ class LeaderTransfersTest {
     private final ScriptedRaft raft = new ScriptedRaft();
     private final PeerCalls calls =
             new PeerCalls((address, request, timeout, quick) -> respond(), 1, () -> 0, id -> null);
+    private ClusterState cluster = StoreMetadata.EMPTY;
     private Duration leaderSync = Duration.ofMillis(2);
     private final LeaderTransfers moves = new LeaderTransfers(
             1,
             raft,
             calls,
-            () -> StoreMetadata.EMPTY,
+            () -> cluster,
             new LeadershipLimits(Duration.ofSeconds(1)),
             () -> leaderSync,
             time,
@@ -97,6 +103,32 @@ class LeaderTransfersTest {
     void shouldTransferToAVoterWhoseDiskIsFastOrNotMuchSlower(long leaderMillis, long voterMillis) {
         leaderSync = Duration.ofMillis(leaderMillis);
         syncMillis = voterMillis;
+        moves.transfer(2);
+        assertEquals(List.of(2L), raft.transferred);
+    }
+
+    /** A leader that has just started may have an equally slow disk. */
+    @Test
+    void shouldNotCompareDisksBeforeItHasMeasuredItsOwn() {
+        leaderSync = Duration.ZERO;
+        syncMillis = 700;
+        moves.transfer(2);
+        assertEquals(List.of(2L), raft.transferred);
+    }
+
+    /** The operator has to transfer leadership to the member with the correct data, whichever disk it has. */
+    @Test
+    void shouldTransferToAVoterWithASlowDiskWhileTheDataIsDisputed() {
+        ClusterMetadata disputed = new ClusterMetadata(
+                Configuration.EMPTY,
+                List.of(),
+                List.of(),
+                List.of(CheckStatus.DISPUTE),
+                List.of(),
+                CheckStatus.NONE,
+                SpareTable.NONE);
+        cluster = StoreMetadata.EMPTY.with(disputed, DedupTable.NONE);
+        syncMillis = 700;
         moves.transfer(2);
         assertEquals(List.of(2L), raft.transferred);
     }
