@@ -112,12 +112,16 @@ final class FollowerEstimates {
      * Counts the call for an estimate among the calls between the follower and the leader, without the time that the
      * follower spent on its pings. The follower reports its own ping of the leader only with the next estimate, which
      * takes seconds on a congested link.
+     *
+     * <p>A pause of the follower delays the call too. The time is therefore kept below {@link
+     * LeadershipLimits#silenceMax}, at which a single follower can cause a leadership transfer.
      */
-    private static EstimateResponse withRoundTrip(EstimateResponse response, long callNanos) {
+    private EstimateResponse withRoundTrip(EstimateResponse response, long callNanos) {
         if (!response.getCanLead()) {
             return response;
         }
-        long linkNanos = callNanos - response.getProposalNanos();
+        long linkNanos = Math.min(
+                callNanos - response.getProposalNanos(), limits.silenceMax().toNanos() - 1);
         return response.toBuilder()
                 .setLeaderNanos(Math.max(response.getLeaderNanos(), linkNanos))
                 .build();

@@ -245,6 +245,14 @@ class LeaderWatchdogTest {
         assertStaysFor(LONG);
     }
 
+    @Test
+    void shouldNotInterruptASnapshotTransferBecauseTheOtherFollowerPauses() {
+        start();
+        cluster.peer(2).cutOff = true;
+        cluster.peer(3).paused = Duration.ofSeconds(3);
+        assertStaysFor(LONG);
+    }
+
     /** The follower that lags can never catch up from this leader. */
     @ParameterizedTest
     @EnumSource(names = {"HUNG_DISK", "STUCK_APPLY", "SMALL_FRAMES"})

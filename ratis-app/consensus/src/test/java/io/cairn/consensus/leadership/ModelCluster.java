@@ -50,6 +50,10 @@ final class ModelCluster {
         Duration sync = Duration.ofMillis(2);
         Duration apply = Duration.ofMillis(1);
         Duration delay = Duration.ofMillis(1);
+
+        /** How long a call waits before this peer handles it, as during a garbage collection. */
+        Duration paused = Duration.ZERO;
+
         long bytesPerSecond = 100_000_000;
         int frameBytesMax = Integer.MAX_VALUE;
         boolean acceptsCalls = true;
@@ -83,12 +87,10 @@ final class ModelCluster {
             CompletableFuture<byte[]> response = new CompletableFuture<>();
             events.schedule(timeout, () -> response.completeExceptionally(TIMED_OUT));
             if (callee.acceptsCalls) {
-                send(
-                        callee,
-                        request.length,
-                        () -> callee.service
-                                .handle(request)
-                                .thenAccept(bytes -> events.schedule(callee.delay, () -> response.complete(bytes))));
+                Runnable handle = () -> callee.service
+                        .handle(request)
+                        .thenAccept(bytes -> events.schedule(callee.delay, () -> response.complete(bytes)));
+                send(callee, request.length, () -> events.schedule(callee.paused, handle));
             }
             return response;
         }
