@@ -196,7 +196,8 @@ final class LeaseRouter implements LeaseTimes, AutoCloseable {
     /** A former leader may never respond, and a short lease could expire on the new leader before the timeout. */
     private void cancelAtLeaderChange(CompletableFuture<LeaseResponse> call, long leader) {
         Future<?> poll = scheduler.every(LeaseLimits.POLL_INTERVAL, () -> {
-            if (raft.leader() != leader) {
+            long current = raft.leader();
+            if (current != 0 && current != leader) {
                 call.cancel(false);
             }
         });

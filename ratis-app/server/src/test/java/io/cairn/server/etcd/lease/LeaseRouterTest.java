@@ -138,6 +138,16 @@ class LeaseRouterTest {
     }
 
     @Test
+    void shouldAcceptTheResponseOfTheLastLeaderUntilThereIsAnother() throws Exception {
+        run.raft.leader = 2;
+        CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
+        run.raft.leader = 0;
+        run.time.advance(Duration.ofSeconds(1));
+        transport.next().answer(renewed(50L));
+        assertEquals(50, renewed.getNow(0L));
+    }
+
+    @Test
     void shouldRetryAfterALeaderChangeAndWhileTheLeaseIsExpiring() throws Exception {
         run.raft.leader = 2;
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
