@@ -96,6 +96,8 @@
     <skipJavadoc>true</skipJavadoc>
     <!-- Javadoc's checks. -->
     <doclint>all,-missing</doclint>
+    <!-- Additional options for Error Prone in the lint profile. Set by lint.sh. -->
+    <error-prone.options />
   </properties>
 
   <dependencyManagement>
@@ -841,7 +843,7 @@
                     <arg>--should-stop=ifError=FLOW</arg>
                     <arg>-XDaddTypeAnnotationsToSymbol=true</arg>
                     <arg>
-                      -Xplugin:ErrorProne
+                      -Xplugin:ErrorProne ${error-prone.options}
                       -XepExcludedPaths:.*/generated-sources/.*
                       -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true
                       <!-- Records carry encoded bytes without copying them. -->

@@ -22,6 +22,7 @@
 #   chaos         random faults
 #   disasters     the loss of all peers
 #   coverage      the unit and integration tests again, with a coverage report
+#   lint          the static checks again, including the warnings of Error Prone
 # Except with --quick, Cairn's artifacts are installed in the local Maven repository.
 # Environment variables that enable more tests:
 #   CAIRN_ETCD_BIN  a directory with etcd and etcdctl, for the comparisons with etcd
@@ -35,7 +36,7 @@ source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 
 readonly USAGE="usage: test.sh [--quick | --all | PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
-readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage)
+readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage lint)
 # No new scenario or chaos run starts after this many minutes, so that each part completes within 25 minutes.
 readonly CAMPAIGN_MINUTES=20
 # The modules that take about half of the time of the unit and integration tests.
@@ -88,7 +89,7 @@ build() {
 }
 
 # The static checks have the lowest priority, so they use the CPU time that the build and the tests leave idle.
-lint() { nice -n 19 "$DEV/lint.sh"; }
+lint() { nice -n 19 "$DEV/lint.sh" --errors-only; }
 
 # test_group NUMBER MODULES: runs the unit and integration tests of the modules, with half of the usual test JVMs. It runs
 # only the test goals, because another build would replace the archive that the tour unpacks.
@@ -182,6 +183,8 @@ part_coverage() {
   maven_tests verify -Pcoverage -DexcludedGroups=slow -DskipPackages
   coverage_report
 }
+
+part_lint() { "$DEV/lint.sh"; }
 
 long_tier() {
   local part

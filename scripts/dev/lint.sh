@@ -1,16 +1,19 @@
 #!/usr/bin/env bash
-# Runs the static checks: lint.sh
+# Runs the static checks: lint.sh [--errors-only]
 # Checks the scripts for syntax errors and with ShellCheck (if it is installed). Checks the formatting of the Java code,
 # and runs Error Prone and NullAway. It compiles into target/lint, so it can run in parallel with a build.
+#   --errors-only   skip the checks that Error Prone classifies as warnings, which take most of its time
 # To fix the formatting, run: mvn spotless:apply
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
+error_prone_options=
 case ${1:-} in
   '') ;;
+  --errors-only) error_prone_options=-XepDisableAllWarnings ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
-  *) die "unknown argument $1; usage: lint.sh" 2 ;;
+  *) die "unknown argument $1; usage: lint.sh [--errors-only]" 2 ;;
 esac
 require_maven
 cd "$CAIRN_HOME"
@@ -31,7 +34,8 @@ check_scripts() {
 # Do not use -q, which would hide the warnings that fail the build.
 check_java() {
   MAVEN_OPTS="${MAVEN_OPTS:-} -Dorg.slf4j.simpleLogger.defaultLogLevel=warn" \
-    mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint "$1"
+    mvn -B -ntp -Dstyle.color=never -Daether.connector.resumeDownloads=false -Denforcer.skip -Plint \
+    -Derror-prone.options="$error_prone_options" "$1"
 }
 
 # Each check uses only one core, and Error Prone takes longer than the others together.
