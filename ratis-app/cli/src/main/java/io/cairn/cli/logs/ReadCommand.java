@@ -97,8 +97,8 @@ final class ReadCommand extends ClientCommand {
         if (cursor != null) {
             consume(logs, cursor);
         } else if (follow) {
-            try (Follower follower = logs.follow(start.value())) {
-                follow(follower, Long.MAX_VALUE, printed -> {});
+            try (Follower subscriber = logs.follow(start.value())) {
+                follow(subscriber, Long.MAX_VALUE, printed -> {});
             }
         } else {
             logs.read(start.value(), limit).forEach(this::show);
@@ -123,12 +123,12 @@ final class ReadCommand extends ClientCommand {
      * @param end the sequence number of the last record to print
      * @param printed receives the last printed record after each flush of the output
      */
-    private void follow(Follower follower, long end, Consumer<LogRecord> printed) throws InterruptedException {
+    private void follow(Follower subscriber, long end, Consumer<LogRecord> printed) throws InterruptedException {
         for (long reached = 0; shown < limit && reached < end; ) {
-            LogRecord last = follower.next();
+            LogRecord last = subscriber.next();
             show(last);
             while (shown < limit && last.sequence() < end && shown % RECORDS_PER_FLUSH != 0) {
-                Optional<LogRecord> ready = follower.poll(Duration.ZERO);
+                Optional<LogRecord> ready = subscriber.poll(Duration.ZERO);
                 if (ready.isEmpty()) {
                     break;
                 }

@@ -70,7 +70,7 @@ public final class SurvivingDirectory implements AutoCloseable {
     }
 
     /** Returns whether a {@link DivergenceMarker} requires the store and the snapshots to be replaced. */
-    public boolean isOutvoted() {
+    public boolean hasDiverged() {
         return Files.exists(path.resolve(DataDirectory.DIVERGENCE_MARKER));
     }
 

@@ -11,8 +11,8 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
         Survivor mostAdvanced = survivors.mostAdvanced().orElseThrow(() -> new ToolException(unusable()));
         requireConsistent(mostAdvanced);
         Survivor chosen = request.from().map(survivors::in).orElse(mostAdvanced);
-        if (chosen.isOutvoted() && request.from().isEmpty()) {
-            throw new ToolException(chosen.directory().path() + " is the most advanced, but " + SurvivorReader.OUTVOTED
+        if (chosen.hasDiverged() && request.from().isEmpty()) {
+            throw new ToolException(chosen.directory().path() + " is the most advanced, but " + SurvivorReader.DIVERGED
                     + ". Use --from to choose another directory, or to accept the data of this one");
         }
         String lost = DataLoss.ofWrongData(chosen) + lost(mostAdvanced, chosen);
@@ -52,7 +52,7 @@ record RecoveryChoice(Survivors survivors, RecoveryRequest request) {
         }
         String lost = DataLoss.ofChoice(survivors, mostAdvanced, chosen);
         if (request.loseEntries() != missingEntries) {
-            String advice = mostAdvanced.isOutvoted() ? "To accept that," : "Leave out --from, or";
+            String advice = mostAdvanced.hasDiverged() ? "To accept that," : "Leave out --from, or";
             throw new ToolException(chosen.directory().path() + " is not the most advanced. This would be lost: " + lost
                     + ". " + advice + " add --lose-entries=" + missingEntries);
         }

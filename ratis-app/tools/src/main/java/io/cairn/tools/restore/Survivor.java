@@ -79,8 +79,8 @@ record Survivor(
     }
 
     /** Returns whether the store and the snapshots may have wrong contents. The Raft log is not affected. */
-    boolean isOutvoted() {
-        return problems.contains(SurvivorReader.OUTVOTED);
+    boolean hasDiverged() {
+        return problems.contains(SurvivorReader.DIVERGED);
     }
 
     /** Returns the last configuration known to the peer. */

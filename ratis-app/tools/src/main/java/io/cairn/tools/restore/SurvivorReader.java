@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 final class SurvivorReader {
     static final String RAFT_LOG_GONE =
             "its Raft log is missing: entries that it acknowledged but did not apply are lost";
-    static final String OUTVOTED = "its data may be wrong: the peer stopped to replace it with that of other members";
+    static final String DIVERGED = "its data may be wrong: the peer stopped to replace it with that of other members";
 
     private final SurvivingDirectory directory;
     private final ToolListener listener;
@@ -61,8 +61,8 @@ final class SurvivorReader {
         if (loss != null) {
             problems.add(loss);
         }
-        if (directory.isOutvoted()) {
-            problems.add(OUTVOTED);
+        if (directory.hasDiverged()) {
+            problems.add(DIVERGED);
         }
         // The data of a directory with this marker is valid, but it may lack entries that the member acknowledged.
         String diverged = directory.historyConflictReason();

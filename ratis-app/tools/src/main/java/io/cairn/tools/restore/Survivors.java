@@ -83,11 +83,11 @@ final class Survivors implements AutoCloseable {
         return all;
     }
 
-    /** Returns the most advanced survivor; the first that is not outvoted wins a tie. */
+    /** Returns the most advanced survivor; the first that has not diverged wins a tie. */
     Optional<Survivor> mostAdvanced() {
         return all.stream()
                 .filter(Survivor::isUsable)
-                .sorted(Comparator.comparing(Survivor::isOutvoted))
+                .sorted(Comparator.comparing(Survivor::hasDiverged))
                 .reduce((best, one) -> best.isBehind(one) ? one : best);
     }
 

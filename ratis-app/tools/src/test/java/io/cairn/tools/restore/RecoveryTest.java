@@ -261,7 +261,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldUseAnOutvotedDirectoryOnlyOnRequest() throws Exception {
+    void shouldUseADivergedDirectoryOnlyOnRequest() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         Path n2 = sample.make("n2", 5, 9, 1);
         Path n3 = sample.make("n3", 3, 6, 1);

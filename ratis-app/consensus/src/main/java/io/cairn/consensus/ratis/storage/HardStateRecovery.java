@@ -26,7 +26,7 @@ record HardStateRecovery(HardStateFile files, RaftLogFiles raftLog) {
      * @param storeTerm term of the last entry in the store
      * @throws CorruptHardStateException if neither file is readable, so the term and vote are unknown
      */
-    void repair(long storeTerm) throws IOException {
+    void recover(long storeTerm) throws IOException {
         HardState written = null;
         CorruptHardStateException corruption = null;
         try {

@@ -234,7 +234,7 @@ public record RaftLogFiles(Path directory) {
      */
     public void recoverHardState(long term) throws IOException {
         if (exists()) {
-            new HardStateRecovery(new HardStateFile(directory), this).repair(term);
+            new HardStateRecovery(new HardStateFile(directory), this).recover(term);
         }
     }
 
