@@ -1,5 +1,7 @@
 package io.cairn.cli.members;
 
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
@@ -19,13 +21,12 @@ import java.util.function.BooleanSupplier;
  */
 final class CatchUpProgress {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
-    private static final Duration PRINT_INTERVAL = Duration.ofSeconds(10);
     private static final double PERCENT = 100;
 
     private final CairnClient client;
     private final Console console;
     private final Duration timeout;
-    private long nextPrint = System.nanoTime();
+    private final LogInterval printInterval = LogInterval.immediate(Clock.SYSTEM);
     private String printed = "";
     private long lastCommit;
     private long lastPoll = System.nanoTime();
@@ -100,13 +101,12 @@ final class CatchUpProgress {
         return String.format("%s has %d of %d entries (%.0f %%)%s", name, progress.commit(), commit, share, eta);
     }
 
-    /** Prints a line immediately if the state has changed, and otherwise at most once per {@link #PRINT_INTERVAL}. */
+    /** Prints a line immediately if the state has changed, and otherwise at most once per {@link LogInterval#DEFAULT}. */
     private void print(String state, String line) {
-        if (!state.equals(printed) || System.nanoTime() - nextPrint >= 0) {
+        if (printInterval.tryAcquire() || !state.equals(printed)) {
             console.error(line);
             console.flush();
             printed = state;
-            nextPrint = System.nanoTime() + PRINT_INTERVAL.toNanos();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.cairn.explorer;
 
+import io.cairn.common.Majority;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.Replica;
 import io.cairn.explorer.ExploredPeer.DiskState;
@@ -188,7 +189,7 @@ final class ExploredCluster implements AutoCloseable {
                 .filter(peer -> condition.test(peer) && peer.diskState() != DiskState.ROLLED_BACK)
                 .filter(peer -> voters.contains(peer.id()))
                 .count();
-        return 2 * live > voters.size();
+        return Majority.isReached(live, voters.size());
     }
 
     Optional<ExploredPeer> leader() {

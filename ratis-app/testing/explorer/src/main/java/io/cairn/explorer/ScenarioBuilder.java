@@ -1,5 +1,6 @@
 package io.cairn.explorer;
 
+import io.cairn.common.Majority;
 import io.cairn.explorer.Step.Verb;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -52,7 +53,7 @@ final class ScenarioBuilder {
     }
 
     void requireMajority() {
-        require(2 * runningVoters() > voters.size());
+        require(Majority.isReached(runningVoters(), voters.size()));
     }
 
     /**
@@ -146,7 +147,7 @@ final class ScenarioBuilder {
         require(!absent.isEmpty());
         absent.keySet().stream().findFirst().ifPresent(peer -> {
             step(Objects.requireNonNull(absent.remove(peer)), peer);
-            if (isVoter(peer) && 2 * presentVoters().size() > voters.size()) {
+            if (isVoter(peer) && Majority.isReached(presentVoters().size(), voters.size())) {
                 step(Verb.LEAD, peer);
             }
         });
@@ -155,7 +156,7 @@ final class ScenarioBuilder {
     void addVoter() {
         add(Verb.ADD, voters);
         // Cairn rejects adding a voter unless the other voters alone are a majority afterwards.
-        require(2 * (runningVoters() - 1) > voters.size());
+        require(Majority.isReached(runningVoters() - 1, voters.size()));
     }
 
     void addLearner() {
