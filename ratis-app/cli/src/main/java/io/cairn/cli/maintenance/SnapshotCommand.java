@@ -102,7 +102,7 @@ public final class SnapshotCommand extends CommandGroup {
                     .filter(peer -> named.isEmpty() ? peer.started() : named.contains(peer.id()))
                     .toList();
             if (chosen.size() < named.size()) {
-                throw badArguments("not all of these are members: " + String.join(", ", names));
+                throw badArguments("at least one of these is not a member: " + String.join(", ", names));
             }
             return chosen;
         }

@@ -301,7 +301,7 @@ public final class FollowStream implements AutoCloseable {
             locked(() -> {
                 page.clear();
                 failure = null;
-                end(new CairnException(Kind.CANCELLED, Applied.NO, "the follower is closed", null));
+                end(new CairnException(Kind.CANCELLED, Applied.NO, "the subscriber is closed", null));
             });
         }
     }

@@ -86,8 +86,8 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
     }
 
     /**
-     * Returns the cluster's time in milliseconds since the epoch. The time may go back when a clock is corrected. Empty
-     * until a majority has been sampled, so callers should retry soon.
+     * Returns the time that a majority of the clocks have reached, in milliseconds since the epoch. It may go back when
+     * a clock is corrected, but the time that the store applies never does. Empty until a majority has been sampled, so callers should retry soon.
      */
     public OptionalLong millis() {
         Sample now = agreed;

@@ -30,7 +30,7 @@ final class DataLoss {
      * majority. Otherwise, returns an empty string.
      */
     static String ofWrongData(Survivor chosen) {
-        return chosen.hasDiverged() ? "whatever is wrong in the data of " + chosen.name() + "; apart from that, " : "";
+        return chosen.hasDiverged() ? "any data that is incorrect on " + chosen.name() + ", which has diverged; in addition, " : "";
     }
 
     /** Describes the loss due to choosing a directory other than the most advanced. */

@@ -275,7 +275,7 @@ class RecoveryTest {
         assertTrue(refusal(ahead).contains("its data may be wrong"));
         assertTrue(refusal(ahead.from(n3, 0)).endsWith("To accept that, add --lose-entries=3"));
         assertEquals(n3, RECOVERY.plan(ahead.from(n3, 3)).from().path());
-        assertTrue(RECOVERY.plan(ahead.from(n1, 0)).lost().startsWith("whatever is wrong"));
+        assertTrue(RECOVERY.plan(ahead.from(n1, 0)).lost().startsWith("any data that is incorrect on n1"));
     }
 
     @Test

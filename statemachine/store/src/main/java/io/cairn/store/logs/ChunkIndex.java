@@ -45,7 +45,7 @@ record ChunkIndex(
         return row == null ? null : decode(lastSequence, row);
     }
 
-    /** Visits the rows that have a record after the sequence number, in order, until the visitor returns false. */
+    /** Visits the index rows of the chunks that contain a sequence number greater than {@code after}, in order, until the visitor returns false. */
     static void scan(RowTable table, long after, Predicate<ChunkIndex> visitor) {
         table.scan(
                 LogRows.after(UserDataRows.LOG_INDEX, after),

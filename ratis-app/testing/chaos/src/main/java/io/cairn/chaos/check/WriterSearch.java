@@ -55,8 +55,8 @@ final class WriterSearch {
             }
         }
         revoked.forEach(this::revoked);
-        // First match the revisions that only an operation can explain. A lease expiry looks like a client's delete, so
-        // it could otherwise be matched to a delete that another revision needs.
+        // Match possible lease expiries last. An expiry looks like a client's delete, and could otherwise claim a
+        // delete that is the only explanation for another revision.
         List<Long> open = log.between(0, log.last()).stream()
                 .filter(r -> !writers.containsKey(r) && !log.at(r).stream().allMatch(GuardCheck::covers))
                 .sorted(Comparator.comparing(r -> ended(r) != 0))

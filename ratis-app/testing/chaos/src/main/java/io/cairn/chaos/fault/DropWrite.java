@@ -51,7 +51,7 @@ record DropWrite(Target target) implements Fault {
     public void inject(FaultContext context) {
         PeerUnderTest victim = context.peer(target);
         if (wasRepaired(victim) || !victim.hasJvmFlag("-D" + Mutants.DROPPED_KEY + "=" + role(victim))) {
-            context.log(victim.name() + " was repaired or added in this run, and drops no write");
+            context.log("skipping the fault, because " + victim.name() + " was repaired or added during this run");
             return;
         }
         context.allowExit(victim);
@@ -61,12 +61,12 @@ record DropWrite(Target target) implements Fault {
                 .auth(CALL_TIMEOUT)
                 .roleAdd(AuthRoleAddRequest.newBuilder().setName(role(victim)).build());
         Await.until(
-                victim.name() + " is found",
+                victim.name() + " is detected as diverged",
                 FOUND_TIMEOUT,
                 () -> Files.exists(victim.data().resolve("outvoted")) || wasRepaired(victim));
         long found = System.nanoTime();
         Await.until(victim.name() + " is repaired and has the write", Await.LONG, () -> hasRole(victim));
-        context.log(victim.name() + " was found after " + TimeUnit.NANOSECONDS.toMillis(found - began)
+        context.log(victim.name() + " was detected as diverged after " + TimeUnit.NANOSECONDS.toMillis(found - began)
                 + " ms, and served again after " + TimeUnit.NANOSECONDS.toMillis(System.nanoTime() - began) + " ms");
     }
 

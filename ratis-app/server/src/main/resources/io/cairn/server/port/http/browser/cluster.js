@@ -94,7 +94,7 @@ function showFigures(members, asked) {
     setText(byId("revision"), number(status.revision));
     setText(byId("compacted"), status.compact_revision > 0 ? `compacted at ${number(status.compact_revision)}` : "not compacted");
     setText(byId("term"), number(status.term));
-    setText(byId("commit"), `${number(status.commit)} log entries committed`);
+    setText(byId("commit"), `${number(status.commit)} Raft log entries committed`);
     showUserData(status.user_data ?? {});
     showChecks(status.checks);
   }
