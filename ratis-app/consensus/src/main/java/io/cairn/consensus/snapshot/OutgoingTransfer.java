@@ -50,7 +50,8 @@ final class OutgoingTransfer {
             progress = new TransferRate(heardAt, hadBefore);
         }
         heardAt = nanos;
-        progress.at(nanos, Math.min(transferred.bytes(), received));
+        // Requests in flight can be handled in any order, so the last one does not always have the highest count.
+        progress.at(nanos, Math.min(transferred.bytes(), Math.max(progress.bytes(), received)));
         completeAt = nanos;
     }
 

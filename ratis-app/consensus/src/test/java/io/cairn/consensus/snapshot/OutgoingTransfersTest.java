@@ -72,6 +72,15 @@ class OutgoingTransfersTest {
     }
 
     @Test
+    void shouldFinishATransferWhoseLastRequestsAreHandledOutOfOrder() {
+        sendChunk(900, 100);
+        sendChunk(550, 100);
+        assertEquals(List.of(), outgoing.transfers());
+        commit = 100;
+        assertEquals(List.of(), heldFrom());
+    }
+
+    @Test
     void shouldHoldTheLogUntilThePeerHasCaughtUp() {
         assertEquals(List.of(100L), heldFrom());
         sendChunk(900, 100);
