@@ -1,7 +1,5 @@
 package io.cairn.cli.members;
 
-import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.LogInterval;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
@@ -10,6 +8,8 @@ import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.MemberProgress;
 import io.cairn.client.admin.Members.Replication;
 import io.cairn.common.GoDuration;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.LogInterval;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;

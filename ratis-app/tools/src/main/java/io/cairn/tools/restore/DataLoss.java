@@ -30,7 +30,9 @@ final class DataLoss {
      * majority. Otherwise, returns an empty string.
      */
     static String ofWrongData(Survivor chosen) {
-        return chosen.hasDiverged() ? "any data that is incorrect on " + chosen.name() + ", which has diverged; in addition, " : "";
+        return chosen.hasDiverged()
+                ? "any data that is incorrect on " + chosen.name() + ", which has diverged; in addition, "
+                : "";
     }
 
     /** Describes the loss due to choosing a directory other than the most advanced. */
