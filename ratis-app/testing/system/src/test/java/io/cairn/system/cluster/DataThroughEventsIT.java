@@ -55,7 +55,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("storage")
 class DataThroughEventsIT {
     private static final int QUOTA_BYTES = 8 << 20;
-    private static final Duration RETENTION = Duration.ofSeconds(5);
+    private static final Duration TIMER_DELAY = Duration.ofSeconds(5);
+
+    /**
+     * The retention of a log and the delay of a timer in a cluster that is restored. Neither may be due before the
+     * backup has been saved, which takes several seconds on a busy host.
+     */
+    private static final Duration RETENTION = Duration.ofSeconds(30);
 
     enum Event {
         /** All peers are killed simultaneously. */
@@ -154,7 +160,8 @@ class DataThroughEventsIT {
         cursor.commit(cursor.next());
         Await.until("the follower is accepted", follower::isConnected);
         app.machine().submit("journal schedule 1 tomorrow " + Duration.ofDays(1).toMillis());
-        app.machine().submit("journal schedule 2 soon " + RETENTION.toMillis());
+        Duration soon = event == Event.RESTORE ? RETENTION : TIMER_DELAY;
+        app.machine().submit("journal schedule 2 soon " + soon.toMillis());
     }
 
     private void happen() throws Exception {
