@@ -84,20 +84,33 @@ class FlippedBitIT {
         cluster = clusters.of(3, directory).start();
         victim = cluster.others(cluster.awaitLeader()).get(0);
         fill();
-        snapshot();
+        snapshot(victim);
         fill();
         DataFileKind.assertAllClassified(victim.data());
         for (DataFileKind kind : kinds()) {
-            while (!kind.exists(victim.data())) {
-                fill();
-                snapshot();
-                fill();
-            }
+            createFile(kind);
             corrupt(kind);
         }
         for (PeerProcess peer : cluster.peers()) {
             Await.passes(() -> allWriters.forEach(writers -> writers.assertKept(peer.client())));
         }
+    }
+
+    private void createFile(DataFileKind kind) {
+        if (kind == DataFileKind.PROVENANCE) {
+            // This file exists only for about a minute after the peer has installed the snapshot of another peer.
+            victim.kill();
+            cluster.others(victim).forEach(FlippedBitIT::snapshot);
+            startWiped();
+        }
+        Await.until("a file of the kind " + kind, () -> {
+            if (!kind.exists(victim.data())) {
+                fill();
+                snapshot(victim);
+                fill();
+            }
+            return kind.exists(victim.data());
+        });
     }
 
     private void corrupt(DataFileKind kind) throws IOException {
@@ -132,9 +145,9 @@ class FlippedBitIT {
         });
     }
 
-    private void snapshot() {
-        Await.until("a snapshot on " + victim.name(), () -> {
-            victim.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance());
+    private static void snapshot(PeerProcess peer) {
+        Await.until("a snapshot on " + peer.name(), () -> {
+            peer.client().admin().createSnapshot(CreateSnapshotRequest.getDefaultInstance());
             return true;
         });
     }
@@ -163,6 +176,10 @@ class FlippedBitIT {
                 break;
             }
         }
+        startWiped();
+    }
+
+    private void startWiped() {
         victim.wipe();
         victim.start();
         victim.awaitReady();
