@@ -87,7 +87,8 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
 
     /**
      * Returns the time that a majority of the clocks have reached, in milliseconds since the epoch. It may go back when
-     * a clock is corrected, but the time that the store applies never does. Empty until a majority has been sampled, so callers should retry soon.
+     * a clock is corrected, but the time that the store applies never does. Empty until a majority has been sampled,
+     * so callers should retry soon.
      */
     public OptionalLong millis() {
         Sample now = agreed;
