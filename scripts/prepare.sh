@@ -1,12 +1,15 @@
 #!/usr/bin/env bash
-# Usage: prepare.sh
+# Usage: prepare.sh [--quick]
 #
 # Creates the class archives that speed up the startup of peers and of the command line. Run it once per build and Java
-# version. start-cluster.sh runs it automatically.
+# version.
 #
 # The script runs a temporary cluster with TLS and a state machine. It kills and restarts one peer, which then replays
 # its Raft log, installs a snapshot and serves requests. The archive contains the classes that this peer loaded and, on
-# Java 25 and later, the list of methods that it compiled. With the archive, startup takes less than half of the CPU time.
+# Java 25 and later, the profiles of the methods that it compiled. With the archive, startup takes less than half of the CPU time.
+#
+# On Java 25 and later, the peer also serves two minutes of writes, so that later peers reach their full speed sooner.
+# --quick shortens that part. start-cluster.sh runs the script with --quick if there is no archive.
 #
 # dev/image.sh passes --image ROOT to create the archive of the image whose root file system is ROOT.
 set -euo pipefail
@@ -21,6 +24,9 @@ readonly STOP_SECONDS=180
 readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
 # This many appends make the JVM record the append path as code to compile.
 readonly APPENDS=150
+# For how many seconds the peer serves single writes in each role, with and without --quick. The optimizing compiler
+# needs about 15,000 calls of a method.
+readonly TRAINING_SECONDS=60 QUICK_TRAINING_SECONDS=15
 # The first peer writes the archive. The other two form a majority while it is down.
 readonly NAMES=(recorded second third)
 # The indexes in pids of the JVM that runs the commands, and of the one that writes the command line's archive.
@@ -169,12 +175,29 @@ load() { attempt --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${
 # use_logs: appends records while a subscriber reads them.
 use_logs() {
   local i
-  on 0 log read prepare --follow --limit="$APPENDS" '&'
-  on 0 log append prepare '&'
+  on 0 log read prepare --follow --last=1 --limit="$APPENDS" '&'
   for ((i = 0; i < APPENDS; i++)); do
     say "$i" >&"$records"
     sleep 0.01
   done
+}
+
+# append_for SECONDS RECORDS: appends this many records at a time. The read only pauses, because no command is running.
+append_for() {
+  local deadline=$((SECONDS + $1)) lines
+  mapfile -t lines < <(seq "$2")
+  while ((SECONDS < deadline)); do
+    printf '%256d\n' "${lines[@]}" >&"$records"
+    read -r -t 0.001 -u "$responses" || true
+  done
+}
+
+# train: mostly sends one write at a time, which runs the code of each Raft log entry most often.
+train() {
+  ((training > 0)) || return 0
+  append_for $((training * 3 / 5)) 1
+  append_for $((training / 15)) 1000
+  on 0 bench put --duration=$((training / 3))s --warmup=0s
 }
 
 # recover: leaves the first peer with a Raft log to replay, and so far behind that it needs a snapshot.
@@ -194,7 +217,10 @@ recover() {
 serve() {
   load mixed 1500ms
   load watch 500ms
+  on 0 log append prepare '&'
+  train
   on 0 leader transfer "${NAMES[0]}"
+  train
   load mixed 1500ms
   load txn 500ms
   load range 500ms
@@ -233,16 +259,19 @@ run() {
 }
 
 image=
+training=$TRAINING_SECONDS
 peer=$CAIRN_HOME/scripts/start-peer.sh
 case ${1:-} in
   '') ;;
+  --quick) training=$QUICK_TRAINING_SECONDS ;;
   --image) image=${2:?} ;;
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
-  *) die "unknown argument $1; usage: prepare.sh" 2 ;;
+  *) die "unknown argument $1; usage: prepare.sh [--quick]" 2 ;;
 esac
 require_build
 find_java java
 class_archives
+((JAVA_MAJOR >= 25)) || training=0
 if [[ -n $image ]]; then
   peer=$image/usr/bin/cairn-peer
   PEER_ARCHIVE=$image/usr/share/cairn/peer.archive
@@ -250,5 +279,6 @@ fi
 trap clean_up EXIT
 # The directory is on the archive's file system, so that moving the archive into place is atomic.
 dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
-say "creating the class archive for Java $JAVA_MAJOR (once per build, about a minute) ..."
+say "creating the class archive for Java $JAVA_MAJOR (once per build, about $((60 + 2 * training)) seconds) ..."
 run || die "could not create the class archive, so peers will start more slowly: $(tail -n 3 "$dir/${NAMES[0]}.out" | cut -c 1-200)"
+((training != QUICK_TRAINING_SECONDS)) || say "For peers that warm up faster, run $CAIRN_HOME/scripts/prepare.sh once, which trains the archive for longer."

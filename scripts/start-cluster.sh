@@ -294,7 +294,7 @@ TEXT
 prepare_peers() {
   class_archives
   if [[ -w $CAIRN_DIST ]] && ! is_current "$PEER_ARCHIVE"; then
-    "$CAIRN_HOME/scripts/prepare.sh" 8>&- || true
+    "$CAIRN_HOME/scripts/prepare.sh" --quick 8>&- || true
   fi
 }
 

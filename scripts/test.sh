@@ -102,7 +102,7 @@ test_group() {
 
 first_group() {
   test_group 1 "$FIRST_GROUP"
-  script_tests formats programs
+  script_tests formats programs jvm-flags
 }
 
 second_group() { test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance"; }
@@ -188,7 +188,7 @@ part_lint() { "$DEV/lint.sh"; }
 
 long_tier() {
   local part
-  "$CAIRN_HOME/scripts/prepare.sh"
+  "$CAIRN_HOME/scripts/prepare.sh" --quick
   for part in "$@"; do
     section "$part"
     "part_$part"

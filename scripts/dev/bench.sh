@@ -1,7 +1,8 @@
 #!/usr/bin/env bash
 # Compares Cairn's performance with other systems: bench.sh [--short] [--rounds=N] [--with=COMMIT | --only=COMMIT] [GROUP...]
 # Prints the tables of docs/internals/benchmarks.md on standard output, and each single measurement on standard error.
-# Each group starts its own clusters and takes a few minutes.
+# Each group starts its own clusters and takes a few minutes. Where possible, the clusters of all systems run at the same
+# time and take turns of a few seconds, so that the noise of the machine affects them equally.
 #   logs       appends, and the latency until a subscriber has a record, compared with Kafka and NATS JetStream
 #   bytes      write amplification while the fifth GiB is appended to 16 logs, and reads of a long log
 #   embedded   commands of an embedded cluster, compared with SOFAJRaft and Aeron Cluster
@@ -20,6 +21,7 @@
 #   huge       recovery of a wiped peer with 10 GB of records (needs 45 GB of disk, and runs only if you name it)
 # Compared with another commit:
 #   idle       memory usage after a load, the threads and CPU time of idle peers, and one CLI call
+#   warmup     one writer in the first minute and after three minutes, and a restart then (runs only if you name it)
 #   steady     throughput after five minutes of writes, when the JIT compiler has finished (runs only if you name it)
 # Options:
 #   --with=COMMIT  add a build of another commit to the systems that are compared
@@ -69,7 +71,9 @@ group_logs() {
   row "the same, until a subscriber receives it" rate follow
   row "append of 256 B, 64 in flight" rate append 256 64
   row "append of 256 B, 4,096 in flight" rate append 256 4096
+  row "the same with JSON records of 256 B" rate append_json 256 4096
   row "append of 16 KiB, 256 in flight" rate append 16384 256
+  row "the same with JSON records of 16 KiB" rate append_json 16384 256
   take_turns
 }
 
@@ -212,6 +216,28 @@ group_steady() {
   show "$many" rate
 }
 
+group_warmup() {
+  local first="appends of one writer in a new cluster's first minute" warm="the same after three minutes" system
+  local killed="all three peers killed then, until a write succeeds" minute=$((60 / shrink))
+  # The client's JIT compilers would otherwise use half of the CPU for minutes.
+  driver_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05)
+  # Warm up one system at a time, and keep it running, so that the warm systems can take turns.
+  for system in "${systems[@]}"; do
+    start_log_server "$system"
+    turn "$first" "$system" 1 append 256 1 "$minute"
+    append "$system" 256 1 "$minute" >/dev/null
+    append "$system" 256 1 "$minute" >/dev/null
+  done
+  show "$first" rate
+  rounds=$((2 * rounds - 1))
+  row "$warm" cpu append 256 1
+  take_turns
+  for system in "${systems[@]}"; do
+    outage "$killed" "$system" 1 killed_while_appending
+  done
+  show "$killed" ms
+}
+
 group_restart() {
   local everyone="all three servers killed, until a write succeeds" one="one follower killed, until it serves a linearizable read"
   local away="the same after $AWAY_SECONDS s away, under $AWAY_PUTS_PER_SECOND puts per second" wiped="one follower wiped, little data"
@@ -309,7 +335,7 @@ run_group() (
   set -e
   trap drop_clusters EXIT
   trap 'exit 130' INT TERM
-  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper" [transfer]=" " [idle]=" " [steady]=" ")
+  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper" [transfer]=" " [idle]=" " [steady]=" " [warmup]=" ")
   read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
   "group_$1"

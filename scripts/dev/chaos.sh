@@ -37,7 +37,7 @@ find_java java
 quiet_jvm_flags
 class_archives
 # Create the class archive, because every run starts at least three peers. A CHAOS_BUILD has its own archive.
-[[ -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
+[[ -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" --quick || true
 
 # Removes what a killed harness leaves behind: peers, network namespaces (named after its pid), and disks.
 clean_up() {

@@ -20,35 +20,16 @@ readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThresho
 # In a small heap a full collection is short, and G1 would round each large value up to whole regions.
 readonly SMALL_GC='-XX:+UseSerialGC -XX:MaxNewSize=16m'
 # Shallow inlining cuts the CPU time of the optimizing compiler (C2), which competes with requests after each startup.
-readonly INLINING=(-XX:FreqInlineSize=80 -XX:MaxInlineLevel=6 -XX:InlineSmallCode=800)
-# Raises the optimizing compiler's thresholds tenfold, so that it does not compile code that runs only at startup.
+readonly INLINING=(-XX:FreqInlineSize=80 -XX:InlineSmallCode=800)
+# The JVM compiles each method of an AOT cache as soon as it notices that the method is in use. Noticing after 512 calls
+# instead of 128 skips much of the code that runs only at startup.
+readonly LATE_NOTIFICATION=-XX:Tier0InvokeNotifyFreqLog=9
+# For the command line: raises the optimizing compiler's thresholds tenfold, so that it skips code that runs only once.
 readonly LATE_OPTIMIZER=(-XX:Tier4InvocationThreshold=50000 -XX:Tier4MinInvocationThreshold=6000
   -XX:Tier4CompileThreshold=150000 -XX:Tier4BackEdgeThreshold=400000)
 # The JDK uses the processor's AES and SHA instructions only in optimized code. With the quick compiler alone, AES-GCM ran at 7 MB/s instead
 # of 380 MB/s, and SHA-256 at a quarter of its speed.
 readonly EARLY_CRYPTOGRAPHY=(-XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{com.sun.crypto,sun.security}'.provider.*::*,0.01')
-# With a Java 25 AOT cache, the quick compiler (C1) omits the slow profiling code for each method that the cache lists.
-# It compiles such a method after 512 calls instead of 128, which halves its work at startup. Profiling begins after
-# 2,048 calls, so the optimizing compiler needs no further delay, except for loops that run at startup. Later profiling
-# would speed up startup, but would leave the code that runs once per entry slow for minutes.
-# The cache is mapped at its preferred address, so that its pages stay clean. Two flags are diagnostic, and other Java
-# versions may not have them.
-# Do not add a CompileCommand. The JVM matches its patterns against every queued method before each compilation, which
-# doubled C1's work.
-readonly TRAINED=(-XX:+UnlockDiagnosticVMOptions -XX:Tier0InvokeNotifyFreqLog=9 -XX:Tier2InvokeNotifyFreqLog=11 -XX:Tier2ProfileDelayFactor=10
-  -XX:Tier4InvocationThreshold=5000 -XX:Tier4MinInvocationThreshold=600 -XX:Tier4CompileThreshold=400000 -XX:Tier4BackEdgeThreshold=2000000
-  -XX:ArchiveRelocationMode=0)
-
-# Flags for the training run that records the AOT cache on Java 25 and later. A method that was compiled in that run is
-# compiled early in later runs, and has no slow profiling code until it is hot. The training run therefore compiles all
-# frequently called methods with C1 and none with C2. Later runs would repeat C2's work at startup, when CPU time is
-# scarcest.
-readonly NEVER=2000000000
-# The scaling of 0.2 compiles these packages after a fifth of the usual number of calls, so that the cache also lists
-# code that runs only once per request.
-readonly TRAINING=(-XX:Tier3InvocationThreshold=400 -XX:Tier3MinInvocationThreshold=200
-  -XX:CompileCommand=quiet '-XX:CompileCommand=CompileThresholdScaling,'{org.apache.ratis,io.cairn,io.netty,io.grpc}'.*::*,0.2'
-  -XX:Tier4{Invocation,MinInvocation,Compile,BackEdge}Threshold="$NEVER")
 
 # A Java agent or remote JMX adds a module to the JVM, which then ignores an archive that was created without that
 # module. Always adding both modules keeps the archive usable.
@@ -95,7 +76,7 @@ class_archive() {
 # peer_jvm HOME DIST ARCHIVE ARGUMENT...: sets PEER_JVM to all JVM flags, except the class path, for a peer with these
 # arguments. HOME contains conf/, and DIST contains lib/.
 peer_jvm() {
-  local archive more gc=$DEFAULT_GC jit=("${LATE_OPTIMIZER[@]}") trim=()
+  local archive more gc=$DEFAULT_GC trim=()
   memory_limit "${@:4}"
   memory_flags
   ((MEMORY_MIB >= MEMORY_SMALL_MIB)) || gc=$SMALL_GC
@@ -104,14 +85,13 @@ peer_jvm() {
   if ((JAVA_MAJOR >= 25)) && [[ -e $JAVA_HOME/lib/libinstrument.so && -e $JAVA_HOME/lib/libmanagement_agent.so ]]; then
     archive+=("$AGENT_MODULES")
   fi
-  [[ $JAVA_MAJOR != 25 || ${archive[0]:-} != -XX:AOTCache=* ]] || jit+=("${TRAINED[@]}")
-  [[ ${archive[0]:-} != -XX:AOTCacheOutput=* ]] || jit=("${TRAINING[@]}")
+  [[ ${archive[0]:-} != -XX:AOTCache=* ]] || archive+=("$LATE_NOTIFICATION")
   # Returns flushed memtables to the operating system.
   ((JAVA_MAJOR < 22)) || trim=(-XX:TrimNativeHeapInterval=10000)
   read -r -a gc <<<"${CAIRN_GC:-$gc}"
   read -r -a more <<<"${CAIRN_JAVA_OPTS:-}"
   # shellcheck disable=SC2034 # used by the scripts that source this
-  PEER_JVM=("${MEMORY_FLAGS[@]}" "${gc[@]}" "${trim[@]}" "${INLINING[@]}" "${jit[@]}" "${QUICK_START[@]}" "$NO_LEAK_DETECTION"
+  PEER_JVM=("${MEMORY_FLAGS[@]}" "${gc[@]}" "${trim[@]}" "${INLINING[@]}" "${QUICK_START[@]}" "$NO_LEAK_DETECTION"
     -XX:+ExitOnOutOfMemoryError "${PEER_FLAGS[@]}"
     -Djava.library.path="$2/lib/native"
     -Djdk.tls.rejectClientInitiatedRenegotiation=true

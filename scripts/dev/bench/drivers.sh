@@ -58,6 +58,9 @@ start_log_server() {
 # append SYSTEM BYTES IN_FLIGHT [SECONDS]
 append() { order "$1-client" append "$2" "$3" "${4:-$seconds}"; }
 
+# append_json SYSTEM BYTES IN_FLIGHT
+append_json() { order "$1-client" append-json "$2" "$3" "$seconds"; }
+
 # follow SYSTEM [SECONDS]
 follow() { order "$1-client" follow "${2:-$seconds}"; }
 

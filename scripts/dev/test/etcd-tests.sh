@@ -17,7 +17,7 @@ etcd=$("$CAIRN_HOME/scripts/dev/test/etcd.sh")
 build_if_needed
 find_java java
 class_archives
-is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" || true
+is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" --quick || true
 
 mkdir -p "$DIR"
 ln -sf "$etcd/etcdctl" "$etcd/etcdutl" "$DIR"

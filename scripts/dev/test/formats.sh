@@ -48,10 +48,9 @@ write_first_part() {
   cairn put color red
   cairn put leased yes --lease="$(cairn lease grant 2000000000 | cut -d' ' -f2)"
   cairn log append orders first "$(printf 'long%2000s' '')"
-  # Since version 1.1, a large incompressible record is in a record file.
+  # Version 1.1 stored a large incompressible record in a record file.
   { head -c 140000 /dev/urandom | tr -d '\n\r' && echo; } >bulk
   cairn log append bulk <./bulk
-  compgen -G 'data/store/live-*/*.records' || die "the store has no record file"
   cairn log retain orders --records=100
   cairn log read orders --cursor=billing --limit=1
   cairn submit 100
@@ -111,7 +110,7 @@ has_all_data() {
   expect "a key" '^blue$' cairn get color
   expect "a leased key" '"lease":"[0-9a-f]+"' cairn get leased -w json
   expect "a log, from its cursor on" '^long +,last$' eval 'cairn log read orders --cursor=billing | paste -sd ,'
-  [[ ! -e bulk ]] || cairn log read bulk | cmp - ./bulk || die "the record in the record file differs"
+  [[ ! -e bulk ]] || cairn log read bulk | cmp - ./bulk || die "the large record differs"
   expect "the machine" '^151$' cairn submit 1
   expect "a timer" '^2100-.*later$' cairn machine timers
   CAIRN_USER=ana:word expect_failure "a user's permissions" 'permission denied' cairn get color
@@ -124,6 +123,7 @@ for release in "$RELEASES"/*.tar.gz; do
   tar --extract --file="$release"
   start data
   has_all_data
+  ! compgen -G 'data/store/live-*/*.records' || die "a record file was not converted"
   crash
   cairn backup restore backups --run-code --name=n1 --data-dir=restored --initial-cluster=$MEMBERS &>peer.log
   start restored

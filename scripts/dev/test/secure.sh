@@ -48,7 +48,7 @@ expect "put as root" '^OK$' cairn put /app/greeting hello
 expect "who is root" '^Authentication Status: true$' cairn auth status
 
 step "the cluster that makes the class archive is called without these certificates"
-prepared=$("$SCRIPTS/prepare.sh" 2>&1) || die "prepare.sh failed: $prepared"
+prepared=$("$SCRIPTS/prepare.sh" --quick 2>&1) || die "prepare.sh failed: $prepared"
 # A load may complete no request on a busy machine, but every other command must succeed.
 ! grep 'command failed' <<<"$prepared" | grep -v ' bench ' || die "a command of prepare.sh failed: $prepared"
 

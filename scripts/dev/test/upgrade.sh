@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-readonly FROM=6 TO=7
+readonly FROM=7 TO=8
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
 readonly MEMBERS=n1=http://127.0.1.1:2380,n2=http://127.0.1.2:2380,n3=http://127.0.1.3:2380
 readonly START_SECONDS=180
@@ -131,6 +131,7 @@ found release
 "${JAVA[@]}" -cp "$RELEASE/ratis-app/target/cairn/lib/*" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
 pid[load]=$!
 sign='filled the log' serving load
+compgen -G "$root/n?/store/live-*/*.records" >/dev/null || die "the release wrote no record file"
 
 step "one peer of this build, which gets a snapshot of the release; each build leads"
 replace current
@@ -149,10 +150,7 @@ step "all peers run this build, at the release's cluster version"
 restart current n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
-expect_failure "a newer command" 'cairn upgrade finalize' cairn member maintenance n1
-for plan in --plan ''; do
-  expect_failure "a spare" 'nothing was changed.*cairn upgrade finalize' cairn member add n4 --peer-urls=http://127.0.1.4:2380 --spare $plan
-done
+
 cairn backup save backups >/dev/null
 
 step "back; the release joins a leader of this build, and runs on data directories of this build"
@@ -164,9 +162,9 @@ build=release expect "the release's comparison" . cairn hash
 step "forwards again, and finalize"
 restart current n1 n2 n3
 expect "finalize" "^Finalized the upgrade from cluster version $FROM to cluster version $TO" cairn upgrade finalize
+! compgen -G "$root/n?/store/live-*/*.records" || die "a record file was not converted"
 expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
-cairn member maintenance n1 >/dev/null
-expect "the mark" 'maintenance' cairn member list
+
 
 step "the release is refused: after a crash, on its own data, and as a new member"
 signal=KILL stop n1

@@ -1,4 +1,5 @@
 import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Random;
@@ -12,7 +13,8 @@ import java.util.function.LongPredicate;
 
 /**
  * The load of "bench.sh logs", which is the same for every system. For each measurement, it reads a command and prints
- * a line of results. The commands are "append BYTES IN_FLIGHT SECONDS", "follow SECONDS", "spread MIB" and "read
+ * a line of results. The commands are "append BYTES IN_FLIGHT SECONDS", the same with "append-json",
+ * "follow SECONDS", "spread MIB" and "read
  * RECORDS".
  */
 final class LogLoad {
@@ -32,6 +34,9 @@ final class LogLoad {
 
     /** Random data that is much larger than any store's block size, so that compression gains nothing. */
     private static final byte[] NOISE = new byte[8 << 20];
+
+    /** Events in JSON, which compress as the records of most applications do. */
+    private static final byte[] JSON = json(new Random(0));
 
     static {
         new Random(0).nextBytes(NOISE);
@@ -60,6 +65,7 @@ final class LogLoad {
 
     private final Client client;
     private long[] latencies = new long[1 << 20];
+    private byte[] source = NOISE;
     private int count;
     private volatile Throwable failure;
 
@@ -86,6 +92,10 @@ final class LogLoad {
         long start = System.nanoTime();
         switch (order.next()) {
             case "append" -> append(0, 1, order.nextInt(), order.nextInt(), until(order.nextInt()));
+            case "append-json" -> {
+                source = JSON;
+                append(0, 1, order.nextInt(), order.nextInt(), until(order.nextInt()));
+            }
             case "spread" -> append(0, SPREAD_LOGS, SPREAD_BYTES, SPREAD_IN_FLIGHT, upTo((order.nextLong() << 20) / SPREAD_BYTES));
             case "follow" -> {
                 return follow(order.nextInt());
@@ -161,9 +171,18 @@ final class LogLoad {
         return String.format(Locale.ROOT, "rate %f", read * 1e9 / (System.nanoTime() - start));
     }
 
-    private static byte[] record(int length) {
-        int from = ThreadLocalRandom.current().nextInt(NOISE.length - length);
-        return Arrays.copyOfRange(NOISE, from, from + length);
+    private static byte[] json(Random random) {
+        StringBuilder events = new StringBuilder();
+        while (events.length() < NOISE.length) {
+            events.append("{\"order\":%d,\"customer\":\"c-%d\",\"status\":\"paid\",\"cents\":%d}"
+                    .formatted(random.nextInt(1 << 24), random.nextInt(50_000), random.nextInt(100_000)));
+        }
+        return events.toString().getBytes(StandardCharsets.UTF_8);
+    }
+
+    private byte[] record(int length) {
+        int from = ThreadLocalRandom.current().nextInt(source.length - length);
+        return Arrays.copyOfRange(source, from, from + length);
     }
 
     private synchronized void done(long startNanos) {

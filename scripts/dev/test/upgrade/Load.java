@@ -1,9 +1,12 @@
 import io.cairn.client.CairnClient;
 import io.cairn.client.KeyValue;
+import io.cairn.client.Start;
+import io.cairn.common.Bytes;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Random;
 
 /**
  * Writes and reads until STOP-FILE exists: Load.java ENDPOINTS STOP-FILE. Fails on any error, lost write or duplicate
@@ -13,6 +16,14 @@ public final class Load {
     /** This exceeds one segment, so that the Raft log can be purged and a wiped peer needs a snapshot. */
     private static final int FILLER_MEGABYTES = 12;
 
+    private static final int BULK_RECORDS = 8;
+
+    private static Bytes incompressible() {
+        byte[] record = new byte[1 << 20];
+        new Random(0).nextBytes(record);
+        return Bytes.unsafeWrap(record);
+    }
+
     public static void main(String[] args) throws InterruptedException {
         long writes = 0;
         try (CairnClient client = CairnClient.builder(List.of(args[0].split(",")))
@@ -20,6 +31,11 @@ public final class Load {
                 .build()) {
             for (int i = 0; i < FILLER_MEGABYTES; i++) {
                 client.kv().put("filler", "x".repeat(1 << 20));
+            }
+            // Version 1.1 stores these in record files, which later versions convert.
+            Bytes bulk = incompressible();
+            for (int i = 0; i < BULK_RECORDS; i++) {
+                client.log("bulk").append(bulk);
             }
             System.out.println("filled the log");
             while (!Files.exists(Path.of(args[1]))) {
@@ -29,6 +45,9 @@ public final class Load {
                     throw new IllegalStateException("after " + writes + " writes, the key has version " + read.version());
                 }
                 Thread.sleep(10);
+            }
+            if (client.log("bulk").read(Start.OLDEST).filter(record -> record.value().equals(bulk)).count() != BULK_RECORDS) {
+                throw new IllegalStateException("the large records have changed");
             }
         }
         System.out.println(writes + " writes and reads without an error");

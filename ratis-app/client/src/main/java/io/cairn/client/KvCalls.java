@@ -136,6 +136,23 @@ final class KvCalls {
         return writes.submit(due, deadline -> new Write<>(method, method, request, series, deadline).start());
     }
 
+    /**
+     * Sends the next write of a series while its earlier writes are in flight; see {@link Calls#pipeline}. Returns null if that is not possible now. The
+     * write needs no slot in the queue of calls, because the series has one.
+     */
+    <Q, A> @Nullable Supplier<CompletableFuture<A>> pipeline(
+            MethodDescriptor<Q, A> method, Q request, SessionPool.Series series, Deadline deadline) {
+        Session session = series.reserve();
+        if (session == null) {
+            return null;
+        }
+        Supplier<CompletableFuture<A>> sent = calls.pipeline(method, request, session, deadline.left());
+        return () -> {
+            leader.written();
+            return new Write<>(method, method, request, series, deadline).await(session, sent.get());
+        };
+    }
+
     /** Sends a transaction as the next write of a series. */
     CompletableFuture<TxnResponse> write(TxnRequest txn, SessionPool.Series series, Deadline due) {
         leader.written();
@@ -199,24 +216,33 @@ final class KvCalls {
         }
 
         private void send(Session session) {
-            result.after(
-                    calls.anywhere(inSession, request, session::headers, Effect.ONCE, deadline.left()),
-                    (response, failure) -> {
-                        if (neverApplied(failure, Kind.RESPONSE_LOST)) {
-                            sendIn(sessions.open(deadline));
-                            return;
-                        }
-                        if (series == null) {
-                            sessions.release(session);
-                        } else {
-                            series.release(session, failure);
-                        }
-                        if (failure == null || impliesSessions()) {
-                            result.finish(response, failure);
-                        } else {
-                            failed(failure);
-                        }
-                    });
+            if (series != null) {
+                series.sent(session);
+            }
+            await(session, calls.anywhere(inSession, request, session::headers, Effect.ONCE, deadline.left()));
+        }
+
+        CompletableFuture<A> await(Session session, CompletableFuture<A> call) {
+            result.after(call, (response, failure) -> {
+                if (neverApplied(failure, Kind.RESPONSE_LOST)) {
+                    if (series != null) {
+                        series.abandon();
+                    }
+                    sendIn(sessions.open(deadline));
+                    return;
+                }
+                if (series == null) {
+                    sessions.release(session);
+                } else {
+                    series.release(session, failure);
+                }
+                if (failure == null || impliesSessions()) {
+                    result.finish(response, failure);
+                } else {
+                    failed(failure);
+                }
+            });
+            return result;
         }
 
         private void failed(Throwable failure) {

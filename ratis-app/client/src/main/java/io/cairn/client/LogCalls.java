@@ -41,7 +41,11 @@ final class LogCalls implements AutoCloseable {
         this.calls = calls;
         this.keys = keys;
         this.subscribers = new FollowStream(calls.connections(), calls.requestTimeout());
-        this.appends = new AppendQueues(calls.requestTimeout(), keys::newSeries, this::send);
+        this.appends = new AppendQueues(
+                calls.requestTimeout(),
+                keys::newSeries,
+                this::send,
+                (request, series, deadline) -> keys.pipeline(LogGrpc.getAppendMethod(), request, series, deadline));
     }
 
     /** Sends append requests. Several requests are combined into one transaction. */

@@ -216,10 +216,10 @@ class LogWritesIT {
     }
 
     @Test
-    void shouldSendALargeAppendSeparately() {
-        client.log("l").append("x".repeat(2000));
+    void shouldSendALargeAppendOnAStreamToo() {
+        client.log("l").append("x".repeat(200_000));
 
-        assertEquals(0, streams.get());
+        assertEquals(1, streams.get());
     }
 
     @Test

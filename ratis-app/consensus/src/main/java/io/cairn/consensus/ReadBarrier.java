@@ -1,6 +1,7 @@
 package io.cairn.consensus;
 
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -14,6 +15,14 @@ public interface ReadBarrier {
      * {@link UnavailableException}.
      */
     CompletableFuture<Long> linearizable();
+
+    /**
+     * Like {@link #linearizable}, for the heartbeat of subscribers. Any other read makes the leader send each commit to this peer
+     * without delay for some seconds, which makes all writes more expensive.
+     *
+     * @param logPrefixes at least one. Appends to the logs whose names begin with one of them are not delayed
+     */
+    CompletableFuture<Long> heartbeat(List<String> logPrefixes);
 
     /**
      * Completes once the local state holds every write that was acknowledged up to {@code atMost} ago. If this peer

@@ -18,12 +18,10 @@ import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Limits the bytes that an append writes and allocates. Unlike time, these do not depend on the host or its load. */
-@Tag("slow")
 class AppendCostIT {
     private static final int PEERS = 3;
     private static final int LOGS = 16;
@@ -69,11 +67,11 @@ class AppendCostIT {
                     (double) (writtenBytes() - written) / PEERS / MEASURED_BYTES,
                     "bytes written by a peer for each byte");
             assertAtMost(
-                    17,
+                    13,
                     (double) (allocatedBytes() - allocated) / MEASURED_BYTES,
                     "bytes allocated by the client and all peers for each byte");
 
-            assertAtMost(150_000, allocatedForLoneAppend(client), "bytes allocated for a lone append");
+            assertAtMost(140_000, allocatedForLoneAppend(client), "bytes allocated for a lone append");
         }
     }
 

@@ -109,6 +109,11 @@ final class Execution {
         return state;
     }
 
+    /** Returns the heap that the entry's changes and results retain. */
+    long retainedBytes() {
+        return rules.budget().used();
+    }
+
     List<BatchResult> results() {
         return results;
     }

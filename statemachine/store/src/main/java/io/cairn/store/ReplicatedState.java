@@ -1,14 +1,15 @@
 package io.cairn.store;
 
 import io.cairn.store.cluster.ClusterState;
-import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.CommittedEntry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /**
  * The consensus layer's interface to the {@link Store}. It applies entries, takes and installs snapshots, and reads the
@@ -36,13 +37,14 @@ public interface ReplicatedState extends AutoCloseable {
     ClusterState cluster();
 
     /**
-     * Fires the timers that are due, executes an entry's batches in order, skipping duplicate and stale batches, and
-     * then publishes the resulting state. Runs on the apply thread.
+     * Applies consecutive entries, in as few writes as possible. For each entry, it fires the timers that are due, and
+     * then executes the batches in order, skipping duplicate and stale batches. If an earlier entry had a later time,
+     * the later time is used. Runs on the apply thread.
      *
-     * @param timeMillis the entry's time since the epoch; if an earlier entry had a later time, the later time is used
-     * @return the result of each batch, in order
+     * @param applied receives each entry and the results of its batches, in order, once a state that includes the entry
+     *     is published. That state includes no later entry if the entry changed the cluster metadata.
      */
-    List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches);
+    void apply(List<CommittedEntry> entries, BiConsumer<CommittedEntry, List<BatchResult>> applied);
 
     /** Applies an entry that changes the members. Runs on the apply thread. */
     void applyConfiguration(EntryId entryId, Configuration configuration);
@@ -81,14 +83,6 @@ public interface ReplicatedState extends AutoCloseable {
      *     missing
      */
     void writeCheckpoint(Path directory) throws IOException;
-
-    /**
-     * Returns the known CRC-32C checksums of the last checkpoint's files, by file name. These files were checksummed
-     * while they were written, and are already synced. Thread-safe.
-     */
-    default Map<String, Integer> knownChecksums() {
-        return Map.of();
-    }
 
     /**
      * Switches to the files of a snapshot on the same file system, but only if they are ahead of this state, so that

@@ -7,6 +7,8 @@ import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.CommittedEntry;
+import io.cairn.store.command.Entry;
 import io.cairn.store.engine.BatchWriter;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.MetaRows;
@@ -34,9 +36,12 @@ import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.timer.Timers;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
@@ -45,8 +50,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The replicated state, in one RocksDB database. Each applied entry is written as one batch that includes the entry's
- * ID, so recovery after a crash always yields a consistent state at a known entry.
+ * The replicated state, in one RocksDB database. Each write holds whole entries and the ID of the last one,
+ * so recovery after a crash always yields a consistent state at a known entry.
  *
  * <p>Methods that run on the apply thread must not run concurrently with each other. All other methods are thread-safe.
  * If any method throws a {@link io.cairn.store.model.FaultException}, the process must stop.
@@ -73,6 +78,9 @@ public final class Store implements ReplicatedState {
     private MachineState machine;
     private int machineChecksum;
     private boolean clockStalled;
+
+    /** The entries that were executed but not written yet. It is null between calls. */
+    private @Nullable PendingWrite pending;
 
     private volatile MachineDriver driver = MachineDriver.of(null);
     private volatile LogListener logListener = LogListener.NONE;
@@ -117,6 +125,7 @@ public final class Store implements ReplicatedState {
         machineChecksum = storedMachine().checksum();
         clockStalled = ClockStalls.isOngoing(stored().meta());
         nextDueMillis = readNextDue();
+        recordChecksums(loaded);
     }
 
     private StoreMetadata load(Database from, Path where) throws IOException {
@@ -165,9 +174,21 @@ public final class Store implements ReplicatedState {
         return apply(entryId, 0, List.of(batch)).get(0);
     }
 
-    @Override
+    /** Applies one entry, and returns the results of its batches. Runs on the apply thread. */
     public List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches) {
-        return apply(entryId, timeMillis, batches, state -> false);
+        List<BatchResult> results = new ArrayList<>();
+        apply(
+                List.of(new CommittedEntry(entryId, new Entry(timeMillis, batches), 0)),
+                (entry, all) -> results.addAll(all));
+        return results;
+    }
+
+    @Override
+    public void apply(List<CommittedEntry> entries, BiConsumer<CommittedEntry, List<BatchResult>> applied) {
+        for (CommittedEntry entry : entries) {
+            apply(entry.id(), entry.contents(), state -> false, results -> applied.accept(entry, results));
+        }
+        writePending();
     }
 
     /**
@@ -176,7 +197,8 @@ public final class Store implements ReplicatedState {
      * this Raft log. Runs on the apply thread.
      */
     public void applyUpTo(ReplayTarget target, EntryId entryId, long timeMillis, List<Batch> batches) {
-        apply(entryId, timeMillis, batches, target::isReachedBy);
+        apply(entryId, new Entry(timeMillis, batches), target::isReachedBy, results -> {});
+        writePending();
     }
 
     /** Returns whether the applied entries have reached the target. Runs on the apply thread. */
@@ -184,34 +206,91 @@ public final class Store implements ReplicatedState {
         return target.isReachedBy(stored());
     }
 
-    private List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches, Predicate<State> isLast) {
+    private void apply(EntryId entryId, Entry entry, Predicate<State> isLast, Consumer<List<BatchResult>> applied) {
         if (covers(entryId)) {
-            return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
+            applied.accept(Collections.nCopies(
+                    entry.batches().size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED)));
+            return;
         }
-        StoreMetadata entry = metadata.at(entryId, timeMillis);
-        Execution execution =
-                execute(new Execution.Context(entry, access, entryLimit, machine, driver, isLast), batches);
+        StoreMetadata before = pending == null ? metadata : pending.metadata();
+        Execution execution = execute(
+                new Execution.Context(
+                        before.at(entryId, entry.timeMillis()), access, entryLimit, machine, driver, isLast),
+                entry.batches());
+        StoreMetadata after = complete(execution, before, entryId, entry.timeMillis());
+        recordChecksums(after);
+        Runnable notification = () -> applied.accept(execution.results());
+        if (pending == null) {
+            pending = new PendingWrite(execution, after, notification);
+        } else {
+            pending.add(execution, after, notification);
+        }
+        if (pending.isFull() || changesMoreThanRows(execution)) {
+            writePending(execution.access(), execution.machineState());
+        }
+    }
+
+    /** Adds the rows that the store derives from an executed entry, and returns the metadata after the entry. */
+    private StoreMetadata complete(Execution execution, StoreMetadata before, EntryId entryId, long timeMillis) {
         Overlay overlay = execution.state();
-        boolean accessChanged = access != execution.access();
-        access = execution.access();
-        UserDataUsage.update(
-                overlay.userData(), publisher.current().pin().rows(metadata).userData());
-        StoreMetadata after = entry.withRevisions(overlay.revision(), overlay.compactedRevision())
+        UserDataUsage.update(overlay.userData(), latest().userData());
+        StoreMetadata after = before.at(entryId, timeMillis)
+                .withRevisions(overlay.revision(), overlay.compactedRevision())
                 .with(execution.clusterMetadata(), execution.origins())
                 .with(execution.versions());
-        RevisionTimes.record(overlay.meta(), metadata, after);
-        if (clockStalled || ClockStalls.isBehind(timeMillis, metadata)) {
-            clockStalled = ClockStalls.record(overlay.meta(), timeMillis, metadata, after);
+        RevisionTimes.record(overlay.meta(), before, after);
+        if (clockStalled || ClockStalls.isBehind(timeMillis, before)) {
+            clockStalled = ClockStalls.record(overlay.meta(), timeMillis, before, after);
         }
+        return writer.add(database.get(), overlay, after);
+    }
+
+    /** Returns the state that the next entry reads. */
+    private State latest() {
+        return pending == null ? publisher.current().pin().rows(metadata) : pending.state();
+    }
+
+    /**
+     * Returns whether the next entry would not see all of this entry's effects in the pending rows. The fields of this
+     * class change only with a write, and so do discarded ranges.
+     */
+    @SuppressWarnings("ReferenceEquality") // Unchanged values are the same objects.
+    private boolean changesMoreThanRows(Execution entry) {
+        Overlay state = entry.state();
+        return entry.clusterMetadata() != metadata.clusterMetadata()
+                || entry.versions() != metadata.versions()
+                || entry.access() != access
+                || entry.machineState() != machine
+                || EntryLimit.isChangedBy(state.meta())
+                || Timers.isNextDueChangedBy(state.userData())
+                || !state.meta().discarded().isEmpty()
+                || !state.userData().discarded().isEmpty();
+    }
+
+    private void writePending() {
+        writePending(access, machine);
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Unchanged users and roles are the same object.
+    private void writePending(Access accessAfter, MachineState machineAfter) {
+        PendingWrite entries = pending;
+        if (entries == null) {
+            return;
+        }
+        pending = null;
+        boolean accessChanged = access != accessAfter;
+        access = accessAfter;
         // This is read before the write, which releases the state that the overlay reads from.
-        long lastSequence = execution.changedLogs().isEmpty() ? 0 : Sequences.last(overlay.userData());
-        write(overlay, after, execution.machineState());
+        long lastSequence = entries.changedLogs().isEmpty()
+                ? 0
+                : Sequences.last(entries.state().userData());
+        write(entries.state(), entries.metadata(), machineAfter);
         if (accessChanged) {
             logListener.changedAll();
-        } else if (!execution.changedLogs().isEmpty()) {
-            logListener.changed(execution.changedLogs(), lastSequence);
+        } else if (!entries.changedLogs().isEmpty()) {
+            logListener.changed(entries.changedLogs(), lastSequence);
         }
-        return execution.results();
+        entries.notifyWritten();
     }
 
     private Execution execute(Execution.Context entry, List<Batch> batches) {
@@ -221,6 +300,9 @@ public final class Store implements ReplicatedState {
             only.run();
             return only.result();
         }
+        // The call may stall, and its thread may then be abandoned. Earlier entries must neither wait for that thread
+        // nor share mutable state with it.
+        writePending();
         EntryAttempt<Execution> last =
                 driver.execute(entry.metadata().lastEntry().index(), () -> attempt(entry, batches, timersDue));
         EntryAttempt.Effects effects = last.effects();
@@ -244,7 +326,7 @@ public final class Store implements ReplicatedState {
     private EntryAttempt<Execution> attempt(Execution.Context entry, List<Batch> batches, boolean timersDue) {
         ReadSnapshot pin = publisher.current().pin();
         pin.retain();
-        Rows stored = pin.rows(metadata);
+        State stored = latest();
         return new EntryAttempt<>(
                 attempt -> new Execution(new Overlay(stored), entry, attempt).run(batches, timersDue), pin::release);
     }
@@ -256,7 +338,9 @@ public final class Store implements ReplicatedState {
         }
         ClusterMetadata clusterMetadata = metadata.clusterMetadata().with(configuration);
         DedupTable origins = metadata.origins().with(clusterMetadata);
-        write(null, metadata.at(entryId).with(clusterMetadata, origins), machine);
+        StoreMetadata after = metadata.at(entryId).with(clusterMetadata, origins);
+        recordChecksums(after);
+        write(null, after, machine);
     }
 
     private boolean covers(EntryId entryId) {
@@ -265,7 +349,7 @@ public final class Store implements ReplicatedState {
 
     @SuppressWarnings("ReferenceEquality") // An unchanged membership is the same object.
     private void write(@Nullable Overlay state, StoreMetadata after, MachineState machineAfter) {
-        StoreMetadata written = writer.write(database.get(), state, metadata, after);
+        writer.commit(database.get(), state, metadata, after);
         CrashPoint.ENTRY_WRITTEN.reached();
         if (machineAfter.isDiverged() && !machine.isDiverged()) {
             // The peers have diverged, and an operator may choose to keep this peer's copy of the data. Flush it now,
@@ -275,7 +359,7 @@ public final class Store implements ReplicatedState {
         }
         boolean membershipChanged = after.clusterMetadata() != metadata.clusterMetadata();
         boolean machineChanged = machineAfter != machine;
-        metadata = written;
+        metadata = after;
         machine = machineAfter;
         if (membershipChanged || (state != null && EntryLimit.isChangedBy(state.meta()))) {
             entryLimit = readEntryLimit();
@@ -291,9 +375,12 @@ public final class Store implements ReplicatedState {
         publisher.advance(entryId);
     }
 
+    private void recordChecksums(StoreMetadata after) {
+        machineChecksums.add(after.lastEntry().index(), machineChecksum);
+        checksums.add(after.lastEntry().index(), after.checksum());
+    }
+
     private void publish(ReadSnapshot snapshot, StoreMetadata visible) {
-        machineChecksums.add(metadata.lastEntry().index(), machineChecksum);
-        checksums.add(metadata.lastEntry().index(), metadata.checksum());
         publisher.publish(new PublishedState(snapshot, visible, access, machine));
     }
 
@@ -376,13 +463,6 @@ public final class Store implements ReplicatedState {
             view.database().writeCheckpoint(directory);
         } catch (RocksDBException e) {
             throw new IOException("cannot write a snapshot to " + directory + ": " + e.getMessage(), e);
-        }
-    }
-
-    @Override
-    public Map<String, Integer> knownChecksums() {
-        try (PinnedView view = pinned()) {
-            return view.database().recordFiles().checksums();
         }
     }
 

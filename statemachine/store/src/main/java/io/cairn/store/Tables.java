@@ -2,19 +2,12 @@ package io.cairn.store;
 
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.HistoryCollector;
-import io.cairn.store.engine.ReadSnapshot;
-import io.cairn.store.model.FaultException;
-import io.cairn.store.recordfile.RecordFileCollector;
-import io.cairn.store.recordfile.RecordFiles;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.row.Family;
-import java.io.IOException;
-import java.io.InterruptedIOException;
 import java.util.EnumSet;
 import java.util.Set;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -79,13 +72,12 @@ public final class Tables {
 
     /**
      * Returns the part of {@link #bytesOnDisk} that holds logs and state machine data, including trimmed and
-     * overwritten data.
+     * overwritten data. It excludes record files, which a rewrite does not free.
      */
     public long userDataBytesOnDisk() {
         return sum(TABLE_BYTES, USER_DATA)
                 + sum(MEMTABLE_BYTES, USER_DATA)
-                + blobFiles().bytes()
-                + recordFileBytes();
+                + blobFiles().bytes();
     }
 
     /**
@@ -93,46 +85,12 @@ public final class Tables {
      * them.
      */
     public boolean isFragmented() {
-        try (PinnedView view = store.pinned()) {
-            return view.database().blobFiles().isFragmented()
-                    || view.database().recordFiles().isFragmented();
-        }
+        return blobFiles().isFragmented();
     }
 
-    /**
-     * Returns the part of {@link #userDataBytesOnDisk} that is in record files. Only {@link #collectRecordFiles} frees
-     * it.
-     */
-    public long recordFileBytes() {
+    private long recordFileBytes() {
         try (PinnedView view = store.pinned()) {
             return view.database().recordFiles().bytes();
-        }
-    }
-
-    /**
-     * Deletes the record files whose chunks have been trimmed. Only one call may run at a time, but it may run
-     * concurrently with any other method.
-     *
-     * @param pause a callback that is called repeatedly while an older view is open, because that view may still read
-     *     the trimmed chunks. To keep waiting, the callback sleeps briefly and returns true. If it returns false, the
-     *     collection proceeds and skips the files that the view can read.
-     */
-    public RecordFileCollector.Result collectRecordFiles(RecordFileCollector.Scope scope, BooleanSupplier pause) {
-        try (PinnedView view = store.pinned()) {
-            RecordFiles files = view.database().recordFiles();
-            ReadSnapshot snapshot = view.snapshot();
-            boolean waits = !files.isUnused();
-            while (waits && snapshot.newestOlderSequence().isPresent()) {
-                waits = pause.getAsBoolean();
-            }
-            return new RecordFileCollector(files, snapshot.options(), snapshot.newestOlderSequence(), scope)
-                    .run(view.database()::flush);
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        } catch (InterruptedIOException stopping) {
-            return new RecordFileCollector.Result(false, false);
-        } catch (IOException e) {
-            throw new FaultException("cannot delete trimmed records from the store: " + e, e);
         }
     }
 

@@ -43,6 +43,13 @@ public final class AppendQueues {
                 List<AppendRequest> requests, SessionPool.Series series, Deadline deadline);
     }
 
+    /** Sends a request while earlier ones are in flight, as {@link Calls#pipeline} does. Returns null if that is not possible now. */
+    public interface Pipeline {
+        @Nullable
+        Supplier<CompletableFuture<AppendResponse>> send(
+                AppendRequest request, SessionPool.Series series, Deadline deadline);
+    }
+
     /** The arguments of one append. See {@code AppendRequest} in {@code log.proto}. */
     public record Append(List<Bytes> records, long expected, long expectedSequence, String key) {
         /** @throws IllegalArgumentException if there are no records */
@@ -87,8 +94,8 @@ public final class AppendQueues {
 
     private final WriteQueues<Append, Sequenced<Long>> queues;
 
-    public AppendQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender) {
-        this.queues = new WriteQueues<>(timeout, newSeries, new Appends(sender));
+    public AppendQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender, Pipeline pipeline) {
+        this.queues = new WriteQueues<>(timeout, newSeries, new Appends(sender, pipeline));
     }
 
     /** Queues an append, as {@link WriteQueues#add} does. The result has the position of its first record. */
@@ -96,7 +103,7 @@ public final class AppendQueues {
         return queues.add(log, append, blocking);
     }
 
-    private record Appends(Sender sender) implements WriteQueues.Protocol<Append, Sequenced<Long>> {
+    private record Appends(Sender sender, Pipeline pipeline) implements WriteQueues.Protocol<Append, Sequenced<Long>> {
         @Override
         public long bytes(Append append) {
             long bytes = append.needsOwnRequest() ? WriteQueues.BATCH_BYTES_MAX / REQUESTS_MAX : 0;
@@ -111,6 +118,16 @@ public final class AppendQueues {
                 String log, List<Append> batch, SessionPool.Series series, Deadline deadline) {
             return new Batch(sender, log, batch, series, deadline).send(batch.size());
         }
+
+        @Override
+        public @Nullable Supplier<CompletableFuture<List<CompletableFuture<Sequenced<Long>>>>> sendPipelined(
+                String log, List<Append> appends, SessionPool.Series series, Deadline deadline) {
+            Batch batch = new Batch(sender, log, appends, series, deadline);
+            List<List<Append>> runs = batch.runs(appends.size());
+            Supplier<CompletableFuture<AppendResponse>> sent =
+                    runs.size() == 1 ? pipeline.send(batch.request(appends), series, deadline) : null;
+            return sent == null ? null : () -> batch.results(runs, sent.get().thenApply(List::of));
+        }
     }
 
     private record Batch(
@@ -118,8 +135,14 @@ public final class AppendQueues {
         /** Sends up to {@code count} appends from the start of the batch. If one of them fails, retries with fewer. */
         CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> send(int count) {
             List<List<Append>> runs = runs(count);
-            return sender.send(runs.stream().map(this::request).toList(), series, deadline)
-                    .thenApply(responses -> positions(runs, responses))
+            // Nothing may overtake the appends that this attempt leaves out.
+            series.setPipelining(runs.size() == 1 && count == appends.size());
+            return results(runs, sender.send(runs.stream().map(this::request).toList(), series, deadline));
+        }
+
+        CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> results(
+                List<List<Append>> runs, CompletableFuture<List<AppendResponse>> call) {
+            return call.thenApply(responses -> positions(runs, responses))
                     .exceptionallyCompose(failure -> isolate(runs, Calls.cause(failure)));
         }
 

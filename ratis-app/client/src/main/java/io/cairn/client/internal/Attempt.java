@@ -1,6 +1,5 @@
 package io.cairn.client.internal;
 
-import com.google.protobuf.MessageLite;
 import io.cairn.common.concurrent.Delays;
 import io.grpc.Attributes;
 import io.grpc.CallOptions;
@@ -42,12 +41,15 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
                 .withStreamTracerFactory(new SendTracer());
     }
 
-    /** Sends the request. The headers must not be used again. */
-    void send(Q request, Metadata headers) {
-        boolean small =
-                request instanceof MessageLite message && message.getSerializedSize() <= WriteStreams.REQUEST_BYTES_MAX;
+    /**
+     * Sends the request. The headers must not be used again.
+     *
+     * @param pipelined see {@link WriteStreams#PIPELINED}
+     */
+    void send(Q request, Metadata headers, boolean pipelined) {
+        CallOptions joining = options.withOption(WriteStreams.ON_JOIN, () -> sent = true);
         ClientCall<Q, A> call =
-                channel.newCall(method, small ? options.withOption(WriteStreams.ON_JOIN, () -> sent = true) : options);
+                channel.newCall(method, pipelined ? joining.withOption(WriteStreams.PIPELINED, true) : joining);
         call.start(this, headers);
         // Requests two messages, so that gRPC notices a broken server that sends more than one.
         call.request(2);

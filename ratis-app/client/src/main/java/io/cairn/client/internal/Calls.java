@@ -68,6 +68,18 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
         return new Failover<>(connections, method, request, headers, effect, timeout, connectTimeout).start();
     }
 
+    /**
+     * Sends a write while earlier writes of its session are in flight.
+     *
+     * @return a function that the caller calls once the earlier writes have ended. Only then is the write retried
+     */
+    public <Q, A> Supplier<CompletableFuture<A>> pipeline(
+            MethodDescriptor<Q, A> method, Q request, SessionPool.Session session, Duration timeout) {
+        return new Failover<>(
+                        connections, method, request, session::headers, Failover.Effect.ONCE, timeout, connectTimeout)
+                .startPipelined();
+    }
+
     /** Reads from one endpoint, without retries. */
     public <Q, A, R> CompletableFuture<R> at(
             String endpoint, MethodDescriptor<Q, A> method, Q request, Function<A, R> map) {
@@ -127,7 +139,7 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
     }
 
     private static <Q, A> void send(Attempt<Q, A> attempt, Q request, CompletableFuture<A> result) {
-        attempt.send(request, new Metadata());
+        attempt.send(request, new Metadata(), false);
         result.whenComplete((response, failure) -> {
             if (result.isCancelled()) {
                 attempt.cancel();

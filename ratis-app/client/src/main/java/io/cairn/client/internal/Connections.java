@@ -59,6 +59,7 @@ public final class Connections implements AutoCloseable {
     private final @Nullable CallObserver observer;
     private final TransportSecurity security;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
+    private final Map<String, WriteStreams> writeStreams = new ConcurrentHashMap<>();
     private final CallbackExecutor callbacks = new CallbackExecutor("cairn-client-callback");
     private final AtomicInteger current;
     private final AtomicLong triedNanos = new AtomicLong(System.nanoTime());
@@ -181,15 +182,24 @@ public final class Connections implements AutoCloseable {
                 // Reads have no size limit of their own, and the server sends no more than was requested.
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
-                .intercept(interceptors())
+                .intercept(interceptors(writeStreams(endpoint)))
                 .build();
     }
 
+    /** Returns whether the current endpoint accepts this write while earlier writes of its session are in flight. */
+    boolean canPipeline(SessionPool.Session write) {
+        return writeStreams(endpoints.get(current())).canPipeline(write);
+    }
+
+    private WriteStreams writeStreams(Endpoint endpoint) {
+        return writeStreams.computeIfAbsent(endpoint.text(), text -> new WriteStreams());
+    }
+
     /** Returns the interceptors. gRPC calls them in reverse order. */
-    private List<ClientInterceptor> interceptors() {
+    private List<ClientInterceptor> interceptors(WriteStreams streams) {
         return Stream.of(
                         login,
-                        new WriteStreams(),
+                        streams,
                         observer == null
                                 ? null
                                 : new ObservedCalls(

@@ -64,6 +64,9 @@ public final class Failover<Q, A> {
     private final long reachableByNanos;
     private final CompletableFuture<A> result;
 
+    /** Completes once no earlier write of the session is in flight. Until then, the result of an attempt is ignored. */
+    private final CompletableFuture<Void> oldest = new CompletableFuture<>();
+
     private volatile @Nullable Attempt<Q, A> running;
     private volatile boolean reachedOne;
     private volatile boolean reauthenticated;
@@ -94,6 +97,7 @@ public final class Failover<Q, A> {
     }
 
     CompletableFuture<A> start() {
+        oldest.complete(null);
         attempt();
         result.whenComplete((response, failure) -> {
             Attempt<Q, A> last = running;
@@ -102,6 +106,15 @@ public final class Failover<Q, A> {
             }
         });
         return result;
+    }
+
+    /** See {@link Calls#pipeline}. */
+    Supplier<CompletableFuture<A>> startPipelined() {
+        attempt();
+        return () -> {
+            oldest.complete(null);
+            return result;
+        };
     }
 
     private void attempt() {
@@ -114,9 +127,12 @@ public final class Failover<Q, A> {
             int untried = untriedEndpoints();
             long timeoutNanos = attemptNanos(untried);
             Attempt<Q, A> attempt = new Attempt<>(
-                    connections.to(endpoint), method, timeoutNanos, (done, status) -> done(done, status, position));
+                    connections.to(endpoint),
+                    method,
+                    timeoutNanos,
+                    (done, status) -> oldest.thenRun(() -> done(done, status, position)));
             running = attempt;
-            attempt.send(request, headers.get());
+            attempt.send(request, headers.get(), !oldest.isDone());
             if (effect == Effect.EACH_TIME && untried > 1) {
                 // A write that cannot be retried gets the whole timeout once it is sent. Connecting gets only this
                 // endpoint's share, so that a frozen peer does not use up the timeout.

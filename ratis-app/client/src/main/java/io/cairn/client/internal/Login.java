@@ -125,7 +125,7 @@ public final class Login implements ClientInterceptor {
                                 result.completeExceptionally(Calls.lost(status).asRuntimeException());
                             }
                         })
-                .send(request, new Metadata());
+                .send(request, new Metadata(), false);
     }
 
     private void succeed(Channel channel, CompletableFuture<String> login, String text) {

@@ -5,6 +5,7 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.common.concurrent.Delays;
 import io.grpc.Context;
+import io.grpc.SynchronizationContext;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -23,7 +24,8 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches a client's writes. Each queue has one batch in flight, which preserves the order of the writes.
+ * Batches a client's writes. Each queue has one batch in flight, which preserves the order of the writes. If many writes are waiting, it also pipelines
+ * further batches, whose order the cluster preserves.
  * Thread-safe.
  *
  * @param <W> a write, such as an append
@@ -41,6 +43,9 @@ final class WriteQueues<W, R> {
      * batches within the timeout.
      */
     static final int BATCHES_MAX = 16;
+
+    /** The size of the waiting writes from which they are pipelined. Smaller batches would cost more than their overlap gains. */
+    private static final int PIPELINED_BYTES_MIN = 256 << 10;
 
     /** The longest wait for callers that are about to write again; see {@link WriteQueue#gather}. */
     static final long GATHER_NANOS_MAX = TimeUnit.MILLISECONDS.toNanos(2);
@@ -70,7 +75,21 @@ final class WriteQueues<W, R> {
          */
         CompletableFuture<List<CompletableFuture<R>>> send(
                 String queue, List<W> batch, SessionPool.Series series, Deadline deadline);
+
+        /**
+         * Sends a batch while earlier batches are in flight.
+         *
+         * @return null if the batch was not sent, or else a function to call once the earlier batches have ended. It returns the same as {@link #send}
+         */
+        default @Nullable Supplier<CompletableFuture<List<CompletableFuture<R>>>> sendPipelined(
+                String queue, List<W> batch, SessionPool.Series series, Deadline deadline) {
+            return null;
+        }
     }
+
+    /** A batch that was sent, and the function that returns its results. */
+    private record Sent<W, R>(
+            List<Write<W, R>> batch, Supplier<CompletableFuture<List<CompletableFuture<R>>>> results) {}
 
     /** See {@link #add}. */
     private record Write<W, R>(
@@ -96,6 +115,9 @@ final class WriteQueues<W, R> {
      * batch's size.
      */
     private long batchBytes = BATCH_BYTES_MAX;
+
+    /** The size of the largest batch that the cluster has accepted. A rejection for its size would interrupt the batches around a pipelined batch. */
+    private volatile long acceptedBytes;
 
     WriteQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Protocol<W, R> protocol) {
         this.timeout = timeout;
@@ -129,7 +151,7 @@ final class WriteQueues<W, R> {
             boolean idle = !queues.containsKey(name);
             WriteQueue queue = queues.computeIfAbsent(name, WriteQueue::new);
             Runnable rest = queue.add(write);
-            return idle ? queue::drain : rest;
+            return idle ? () -> queue.sender.execute(queue::sendNext) : rest;
         } finally {
             lock.unlock();
         }
@@ -152,6 +174,17 @@ final class WriteQueues<W, R> {
         private final String name;
         private final SessionPool.Series series;
         private final Deque<Write<W, R>> waiting = new ArrayDeque<>();
+        private long waitingBytes;
+
+        /** Runs the steps that send batches and handle their results, one at a time and without recursion. */
+        private final SynchronizationContext sender = new SynchronizationContext(
+                (thread, bug) -> thread.getUncaughtExceptionHandler().uncaughtException(thread, bug));
+
+        /** The batches in flight after the oldest one. Only {@link #sender} uses it. */
+        private final Deque<Sent<W, R>> pipelined = new ArrayDeque<>();
+
+        /** Whether a batch could not be pipelined since the oldest one was sent. Trying again for each write would be slow. */
+        private boolean stalled;
 
         /**
          * The number of new writes that are still expected by {@code returnBy}. The queue expects one for each write of
@@ -177,26 +210,66 @@ final class WriteQueues<W, R> {
         /** Adds a write. Call this with the lock held, and run the returned task after releasing the lock. */
         Runnable add(Write<W, R> write) {
             waiting.add(write);
+            waitingBytes += write.bytes;
             if (awaited == 0 || --awaited > 0) {
-                return () -> {};
+                return waitingBytes < PIPELINED_BYTES_MIN || !series.canPipeline()
+                        ? () -> {}
+                        : () -> sender.execute(this::sendPipelined);
             }
             returned = !returnBy.left().isZero();
             CompletableFuture<Void> all = gathered;
             return () -> all.complete(null);
         }
 
-        /**
-         * Sends batches until the queue is empty. Uses a loop, because batches that fail immediately would otherwise
-         * recurse and overflow the stack.
-         */
-        private void drain() {
-            for (List<Write<W, R>> batch = take(); !batch.isEmpty(); batch = take()) {
-                CompletableFuture<Void> done = send(batch);
-                if (!done.isDone()) {
-                    done.thenRun(this::drain);
+        /** Waits for the oldest pipelined batch, or else sends the next batch. */
+        private void sendNext() {
+            Sent<W, R> oldest = pipelined.poll();
+            List<Write<W, R>> batch = oldest == null ? takeOrRetire() : oldest.batch;
+            if (batch.isEmpty()) {
+                return;
+            }
+            long since = System.nanoTime();
+            detached(
+                            oldest == null
+                                    ? () -> protocol.send(name, requests(batch), series, batch.get(0).deadline)
+                                    : oldest.results)
+                    .whenComplete((results, failure) -> sender.execute(
+                            () -> ended(batch, results, Calls.cause(failure), System.nanoTime() - since)));
+            stalled = false;
+            sendPipelined();
+        }
+
+        private void sendPipelined() {
+            while (!stalled && acceptedBytes >= PIPELINED_BYTES_MIN && series.canPipeline()) {
+                List<Write<W, R>> batch = take(PIPELINED_BYTES_MIN, acceptedBytes);
+                if (batch.isEmpty()) {
                     return;
                 }
+                Deadline deadline = batch.get(0).deadline;
+                var results = bytes(batch) > acceptedBytes || CallQueue.isLate(deadline, timeout)
+                        ? null
+                        : detached(() -> protocol.sendPipelined(name, requests(batch), series, deadline));
+                stalled = results == null;
+                if (results == null) {
+                    putBack(batch, Long.MAX_VALUE);
+                } else {
+                    pipelined.add(new Sent<>(batch, results));
+                }
             }
+        }
+
+        private void ended(
+                List<Write<W, R>> batch,
+                List<CompletableFuture<R>> results,
+                @Nullable Throwable failure,
+                long tookNanos) {
+            while (!pipelined.isEmpty() && !series.hasInFlight()) {
+                putBack(pipelined.removeLast().batch, Long.MAX_VALUE);
+            }
+            CompletableFuture<Void> ready =
+                    gather(failure == null && pipelined.isEmpty() ? batch : List.of(), tookNanos);
+            end(batch, results, failure);
+            ready.thenRun(() -> sender.execute(this::sendNext));
         }
 
         /**
@@ -227,23 +300,38 @@ final class WriteQueues<W, R> {
         }
 
         /** Removes the next batch. If there is none, removes this queue. */
-        private List<Write<W, R>> take() {
+        private List<Write<W, R>> takeOrRetire() {
             lock.lock();
             try {
-                List<Write<W, R>> batch = new ArrayList<>();
-                long bytes = 0;
-                while (!waiting.isEmpty() && (batch.isEmpty() || joins(batch.get(0), bytes, waiting.element()))) {
-                    Write<W, R> next = waiting.remove();
-                    queuedBytes -= next.bytes;
-                    if (!next.result.isDone()) {
-                        batch.add(next);
-                        bytes += next.bytes;
-                    }
-                }
-                space.signalAll();
+                List<Write<W, R>> batch = take(0, Long.MAX_VALUE);
                 if (batch.isEmpty()) {
                     retire();
                 }
+                return batch;
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Removes the next batch, unless fewer than {@code bytesMin} are waiting. */
+        private List<Write<W, R>> take(long bytesMin, long bytesMax) {
+            lock.lock();
+            try {
+                List<Write<W, R>> batch = new ArrayList<>();
+                if (waitingBytes < bytesMin) {
+                    return batch;
+                }
+                long bytesLeft = Math.min(bytesMax, batchBytes);
+                while (!waiting.isEmpty() && (batch.isEmpty() || joins(batch.get(0), bytesLeft, waiting.element()))) {
+                    Write<W, R> next = waiting.remove();
+                    queuedBytes -= next.bytes;
+                    waitingBytes -= next.bytes;
+                    if (!next.result.isDone()) {
+                        batch.add(next);
+                        bytesLeft -= next.bytes;
+                    }
+                }
+                space.signalAll();
                 return batch;
             } finally {
                 lock.unlock();
@@ -264,27 +352,22 @@ final class WriteQueues<W, R> {
          * Returns whether {@code next} can join the batch. A write that is conditional or about to time out is sent
          * alone, so that its failure does not affect other writes.
          */
-        private boolean joins(Write<W, R> first, long bytes, Write<W, R> next) {
+        private boolean joins(Write<W, R> first, long bytesLeft, Write<W, R> next) {
             return !protocol.isConditional(first.request)
                     && !protocol.isConditional(next.request)
-                    && bytes + next.bytes <= batchBytes
+                    && next.bytes <= bytesLeft
                     && !CallQueue.isLate(first.deadline, timeout);
         }
 
-        private CompletableFuture<Void> send(List<Write<W, R>> batch) {
-            List<W> requests = batch.stream().map(Write::request).toList();
-            // A batch must not inherit the gRPC deadline or cancellation of whichever caller sends it.
+        private List<W> requests(List<Write<W, R>> batch) {
+            return batch.stream().map(Write::request).toList();
+        }
+
+        /** Runs a call without the gRPC deadline and cancellation of whichever caller happens to send the batch. */
+        private static <T extends @Nullable Object> T detached(Supplier<T> call) {
             Context previous = Context.ROOT.attach();
             try {
-                long since = System.nanoTime();
-                return protocol.send(name, requests, series, batch.get(0).deadline)
-                        .handle((response, failure) -> {
-                            CompletableFuture<Void> ready =
-                                    gather(failure == null ? batch : List.of(), System.nanoTime() - since);
-                            end(batch, response, Calls.cause(failure));
-                            return ready;
-                        })
-                        .thenCompose(ready -> ready);
+                return call.get();
             } finally {
                 Context.ROOT.detach(previous);
             }
@@ -292,6 +375,7 @@ final class WriteQueues<W, R> {
 
         private void end(List<Write<W, R>> batch, List<CompletableFuture<R>> results, @Nullable Throwable failure) {
             if (failure == null) {
+                acceptedBytes = Math.max(acceptedBytes, bytes(batch.subList(0, results.size())));
                 putBack(batch.subList(results.size(), batch.size()), Long.MAX_VALUE);
                 for (int i = 0; i < results.size(); i++) {
                     CompletableFuture<R> result = batch.get(i).result;
@@ -324,6 +408,7 @@ final class WriteQueues<W, R> {
             try {
                 batchBytes = Math.min(batchBytes, batchBytesMax);
                 queuedBytes += bytes(batch);
+                waitingBytes += bytes(batch);
                 for (int i = batch.size() - 1; i >= 0; i--) {
                     waiting.addFirst(batch.get(i));
                 }

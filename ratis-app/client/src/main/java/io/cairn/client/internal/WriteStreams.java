@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import com.google.protobuf.MessageLite;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.client.internal.SessionPool.Session;
@@ -11,19 +12,21 @@ import io.grpc.ClientInterceptor;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import io.grpc.Status;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends a session's small appends and commands over one stream if they follow each other quickly (see {@code
- * session.proto}). Starting a call for each write would account for a tenth of its latency. To its caller, each write
- * is still a unary call. There is one instance per connection. Thread-safe.
+ * Sends the consecutive appends or commands of a session over one long-lived stream (see {@code session.proto}). Starting a
+ * call for each write would account for a tenth of its latency. To its caller, each write is still a unary call. There
+ * is one instance per connection. Thread-safe.
  */
 final class WriteStreams implements ClientInterceptor {
     /**
@@ -32,36 +35,41 @@ final class WriteStreams implements ClientInterceptor {
      */
     static final CallOptions.Key<Runnable> ON_JOIN = CallOptions.Key.create("on-join");
 
-    /**
-     * The largest request that is sent on a stream. A peer can always buffer a request of this size. A larger request
-     * needs its own call, which the peer can delay until memory is available.
-     */
-    static final int REQUEST_BYTES_MAX = 1 << 10;
+    /** Marks a write that is sent before the previous write of its session has a response. It must not open a stream, which could overtake that write. */
+    static final CallOptions.Key<Boolean> PIPELINED = CallOptions.Key.createWithDefault("pipelined", false);
+
+    private static final Metadata.Key<String> PIPELINE =
+            Metadata.Key.of("cairn-pipeline", Metadata.ASCII_STRING_MARSHALLER);
+
+    /** How often a stream checks whether it is still in use. An unused stream is closed, because it occupies memory on the peer. */
+    private static final long IDLE_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
     /**
-     * The executor that retires a stream at the end of its lifetime. The lifetime is short, so that a stopping peer
-     * need not wait long for idle streams.
+     * The largest request that starts or joins a stream without being pipelined. Any peer reads this much. A request that is too long to read resets a stream without a reason, whereas a separate call gets its error.
      */
-    private static final Executor AFTER_LIFETIME = Delays.after(100, TimeUnit.MILLISECONDS);
+    private static final int REQUEST_BYTES_MAX = WriteQueues.BATCH_BYTES_MAX;
 
-    /**
-     * The largest fraction of its timeout that a write may lose by joining a stream. A stream has the deadline of its
-     * first write, which may be earlier than the deadline of a later write.
-     */
-    private static final double TIMEOUT_LOSS_MAX = 0.05;
+    /** The status of a write whose stream has failed for a reason that may belong to another write. */
+    private static final Status INTERRUPTED = Status.UNAVAILABLE.withDescription("the stream of writes was closed");
 
     private static final Map<MethodDescriptor<?, ?>, MethodDescriptor<?, ?>> STREAM_METHODS = Map.of(
             LogGrpc.getAppendMethod(), LogGrpc.getAppendStreamMethod(),
             MachineGrpc.getSubmitMethod(), MachineGrpc.getSubmitStreamMethod());
 
-    /** The idle streams, by session ID. The thread that removes a stream from this map may send on it. */
-    private final Map<String, Stream<?, ?>> idle = new ConcurrentHashMap<>();
+    /** The streams that accept writes, by session ID. */
+    private final Map<String, Stream<?, ?>> open = new ConcurrentHashMap<>();
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         return options.getOption(ON_JOIN) != null && STREAM_METHODS.containsKey(method)
                 ? new Write<>(method, options, next)
                 : next.newCall(method, options);
+    }
+
+    /** Returns whether this write can follow the session's writes that are in flight. */
+    boolean canPipeline(Session write) {
+        Stream<?, ?> stream = open.get(write.id());
+        return stream != null && stream.canPipeline(write);
     }
 
     /** One write. Like any gRPC call, it is used by one thread at a time, except that any thread may cancel it. */
@@ -95,18 +103,28 @@ final class WriteStreams implements ClientInterceptor {
         }
 
         @Override
-        @SuppressWarnings("unchecked") // A stream that continues with this write has its method.
         public void halfClose() {
             Session session = Session.of(headers);
-            if (session == null) {
+            if (session == null || isOversized()) {
                 sendAlone();
                 return;
             }
-            Stream<?, ?> open = idle.remove(session.id());
-            if (open == null || !open.continuesWith(this, session) || !((Stream<Q, A>) open).join(this)) {
-                Optional.ofNullable(open).ifPresent(Stream::retire);
-                new Stream<>(this, session).start();
+            Stream<?, ?> stream = open.get(session.id());
+            if (stream != null && stream.join(this, session)) {
+                return;
             }
+            if (options.getOption(PIPELINED)) {
+                listener.onClose(INTERRUPTED, new Metadata());
+            } else {
+                Optional.ofNullable(stream).ifPresent(Stream::retire);
+                new Stream<>(this, session).start(this);
+            }
+        }
+
+        private boolean isOversized() {
+            return !options.getOption(PIPELINED)
+                    && request instanceof MessageLite message
+                    && message.getSerializedSize() > REQUEST_BYTES_MAX;
         }
 
         private void sendAlone() {
@@ -118,6 +136,10 @@ final class WriteStreams implements ClientInterceptor {
             canceller = call::cancel;
         }
 
+        long remainingNanos() {
+            return options.getDeadline().timeRemaining(TimeUnit.NANOSECONDS);
+        }
+
         @Override
         public void cancel(@Nullable String message, @Nullable Throwable cause) {
             canceller.accept(message, cause);
@@ -125,111 +147,163 @@ final class WriteStreams implements ClientInterceptor {
     }
 
     /**
-     * One stream of writes. Its monitor guards its fields and the calls to gRPC. Listeners run without the monitor,
-     * unless gRPC calls them synchronously.
+     * One stream of writes. It has no deadline of its own, and is cancelled at the deadline of its oldest write. Its monitor
+     * guards its fields and the calls to gRPC. Listeners run without the monitor, unless gRPC calls them synchronously.
      */
     private final class Stream<Q, A> extends ClientCall.Listener<A> {
         private final MethodDescriptor<Q, A> method;
-        private final io.grpc.Deadline deadline;
         private final ClientCall<Q, A> call;
 
-        /** The session, with the sequence number of the write in flight, or of the next write if the stream is idle. */
-        private Session session;
+        /** The writes that have no response yet, oldest first. */
+        private final Queue<Write<Q, A>> running = new ArrayDeque<>();
 
-        private @Nullable Write<Q, A> running;
+        /** The session, with the sequence number of the next write. */
+        private Session next;
+
+        private boolean pipelined;
         private boolean retired;
+        private boolean used;
+
+        /** Why this client cancelled the stream, as the status of the oldest write. */
+        private @Nullable Status cancelled;
+
+        /** When {@link #check} runs next. Timers for other times have been superseded. */
+        private @Nullable Deadline nextCheck;
 
         @SuppressWarnings("unchecked") // A stream has the messages of its unary method.
         Stream(Write<Q, A> first, Session session) {
             this.method = first.method;
-            this.deadline = first.options.getDeadline();
-            this.call = first.channel.newCall((MethodDescriptor<Q, A>) STREAM_METHODS.get(method), first.options);
-            this.session = session;
-            this.running = first;
+            this.call = first.channel.newCall(
+                    (MethodDescriptor<Q, A>) STREAM_METHODS.get(method), first.options.withDeadline(null));
+            this.next = session;
         }
 
-        synchronized void start() {
-            Write<Q, A> first = Objects.requireNonNull(running);
-            call.start(this, session.headers());
+        synchronized void start(Write<Q, A> first) {
+            Metadata headers = next.headers();
+            headers.put(PIPELINE, "true");
+            open.put(next.id(), this);
+            // The write is added first, because gRPC may close the call while it starts.
+            running.add(first);
+            call.start(this, headers);
             call.request(Integer.MAX_VALUE);
-            send(first);
-            AFTER_LIFETIME.execute(this::retire);
-        }
-
-        synchronized boolean continuesWith(Write<?, ?> write, Session in) {
-            long left = deadline.timeRemaining(TimeUnit.NANOSECONDS);
-            io.grpc.Deadline due = write.options.getDeadline();
-            return method.equals(write.method)
-                    && session.equals(in)
-                    && !due.isBefore(deadline)
-                    && left >= due.timeRemaining(TimeUnit.NANOSECONDS) * (1 - TIMEOUT_LOSS_MAX);
-        }
-
-        synchronized boolean join(Write<Q, A> write) {
-            if (retired) {
-                return false;
+            if (!retired) {
+                send(first);
             }
-            running = write;
-            write.options.getOption(ON_JOIN).run();
-            send(write);
-            return true;
+        }
+
+        synchronized boolean canPipeline(Session write) {
+            return pipelined && !retired && next.equals(write);
+        }
+
+        @SuppressWarnings("unchecked") // A write with this stream's method has its messages.
+        synchronized boolean join(Write<?, ?> write, Session session) {
+            boolean joins = method.equals(write.method)
+                    && (running.isEmpty()
+                            ? !retired && next.equals(session)
+                            : write.options.getOption(PIPELINED) && canPipeline(session));
+            if (joins) {
+                running.add((Write<Q, A>) write);
+                write.options.getOption(ON_JOIN).run();
+                send((Write<Q, A>) write);
+            }
+            return joins;
         }
 
         private void send(Write<Q, A> write) {
-            if (write.equals(running)) {
-                write.canceller = (message, cause) -> cancel(write, message, cause);
-                call.sendMessage(write.request);
+            next = next.plus(1);
+            used = true;
+            checkWithin(write.remainingNanos());
+            write.canceller = (message, cause) ->
+                    cancel(write, Status.CANCELLED.withDescription(message).withCause(cause));
+            call.sendMessage(write.request);
+        }
+
+        private void checkWithin(long nanos) {
+            Duration delay = Duration.ofNanos(Math.min(nanos, IDLE_NANOS));
+            if (nextCheck == null || delay.compareTo(nextCheck.left()) < 0) {
+                Deadline due = Deadline.after(delay);
+                nextCheck = due;
+                Delays.after(delay.toNanos(), TimeUnit.NANOSECONDS).execute(() -> check(due));
             }
         }
 
-        private synchronized void cancel(Write<Q, A> write, @Nullable String message, @Nullable Throwable cause) {
-            if (write.equals(running)) {
-                retired = true;
-                call.cancel(message, cause);
+        /** Cancels the stream if a write has timed out, and retires it if it had no write since the last check. */
+        private synchronized void check(Deadline due) {
+            if (!due.equals(nextCheck)) {
+                return;
+            }
+            nextCheck = null;
+            long remaining =
+                    running.stream().mapToLong(Write::remainingNanos).min().orElse(IDLE_NANOS);
+            if (remaining <= 0) {
+                cancel(running.element(), Status.DEADLINE_EXCEEDED.withDescription("no response within the deadline"));
+            } else if (running.isEmpty() && !used) {
+                retire();
+            } else {
+                used = false;
+                checkWithin(remaining);
             }
         }
 
-        /** Stops accepting writes. The peer closes the stream after it has responded to the write in flight, if any. */
+        private synchronized void cancel(Write<Q, A> write, Status reason) {
+            if (running.contains(write) && cancelled == null) {
+                cancelled = reason;
+                stopAccepting();
+                call.cancel(reason.getDescription(), reason.getCause());
+            }
+        }
+
+        /** Stops accepting writes. The peer closes the stream after it has responded to the writes in flight, if any. */
         synchronized void retire() {
             if (!retired) {
-                retired = true;
-                idle.remove(session.id(), this);
+                stopAccepting();
                 call.halfClose();
             }
         }
 
+        private void stopAccepting() {
+            retired = true;
+            open.remove(next.id(), this);
+        }
+
+        @Override
+        public synchronized void onHeaders(Metadata headers) {
+            pipelined = headers.containsKey(PIPELINE);
+        }
+
         @Override
         public void onMessage(A response) {
-            Write<Q, A> write = take(false);
+            Write<Q, A> write = takeOldest();
             if (write != null) {
                 write.listener.onMessage(response);
                 write.listener.onClose(Status.OK, new Metadata());
             }
         }
 
-        @Override
-        public void onClose(Status status, Metadata trailers) {
-            Write<Q, A> write = take(true);
-            if (write != null) {
-                write.listener.onClose(status, trailers);
-            }
+        private synchronized @Nullable Write<Q, A> takeOldest() {
+            return running.poll();
         }
 
-        /**
-         * Removes and returns the write in flight. The stream becomes idle first, so that the caller's next write can
-         * use it.
-         */
-        private synchronized @Nullable Write<Q, A> take(boolean closed) {
-            Write<Q, A> write = running;
-            running = null;
-            retired |= closed;
-            if (retired) {
-                idle.remove(session.id(), this);
-            } else {
-                session = session.next();
-                idle.put(session.id(), this);
+        @Override
+        public void onClose(Status status, Metadata trailers) {
+            List<Write<Q, A>> writes;
+            Status ofOldest;
+            synchronized (this) {
+                stopAccepting();
+                writes = List.copyOf(running);
+                running.clear();
+                // The transport's rejection of a later request must not count as proof that the oldest was not applied.
+                ofOldest = cancelled != null
+                        ? cancelled
+                        : writes.size() == 1 || trailers.containsKey(PIPELINE) ? status : INTERRUPTED;
             }
-            return write;
+            for (int i = 0; i < writes.size(); i++) {
+                writes.get(i)
+                        .listener
+                        .onClose(
+                                i == 0 ? ofOldest : INTERRUPTED,
+                                i == 0 && ofOldest.equals(status) ? trailers : new Metadata());
+            }
         }
     }
 }

@@ -53,7 +53,8 @@ class AppendQueuesTest {
     }
 
     private static AppendQueues queues(Duration timeout, AppendQueues.Sender sender) {
-        return new AppendQueues(timeout, () -> new SessionPool(null).new Series(), sender);
+        return new AppendQueues(
+                timeout, () -> new SessionPool(null).new Series(), sender, (request, series, deadline) -> null);
     }
 
     private CompletableFuture<Long> append(String... records) {

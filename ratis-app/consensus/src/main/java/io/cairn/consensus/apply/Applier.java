@@ -7,6 +7,7 @@ import io.cairn.consensus.raft.CommitListener;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
+import io.cairn.store.command.CommittedEntry;
 import io.cairn.store.command.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.CrashPoint;
@@ -14,6 +15,7 @@ import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
@@ -32,6 +34,15 @@ public final class Applier implements CommitListener {
      */
     public record Listeners(OwnBatches own, Installs installs, Consensus.Listener entries, LongSupplier committed) {}
 
+    /**
+     * The number of committed entries that are collected before they are applied together. More would save little, and
+     * would delay the responses of the first ones.
+     */
+    private static final int RUN_ENTRIES_MAX = 64;
+
+    /** The encoded size at which collected entries are applied. At this size, the fixed cost of a write no longer matters. */
+    private static final int RUN_BYTES_MAX = 64 << 10;
+
     private final ReplicatedState store;
     private final ProposerIdentity identity;
     private final FailStop failStop;
@@ -40,6 +51,11 @@ public final class Applier implements CommitListener {
     private final Listeners listeners;
 
     private volatile boolean stopping;
+
+    /** The entries that wait to be applied together with the next entry, which is already committed. */
+    private final List<CommittedEntry> run = new ArrayList<>();
+
+    private int runBytes;
 
     /** @param identity the identity by which this process recognizes its own batches */
     public Applier(
@@ -83,18 +99,42 @@ public final class Applier implements CommitListener {
 
     @Override
     public void apply(EntryId entryId, Entry entry, int bytes) {
-
         expectNext(entryId);
         CrashPoint.ENTRY_DELIVERED.reached();
         meter.begins();
-        List<BatchResult> applied = store.apply(entryId, entry.timeMillis(), entry.batches());
-        progress.deliver(entryId, true);
+        run.add(new CommittedEntry(entryId, entry, bytes));
+        runBytes += bytes;
+        if (!more(entryId) || run.size() >= RUN_ENTRIES_MAX || runBytes >= RUN_BYTES_MAX) {
+            applyRun();
+        }
+    }
+
+    private void applyRun() {
+        if (!run.isEmpty()) {
+            store.apply(run, this::applied);
+            clearRun();
+            progress.publish();
+        }
+    }
+
+    private void clearRun() {
+        run.clear();
+        runBytes = 0;
+    }
+
+    private void applied(CommittedEntry entry, List<BatchResult> results) {
+        progress.deliver(entry.id(), true);
         CrashPoint.ENTRY_PUBLISHED.reached();
-        listeners.entries().applied(entryId.index(), applied);
-        notifyProposer(entry.batches(), applied);
+        listeners.entries().applied(entry.id().index(), results);
+        notifyProposer(entry.contents().batches(), results);
         CrashPoint.ENTRY_ANSWERED.reached();
-        publish(entryId);
-        meter.applied(bytes, more(entryId));
+        // The store may already show later entries of the run. A read index must include them, so reads wait until they
+        // are delivered.
+        if (store.lastEntry().index() <= entry.id().index()) {
+            progress.publish();
+        }
+        listeners.own().reachedTerm(entry.id().term());
+        meter.applied(entry.bytes(), entry.contents().commands(), more(entry.id()));
     }
 
     /** Returns whether a later entry is already committed. */
@@ -115,7 +155,7 @@ public final class Applier implements CommitListener {
 
     @Override
     public void configuration(EntryId entryId, Configuration configuration) {
-
+        applyRun();
         expectNext(entryId);
         boolean wasMember = store.cluster().dedupEntry(identity.id()) != null;
         store.applyConfiguration(entryId, configuration);
@@ -132,6 +172,7 @@ public final class Applier implements CommitListener {
 
     @Override
     public void advance(EntryId entryId) {
+        applyRun();
         // Skip a configuration entry, which has already been delivered through its own callback.
         if (entryId.index() <= delivered().index()) {
             return;
@@ -144,7 +185,7 @@ public final class Applier implements CommitListener {
     }
 
     private void expectNext(EntryId entryId) {
-        if (entryId.index() != delivered().index() + 1) {
+        if (entryId.index() != delivered().index() + run.size() + 1) {
             throw new FaultException("the Raft log delivered " + entryId + " after " + delivered());
         }
     }
@@ -161,6 +202,8 @@ public final class Applier implements CommitListener {
 
     @Override
     public void install() throws IOException {
+        // The Raft log may have been closed in the middle of a run.
+        clearRun();
         listeners.installs().install();
         CrashPoint.INSTALL_CONTINUES.reached();
         LOG.info("installed the snapshot {}; the store is at {}", delivered(), store.lastEntry());

@@ -21,16 +21,14 @@ public final class ApplyMeter {
     private static final long NO_WORK = Long.MIN_VALUE;
 
     /**
-     * The time that Ratis and a cold JVM spend on an entry in addition to applying it. Measured on two cores, with
-     * small puts.
+     * The time that a new JVM needs to replay an entry, each of its commands, and each of its bytes. Measured with three
+     * peers that start together on two cores. The speed of this process is no guide, because optimized code is over ten
+     * times as fast.
      */
-    private static final long ENTRY_OVERHEAD_NANOS = TimeUnit.MICROSECONDS.toNanos(100);
+    private static final long COLD_ENTRY_NANOS = TimeUnit.MICROSECONDS.toNanos(800);
 
-    /**
-     * The factor by which a replay is assumed to be slower than the measured applies. A peer that has just started runs
-     * code that is not optimized yet, which takes at least twice as long.
-     */
-    private static final int COLD_SLOWDOWN = 2;
+    private static final long COLD_COMMAND_NANOS = TimeUnit.MICROSECONDS.toNanos(30);
+    private static final long COLD_BYTE_NANOS = 10;
 
     /** The moving average of the replay time covers about this many entries, so that one pause does not dominate it. */
     private static final int AVERAGED_ENTRIES = 1024;
@@ -39,7 +37,7 @@ public final class ApplyMeter {
     private final Clock clock;
     private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong replayNanos = new AtomicLong();
-    private final AtomicLong averageReplayNanos = new AtomicLong(ENTRY_OVERHEAD_NANOS);
+    private final AtomicLong averageReplayNanos = new AtomicLong(COLD_ENTRY_NANOS);
 
     private long begunAt;
 
@@ -68,11 +66,15 @@ public final class ApplyMeter {
      *
      * @param more whether an entry after this one is committed already
      */
-    void applied(int encodedBytes, boolean more) {
+    void applied(int encodedBytes, int commands, boolean more) {
         long nanos = clock.nanoTime();
         bytes.setRelease(bytes.get() + encodedBytes);
         times.applied(nanos - begunAt);
-        addReplayTime(ENTRY_OVERHEAD_NANOS + COLD_SLOWDOWN * (nanos - begunAt));
+        // The measured time matters only for entries whose size does not show their cost, such as slow state machine
+        // calls.
+        addReplayTime(Math.max(
+                nanos - begunAt, COLD_ENTRY_NANOS + commands * COLD_COMMAND_NANOS + encodedBytes * COLD_BYTE_NANOS));
+        begunAt = nanos;
         closeGap(nanos);
         waitingSince = more ? nanos : NO_WORK;
     }

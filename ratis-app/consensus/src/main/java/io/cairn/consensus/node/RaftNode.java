@@ -71,6 +71,7 @@ import io.cairn.tls.endpoint.TlsEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongPredicate;
 import java.util.function.LongSupplier;
@@ -409,6 +410,11 @@ public final class RaftNode implements Consensus, AutoCloseable {
     @Override
     public CompletableFuture<Long> linearizable() {
         return reads.linearizable();
+    }
+
+    @Override
+    public CompletableFuture<Long> heartbeat(List<String> logPrefixes) {
+        return reads.heartbeat(logPrefixes);
     }
 
     @Override

@@ -11,8 +11,7 @@ import io.cairn.consensus.raft.Pipelining;
  * the clients would stay split into groups that alternate, and every peer would pay for an entry per group.
  *
  * <p>Only the leader knows how many commands to linger for, because etcd's clients send each request to a different
- * peer. The leader therefore has one entry in flight, while a peer sends a few small batches that overlap and can share
- * that entry.
+ * peer. The leader therefore has one small entry in flight, while a peer sends a few small batches that overlap and can share that entry. Large batches and entries never linger.
  *
  * <p>Times are monotonic nanoseconds. Thread-safe.
  */
@@ -31,6 +30,12 @@ final class BatchPolicy {
      * network. Busy peers take longer, so they receive fewer and fuller batches or entries.
      */
     private static final int IN_PROCESSING = 2;
+
+    /**
+     * The number of large batches or entries in flight between nearby peers. Their fixed cost does not matter, so they
+     * overlap to keep the network, the disks and the processors busy at the same time.
+     */
+    private static final int FULL_IN_FLIGHT_MAX = 4;
 
     private final boolean mayOverlap;
     private boolean overlaps;
@@ -71,6 +76,12 @@ final class BatchPolicy {
     synchronized long remaining(long roundTripNanos, int commands, long bytes, long nowNanos) {
         int depth = Pipelining.depth(roundTripNanos);
         overlaps = mayOverlap && depth == 1 && roundTripNanos != 0;
+        boolean ordered = !mayOverlap || roundTripNanos != 0;
+        if (ordered
+                && bytes >= ProposalLimits.LINGER_BYTES_MAX
+                && !hasInFlight(FULL_IN_FLIGHT_MAX, Pipelining.BYTES_MAX)) {
+            return 0;
+        }
         // Overlapping batches are limited to LINGER_BYTES_MAX in total, because the leader stops lingering once it has
         // that many bytes.
         if (overlaps

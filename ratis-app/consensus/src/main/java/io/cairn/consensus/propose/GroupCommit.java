@@ -175,8 +175,7 @@ public final class GroupCommit implements ProposalTarget {
         CompletableFuture<?> settled = raftLog.append(term, entry, bytes);
         CrashPoint.ENTRY_APPENDED.reached();
         int size = bytes.length;
-        int commands =
-                batches.stream().mapToInt(batch -> batch.commands().size()).sum();
+        int commands = entry.commands();
         BatchPolicy sentIn = sent(term, next, commands, size, since);
         next.forEach(waiting -> waiting.appended().complete(null));
         settled.whenComplete((done, failure) -> completed(sentIn, commands, size, since));

@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /**
  * Limits on what may be in flight between peers. Each entry has a fixed cost on every peer, so nearby peers do best
- * with one full entry at a time. Distant peers would spend most of their time waiting for the network.
+ * with few, full entries. Distant peers would spend most of their time waiting for the network.
  */
 public final class Pipelining {
     /**

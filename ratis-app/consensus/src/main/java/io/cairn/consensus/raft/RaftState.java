@@ -1,6 +1,7 @@
 package io.cairn.consensus.raft;
 
 import io.cairn.store.model.Configuration;
+import java.util.List;
 
 /** A peer's view of its Raft log and the current leader. Thread-safe; never blocks. */
 public interface RaftState {
@@ -34,6 +35,8 @@ public interface RaftState {
 
     /**
      * Notifies a follower as soon as the index is committed, because one of its clients is waiting. Call on the leader.
+     *
+     * @param subscribedPrefixes see {@link io.cairn.consensus.ReadBarrier#heartbeat}; empty for any other client
      */
-    void expediteCommit(long follower, long index);
+    void expediteCommit(long follower, long index, List<String> subscribedPrefixes);
 }

@@ -293,10 +293,10 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     }
 
     @Override
-    public void expediteCommit(long follower, long index) {
+    public void expediteCommit(long follower, long index, List<String> subscribedPrefixes) {
         Running current = running;
         if (current != null) {
-            current.replicators().expedite(follower, index);
+            current.replicators().expedite(follower, index, subscribedPrefixes);
         }
     }
 

@@ -42,6 +42,10 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     private final AtomicInteger count = new AtomicInteger();
     private final AtomicBoolean polling = new AtomicBoolean();
     private volatile Request latest = new Request(0, CompletableFuture.completedFuture(0L));
+    /** Whether a read other than a {@link #heartbeat} has arrived since the last round began. */
+    private final AtomicBoolean hasReader = new AtomicBoolean();
+
+    private volatile List<String> subscribedPrefixes = List.of();
     private volatile boolean closed;
 
     /**
@@ -94,7 +98,18 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
         return barrier(ReadLimits.REQUEST_TIMEOUT);
     }
 
+    @Override
+    public CompletableFuture<Long> heartbeat(List<String> logPrefixes) {
+        subscribedPrefixes = logPrefixes;
+        return enqueue(ReadLimits.REQUEST_TIMEOUT);
+    }
+
     private CompletableFuture<Long> barrier(Duration timeout) {
+        hasReader.set(true);
+        return enqueue(timeout);
+    }
+
+    private CompletableFuture<Long> enqueue(Duration timeout) {
         if (cutOff.getAsBoolean()) {
             return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NOT_READY));
         }
@@ -151,7 +166,8 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
             return;
         }
         long requested = freshness.now();
-        Request request = new Request(term, readIndex.fromLeader());
+        Request request =
+                new Request(term, readIndex.fromLeader(hasReader.getAndSet(false) ? List.of() : subscribedPrefixes));
         latest = request;
         request.index().whenComplete((index, failure) -> {
             rounds.finished();

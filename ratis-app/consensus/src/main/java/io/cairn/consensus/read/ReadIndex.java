@@ -47,6 +47,11 @@ public final class ReadIndex {
      * it.
      */
     public CompletableFuture<Long> fromLeader() {
+        return fromLeader(List.of());
+    }
+
+    /** @param subscribedPrefixes see {@link io.cairn.consensus.ReadBarrier#heartbeat}; empty for any other read */
+    CompletableFuture<Long> fromLeader(List<String> subscribedPrefixes) {
         // Sending the term lets the leader respond immediately.
         long term = raft.term();
         long leader = raft.leader();
@@ -56,8 +61,8 @@ public final class ReadIndex {
         if (leader == self) {
             return index();
         }
-        PeerRequest.Builder request =
-                PeerRequest.newBuilder().setBarrier(BarrierRequest.newBuilder().setTerm(term));
+        PeerRequest.Builder request = PeerRequest.newBuilder()
+                .setBarrier(BarrierRequest.newBuilder().setTerm(term).addAllSubscribedPrefixes(subscribedPrefixes));
         return calls.quickCall(leader, request, ReadLimits.BARRIER_TIMEOUT)
                 .thenApply(response -> response.getBarrier().getIndex());
     }

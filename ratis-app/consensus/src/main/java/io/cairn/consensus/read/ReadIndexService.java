@@ -62,7 +62,8 @@ public final class ReadIndexService {
                 .index(request.getSender(), request.getBarrier().getTerm())
                 .thenApply(index -> {
                     // The requesting peer has to apply up to this index, so send it the commit now.
-                    raft.expediteCommit(request.getSender(), index);
+                    raft.expediteCommit(
+                            request.getSender(), index, request.getBarrier().getSubscribedPrefixesList());
                     return PeerResponse.newBuilder()
                             .setBarrier(BarrierResponse.newBuilder().setIndex(index));
                 })

@@ -75,8 +75,8 @@ final class RestoredStore {
                 System.currentTimeMillis(),
                 clusterId);
         Map<String, Integer> checksums = checksums(Inspection.live(copy));
-        return Objects.requireNonNull(snapshots.create(
-                info, files -> StoreSeeder.writeCheckpoint(copy, files), () -> checksums, () -> false));
+        return Objects.requireNonNull(
+                snapshots.create(info, files -> StoreSeeder.writeCheckpoint(copy, files), checksums, () -> false));
     }
 
     /**

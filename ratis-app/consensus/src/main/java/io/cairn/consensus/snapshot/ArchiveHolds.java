@@ -5,6 +5,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 
 /**
@@ -21,10 +22,12 @@ final class ArchiveHolds implements RaftLogHolds {
     private record Read(long index, long nanos) {}
 
     private final RaftLogHolds transfers;
+    private final BooleanSupplier archived;
     private final Clock clock;
     private final Map<Long, Read> bySchedule = new ConcurrentHashMap<>();
 
-    ArchiveHolds(RaftLogHolds transfers, Clock clock) {
+    ArchiveHolds(RaftLogHolds transfers, BooleanSupplier archived, Clock clock) {
+        this.archived = archived;
         this.transfers = transfers;
         this.clock = clock;
     }
@@ -46,5 +49,10 @@ final class ArchiveHolds implements RaftLogHolds {
     @Override
     public long remainingCatchUpMillis() {
         return transfers.remainingCatchUpMillis();
+    }
+
+    @Override
+    public boolean isArchived() {
+        return archived.getAsBoolean();
     }
 }

@@ -33,4 +33,9 @@ public interface RaftLogHolds {
     default long remainingCatchUpMillis() {
         return -1;
     }
+
+    /** Returns whether the cluster has a continuous backup, which may need older entries after an interruption. */
+    default boolean isArchived() {
+        return false;
+    }
 }

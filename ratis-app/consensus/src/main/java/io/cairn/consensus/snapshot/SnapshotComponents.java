@@ -18,6 +18,7 @@ import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.command.Command;
+import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
@@ -70,7 +71,8 @@ public final class SnapshotComponents implements AutoCloseable {
                 clock);
         Peers peers = new Peers(network.ownId(), raft, proposals, options.electionTimeoutMax());
         Stagger turns = new Stagger(network.ownId(), raft::configuration, raft::leader, clock);
-        ArchiveHolds holds = new ArchiveHolds(outgoing, clock);
+        ArchiveHolds holds = new ArchiveHolds(
+                outgoing, () -> state.store().cluster().backups().stream().anyMatch(BackupStatus::continuous), clock);
         Snapshot newest = state.snapshots().newest();
         schedule = new SnapshotSchedule(
                 policy(options), newest == null ? EntryId.START : newest.lastIncluded(), turns, holds, clock);

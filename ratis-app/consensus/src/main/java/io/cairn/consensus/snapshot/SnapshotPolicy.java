@@ -29,13 +29,16 @@ public record SnapshotPolicy(
      */
     private static final double WAIT_UNTIL = 0.5;
 
+    /** The time between snapshots as a multiple of their duration, if the Raft log has room. They then take a twentieth of the time. */
+    private static final int SPACING = 20;
+
     /** Fraction of the Raft log limit up to which snapshotted entries are retained for lagging followers. */
     private static final double RETAIN_UNTIL = 0.75;
 
     boolean isDue(long bytes, long entries, Duration age) {
         return entries > 0
                 && (bytes >= everyBytes
-                        || entries >= Math.min(everyEntries, retainEntries())
+                        || entries >= Math.min(everyEntries, raftLogEntriesMax / 2)
                         || age.compareTo(maxAge) >= 0);
     }
 
@@ -46,6 +49,15 @@ public record SnapshotPolicy(
      */
     boolean canWait(long raftLogBytes) {
         return raftLogBytes < raftLogMaxBytes * WAIT_UNTIL;
+    }
+
+    /**
+     * Returns whether a snapshot that is due for its bytes should be postponed because it would follow the previous one too soon.
+     *
+     * @param took how long the previous snapshot took
+     */
+    boolean isTooSoon(Duration age, Duration took, long raftLogBytes) {
+        return age.compareTo(took.multipliedBy(SPACING)) < 0 && !isUrgent(raftLogBytes + SEGMENTS_AHEAD * segmentBytes);
     }
 
     /** Returns whether the Raft log is too full to keep anything that a snapshot covers. */
@@ -88,10 +100,12 @@ public record SnapshotPolicy(
     }
 
     /**
-     * Like {@link #retainBytes}, but in entries. The result is half of the Raft log's entry limit. The other half is
-     * for entries that no snapshot covers yet.
+     * Like {@link #retainBytes}, but in entries. It is only half of the entries between two snapshots, because a restart parses every retained
+     * entry. By default that is 5,000 entries, as in etcd.
+     *
+     * @param archived whether a continuous backup reads the Raft log. Unlike a follower, it cannot replace missed entries with a snapshot, so as many are retained as the heap allows
      */
-    long retainEntries() {
-        return raftLogEntriesMax / 2;
+    long retainEntries(boolean archived) {
+        return (archived ? raftLogEntriesMax : Math.min(everyEntries, raftLogEntriesMax)) / 2;
     }
 }

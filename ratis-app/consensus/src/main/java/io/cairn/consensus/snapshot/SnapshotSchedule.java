@@ -63,6 +63,7 @@ public final class SnapshotSchedule {
     private volatile long raftLogBytes;
     private ApplyPoint last;
     private long lastNanos;
+    private Duration lastTook = Duration.ZERO;
 
     /** The snapshot up to which a purge was requested. */
     private long requestedIndex;
@@ -93,7 +94,8 @@ public final class SnapshotSchedule {
             return purgeLimit() > last.index();
         }
         Duration age = Duration.ofNanos(clock.nanoTime() - lastNanos);
-        return policy.isDue(applied.bytes() - last.bytes(), applied.index() - last.index(), age)
+        long bytes = policy.isTooSoon(age, lastTook, raftLogBytes) ? 0 : applied.bytes() - last.bytes();
+        return policy.isDue(bytes, applied.index() - last.index(), age)
                 && (!policy.canWait(raftLogBytes) || turns.tryAcquire());
     }
 
@@ -103,7 +105,8 @@ public final class SnapshotSchedule {
     }
 
     /** Records a durable snapshot, with the apply progress at the time that it began. */
-    public void taken(ApplyPoint snapshot) {
+    public void taken(ApplyPoint snapshot, Duration took) {
+        lastTook = took;
         last = snapshot;
         lastNanos = clock.nanoTime();
         unpurged.addFirst(snapshot);
@@ -128,7 +131,7 @@ public final class SnapshotSchedule {
         return newestPurgeable(snapshot -> policy.isUrgent(raftLogBytes)
                 || snapshot.index() <= requestedIndex
                 || applied.bytes() - snapshot.bytes() >= policy.retainBytes()
-                || applied.index() - snapshot.index() >= policy.retainEntries());
+                || applied.index() - snapshot.index() >= policy.retainEntries(holds.isArchived()));
     }
 
     /**

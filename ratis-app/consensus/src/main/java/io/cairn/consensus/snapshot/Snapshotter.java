@@ -175,7 +175,7 @@ final class Snapshotter implements SnapshotService.Listener {
         if (snapshot == null) {
             return null;
         }
-        schedule.taken(applied);
+        schedule.taken(applied, Duration.ofNanos(clock.nanoTime() - start));
         state.snapshots().retire();
         long took = clock.nanoTime() - start;
         LOG.info(
@@ -196,11 +196,8 @@ final class Snapshotter implements SnapshotService.Listener {
                 clock.currentTimeMillis(),
                 state.clusterId().getAsLong());
         Snapshot snapshot = state.snapshots()
-                .create(
-                        info,
-                        files -> writeCheckpoint(files, lastIncluded),
-                        state.store()::knownChecksums,
-                        () -> abandoned.get() != abandonedBefore);
+                .create(info, files -> writeCheckpoint(files, lastIncluded), () -> abandoned.get() != abandonedBefore);
+
         if (snapshot == null) {
             LOG.info("snapshot {} abandoned for an install or a shutdown", lastIncluded);
         }

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -63,6 +64,35 @@ class ApplierTest {
         assertEquals(4, entries.progress().appliedIndex().get());
         assertEquals(4, entries.progress().lastChange());
         assertEquals(200, entries.progress().meter().bytes());
+    }
+
+    @Test
+    void shouldApplyEntriesThatAreAlreadyCommittedTogether() {
+        entries.committed = 4;
+        entries.put();
+        entries.put();
+        assertEquals(at(1), entries.store().lastEntry());
+
+        entries.put();
+
+        assertEquals(at(4), entries.store().lastEntry());
+        assertEquals(4, entries.progress().appliedIndex().get());
+    }
+
+    /** The leader answers a request for the read index with the last change, once it has applied the commit index. */
+    @Test
+    void shouldNotCompleteAReadBeforeTheLastChangeIncludesTheWholeRun() {
+        CompletableFuture<Long> readIndex = entries.progress()
+                .appliedIndex()
+                .reach(4)
+                .thenApply(reached -> entries.progress().lastChange());
+        entries.committed = 4;
+
+        entries.put();
+        entries.put();
+        entries.put();
+
+        assertEquals(4, readIndex.getNow(0L));
     }
 
     /** An out-of-order Raft callback must never be applied as an entry. */

@@ -40,7 +40,7 @@ class ApplyMeterTest {
 
     private void applied(long atMillis, boolean more) {
         at(atMillis);
-        meter.applied(10, more);
+        meter.applied(10, 1, more);
     }
 
     @Test
@@ -108,8 +108,28 @@ class ApplyMeterTest {
         });
         assertTrue(gaps.longestMicros() >= 3_000_000, "longest " + gaps.longestMicros());
         assertEquals(1, gaps.counts().get(gaps.counts().size() - 1));
-        meter.applied(10, false);
+        meter.applied(10, 1, false);
         assertTrue(recorded.get(1).startsWith("gap in snapshot 3"), recorded.get(1));
+    }
+
+    @Test
+    void shouldEstimateTheReplayByTheSpeedOfANewJvm() {
+        for (int i = 0; i < 2000; i++) {
+            meter.begins();
+            time.advance(Duration.ofNanos(20_000));
+            meter.applied(300, 1, false);
+        }
+
+        assertTrue(meter.replayTime().toMillis() > 1000, meter.replayTime()::toString);
+        assertTrue(meter.replayTime(2000).toMillis() > 1000, meter.replayTime(2000)::toString);
+    }
+
+    @Test
+    void shouldEstimateTheReplayOfASlowEntryByItsMeasuredTime() {
+        begins(0);
+        applied(700, false);
+
+        assertEquals(Duration.ofMillis(700), meter.replayTime());
     }
 
     private ApplyGaps count(Runnable meanwhile) {

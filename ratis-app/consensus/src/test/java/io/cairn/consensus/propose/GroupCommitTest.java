@@ -334,7 +334,7 @@ class GroupCommitTest {
 
     @Test
     void shouldKeepEntriesWithinTheirLimit() {
-        append(5, batch(9, 1));
+        fillWindow();
         IntStream.range(0, 5).forEach(i -> append(5, batch(i, 900_000)));
         int entry = 0;
         while (entry < log.entries.size()) {
@@ -342,7 +342,22 @@ class GroupCommitTest {
             log.land(entry++);
             commit.pump();
         }
-        assertEquals(1 + 3, log.entries.size());
+        assertEquals(4 + 3, log.entries.size());
+    }
+
+    @Test
+    void shouldOverlapFourLargeEntries() {
+        fillWindow();
+        append(5, batch(1, ProposalLimits.LINGER_BYTES_MAX));
+        assertEquals(4, log.entries.size());
+
+        log.land(0);
+        commit.pump();
+        assertEquals(5, log.entries.size());
+    }
+
+    private void fillWindow() {
+        IntStream.range(0, 4).forEach(i -> append(5, batch(10 + i, ProposalLimits.LINGER_BYTES_MAX)));
     }
 
     @Test
@@ -405,7 +420,7 @@ class GroupCommitTest {
     /** A queue bounded only by count would exceed the heap if filled with maximum-size requests. */
     @Test
     void shouldBoundWhatWaitsInBytes() {
-        append(5, batch(1, 1));
+        fillWindow();
         byte[] large = new byte[8 << 20];
         int taken = 0;
         while (!commit.append(new Proposed(5, 0, batch(2, 1), large)).isDone()) {

@@ -75,7 +75,7 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
     }
 
     @Override
-    public void expediteCommit(long follower, long index) {
+    public void expediteCommit(long follower, long index, List<String> subscribedPrefixes) {
         asked.add("expedite " + index);
     }
 

@@ -232,7 +232,7 @@ class ReplicatorIT {
 
         for (int sent = 1; sent <= 3; sent++) {
             append(1);
-            server.raft().expediteCommit(FOLLOWER, server.raft().lastIndex());
+            server.raft().expediteCommit(FOLLOWER, server.raft().lastIndex(), List.of());
             awaitFollowerCommit();
         }
         Await.until("the follower has the entries", () -> appends.size() == 3);

@@ -8,6 +8,7 @@ import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
+import io.cairn.store.command.CommittedEntry;
 import io.cairn.store.command.Operation.Put;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 
 /** Replaces the RocksDB store. It only counts writes, and skips duplicate batches with the real {@link DedupTable}. */
 final class MemoryState implements ReplicatedState {
@@ -68,7 +70,20 @@ final class MemoryState implements ReplicatedState {
     }
 
     @Override
-    public List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches) {
+    public void apply(List<CommittedEntry> entries, BiConsumer<CommittedEntry, List<BatchResult>> applied) {
+        // Like the store, this shows the whole run before it reports the first entry.
+        List<List<BatchResult>> results = entries.stream()
+                .map(entry -> apply(
+                        entry.id(),
+                        entry.contents().timeMillis(),
+                        entry.contents().batches()))
+                .toList();
+        for (int i = 0; i < entries.size(); i++) {
+            applied.accept(entries.get(i), results.get(i));
+        }
+    }
+
+    private List<BatchResult> apply(EntryId entryId, long timeMillis, List<Batch> batches) {
         if (covers(entryId)) {
             return Collections.nCopies(batches.size(), new BatchResult.Skipped(BatchResult.SkipReason.COVERED));
         }

@@ -10,6 +10,7 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.StateMachineLogEntryProto;
@@ -42,6 +43,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     private long commit;
     private long syncsEndMicros;
     private boolean applying;
+    private long nextToApply;
 
     /** Null unless this peer leads. */
     private ModelLeader leading;
@@ -111,9 +113,9 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     }
 
     @Override
-    public void expediteCommit(long follower, long index) {
+    public void expediteCommit(long follower, long index, List<String> subscribedPrefixes) {
         if (leading != null) {
-            peer.replicators.expedite(follower, index);
+            peer.replicators.expedite(follower, index, subscribedPrefixes);
         }
     }
 
@@ -145,7 +147,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
         CompletableFuture<?> applied = leading.append(LogEntryProto.newBuilder()
                 .setStateMachineLogEntry(
                         StateMachineLogEntryProto.newBuilder().setLogData(ByteString.copyFrom(bytes))));
-        entry.batches().forEach(batch -> expediteCommit(batch.origin(), raftLog.next()));
+        entry.batches().forEach(batch -> expediteCommit(batch.origin(), raftLog.next(), List.of()));
         return applied;
     }
 
@@ -281,6 +283,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     /** Closes the Raft log, installs the fetched snapshot, and reopens the Raft log. */
     void install() throws IOException {
         peer.applier.install();
+        nextToApply = 0;
         peer.record(Event.INSTALL, peer.applier.reported()::toString);
         commit = Math.max(commit, peer.state.lastEntry().index() - 1);
         peer.checker.reached(peer.id, commit);
@@ -305,13 +308,15 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     private void applyNext() {
         applying = false;
         try {
-            if (peer.applier.delivered().index() <= commit) {
-                apply(raftLog.get(peer.applier.delivered().index()));
+            // The applier collects runs of entries before it reports them as delivered, so Ratis keeps its own index.
+            nextToApply = Math.max(nextToApply, peer.applier.delivered().index());
+            if (nextToApply <= commit) {
+                apply(raftLog.get(nextToApply++));
             }
         } catch (MalformedBatchException e) {
             peer.fail("apply", e);
         }
-        if (peer.applier.delivered().index() <= commit) {
+        if (nextToApply <= commit) {
             wakeApplyThread();
         }
     }

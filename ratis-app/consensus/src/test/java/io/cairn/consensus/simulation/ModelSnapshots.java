@@ -10,6 +10,7 @@ import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -123,7 +124,7 @@ final class ModelSnapshots {
         if (publish) {
             peer.record(Event.SNAPSHOT, () -> begun.lastIncluded().toString());
             keep(new Disk.Snapshot(begun.lastIncluded(), peer.state.contents()));
-            schedule.taken(begun);
+            schedule.taken(begun, Duration.ZERO);
         } else {
             schedule.notTaken();
         }

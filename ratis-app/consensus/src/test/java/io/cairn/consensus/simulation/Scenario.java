@@ -49,11 +49,11 @@ record Scenario(
     static Scenario draw(SplittableRandom random) {
         long segmentBytes = SEGMENT_ENTRIES * ENTRY_BYTES;
         SnapshotPolicy policy = new SnapshotPolicy(
-                random.nextInt(8, 11) * segmentBytes,
+                oneOf(random, 8, 8, 9, 10) * segmentBytes,
                 segmentBytes,
                 oneOf(random, 8, 24, 200),
                 oneOf(random, 1, 100) * segmentBytes,
-                oneOf(random, 4, 12, 30),
+                oneOf(random, 4, 12, 30, 200),
                 Duration.ofSeconds(2));
         // A few runs are long and have lasting faults, so that requests reach their timeouts.
         boolean lasting = random.nextInt(12) == 0;

@@ -1,7 +1,9 @@
 package io.cairn.consensus.snapshot;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.ratis.RatisLog;
@@ -25,15 +27,17 @@ class RetentionTest {
 
     private static final long FULL = LOG_MAX;
     private List<RaftLogHolds.Hold> holds = List.of();
+    private boolean archived;
+    private final SimulatedTime time = new SimulatedTime();
     private final SnapshotSchedule schedule = new SnapshotSchedule(
             new SnapshotPolicy(LOG_MAX, RatisLog.SEGMENT_BYTES, ENTRIES_MAX, 1000, 50, Duration.ofSeconds(10)),
             at(0),
             new AlwaysMine(),
-            () -> holds,
-            new SimulatedTime());
+            new ArchiveHolds(() -> holds, () -> archived, time),
+            time);
 
     private void taken(EntryId lastIncluded, long appliedBytes) {
-        schedule.taken(new ApplyPoint(lastIncluded, appliedBytes));
+        schedule.taken(new ApplyPoint(lastIncluded, appliedBytes), Duration.ZERO);
     }
 
     private void measure(long raftLogBytes, long heldFrom) {
@@ -56,7 +60,31 @@ class RetentionTest {
     }
 
     @Test
-    void shouldRetainNoMoreEntriesThanTheHeapAllows() {
+    void shouldRetainHalfOfTheEntriesBetweenTwoSnapshots() {
+        taken(at(10), 500);
+
+        assertNull(target(34, 600, 0, NO_HOLD));
+        assertEquals(at(10), target(35, 600, 0, NO_HOLD));
+    }
+
+    @Test
+    void shouldSpaceSnapshotsByTheirDurationWhileTheRaftLogHasRoom() {
+        schedule.taken(new ApplyPoint(at(10), 500), Duration.ofMillis(200));
+        ApplyPoint grown = new ApplyPoint(at(11), 2000);
+        time.advance(Duration.ofMillis(3999));
+        assertFalse(schedule.isDue(grown));
+
+        measure(60 << 20, NO_HOLD);
+        assertTrue(schedule.isDue(grown));
+
+        measure(0, NO_HOLD);
+        time.advance(Duration.ofMillis(1));
+        assertTrue(schedule.isDue(grown));
+    }
+
+    @Test
+    void shouldRetainAsManyEntriesAsTheHeapAllowsForAContinuousBackup() {
+        archived = true;
         taken(at(10), 500);
         assertNull(target(109, 600, 0, NO_HOLD));
         assertEquals(at(10), target(110, 600, 0, NO_HOLD));

@@ -62,7 +62,7 @@ class SnapshotterTest {
     private List<RaftLogHolds.Hold> holds = List.of();
     private final List<Long> maxDelays = new ArrayList<>();
     private final AlwaysMine turns = new AlwaysMine();
-    private final ArchiveHolds archive = new ArchiveHolds(() -> holds, time);
+    private final ArchiveHolds archive = new ArchiveHolds(() -> holds, () -> false, time);
     private boolean hasMajority = true;
     private long replicated = Long.MAX_VALUE;
 

@@ -47,7 +47,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     /**
      * The interval between heartbeats. After a partition, up to this much time passes before the peer starts the
      * linearizable read that detects the partition. The linearizable read of each heartbeat also signals to the leader
-     * that this peer wants to learn of appends immediately.
+     * that this peer wants to learn of appends to its subscribed logs immediately.
      */
     static final Duration HEARTBEAT_INTERVAL = Duration.ofSeconds(2);
 
@@ -296,7 +296,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
      */
     private void scheduleHeartbeat() {
         AFTER_INTERVAL.execute(() -> submit(() -> context.reads()
-                .linearizable()
+                .heartbeat(subscriptions.prefixes())
                 .thenAccept(this::requireUser)
                 .whenComplete((done, failure) -> {
                     submit(failure == null ? this::sendHeartbeat : () -> fail(failure));

@@ -1,5 +1,6 @@
 package io.cairn.server.logs;
 
+import com.google.protobuf.ByteString;
 import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.CursorName;
@@ -11,9 +12,7 @@ import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
-import io.cairn.common.Bytes;
 import io.cairn.server.rpc.EtcdError;
-import io.cairn.server.rpc.WireBytes;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Records;
 import io.cairn.store.command.RequiredPermission;
@@ -24,6 +23,7 @@ import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Retention;
 import io.cairn.store.session.IdempotencyKeys;
+import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -103,11 +103,12 @@ public final class LogRequests {
     }
 
     public static Operation.Append operation(AppendRequest request) {
-        List<Bytes> records =
-                request.getRecordsList().stream().map(WireBytes::fromWire).toList();
+        List<ByteBuffer> records = request.getRecordsList().stream()
+                .map(ByteString::asReadOnlyByteBuffer)
+                .toList();
         return new Operation.Append(
                 request.getLog(),
-                Records.of(records),
+                Records.copyOf(records),
                 request.getExpected(),
                 request.getExpectedSequence(),
                 request.getIdempotencyKey());

@@ -7,6 +7,7 @@ import io.cairn.store.logs.LogListener;
 import io.cairn.store.model.LogSelector;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Set;
@@ -18,6 +19,9 @@ import org.jspecify.annotations.Nullable;
  * Thread-safe.
  */
 public final class Subscriptions implements LogListener {
+    /** The most prefixes that the leader compares with each append. A peer with more asks for the appends to all logs. */
+    private static final int PREFIXES_MAX = 64;
+
     private final TenantShares shares;
 
     private final Map<LogSelector, Set<Subscription>> subscribed = new HashMap<>();
@@ -117,6 +121,13 @@ public final class Subscriptions implements LogListener {
         if (logs.isPrefix()) {
             prefixLengths.merge(logs.text().length(), more, (old, added) -> old + added == 0 ? null : old + added);
         }
+    }
+
+    /** Returns at least one prefix. The name of each log that has a subscriber begins with one of them. */
+    synchronized List<String> prefixes() {
+        return subscribed.isEmpty() || subscribed.size() > PREFIXES_MAX
+                ? List.of("")
+                : subscribed.keySet().stream().map(LogSelector::text).toList();
     }
 
     /** Returns the number of subscribers. */

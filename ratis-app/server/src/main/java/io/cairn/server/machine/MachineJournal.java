@@ -70,6 +70,10 @@ public final class MachineJournal implements AutoCloseable {
     private volatile Stall stall = Stall.NONE;
     private volatile long passed;
     private long begun;
+
+    /** The last entry that may have effects in the journal. Later entries run for the first time, and need no lookup. */
+    private volatile long lastRun;
+
     private long deaths;
 
     /** Reads the journal in a data directory. Nothing is created or changed until something is recorded. */
@@ -82,6 +86,7 @@ public final class MachineJournal implements AutoCloseable {
         passed = stored[0];
         begun = stored[1];
         deaths = stored[2];
+        lastRun = Math.max(passed, begun);
     }
 
     private Path stallsFile() {
@@ -140,6 +145,9 @@ public final class MachineJournal implements AutoCloseable {
 
     /** Returns whether the entry has run on the same data before, and made different changes then. */
     public boolean contradicts(long index, EntryAttempt.Effects now) {
+        if (index > lastRun) {
+            return false;
+        }
         long[] earlier = effects.read(index % EFFECTS_KEPT);
         return earlier[0] == index
                 && (int) (earlier[1] >> Integer.SIZE) == now.before()
@@ -147,6 +155,7 @@ public final class MachineJournal implements AutoCloseable {
     }
 
     void record(long index, EntryAttempt.Effects now) {
+        lastRun = Math.max(lastRun, index);
         effects.write(
                 index % EFFECTS_KEPT, index, (long) now.before() << Integer.SIZE | Integer.toUnsignedLong(now.after()));
     }

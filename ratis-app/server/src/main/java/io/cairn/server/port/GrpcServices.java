@@ -5,10 +5,12 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.kv.NestedTxnParser;
+import io.cairn.server.rpc.Reads;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Streaming;
 import io.cairn.server.trace.Traces;
 import io.cairn.server.traffic.TrafficMonitor;
+import io.cairn.store.View;
 import io.cairn.store.auth.Tenant;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
@@ -81,7 +83,8 @@ public final class GrpcServices implements AutoCloseable {
         authorization = new Authorization(context.reads(), tokens);
         budgets.requireLoginWhile(() -> context.reads().tokenKey() != null);
         Traces traces = telemetry.traces();
-        writeStreams = new WriteStreamHandlers(budgets, authorization, this::counts);
+        writeStreams =
+                new WriteStreamHandlers(budgets, authorization, this::counts, () -> clusterVersion(context.reads()));
         for (BindableService service : services) {
             ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
                     NestedTxnParser.readableIn(service.bindService()),
@@ -176,5 +179,11 @@ public final class GrpcServices implements AutoCloseable {
     @Override
     public void close() {
         stop(List.of(), Duration.ZERO);
+    }
+
+    private static int clusterVersion(Reads reads) {
+        try (View view = reads.local()) {
+            return view.versions().cluster();
+        }
     }
 }

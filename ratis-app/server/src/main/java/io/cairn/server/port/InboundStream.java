@@ -43,13 +43,15 @@ final class InboundStream {
     private @Nullable Message message;
     private int widened;
 
+    /** The message that gRPC has received and not parsed yet. */
+    private @Nullable Message unread;
+
     /** The data that arrived while the stream was blocked, or null if there is none. */
     private @Nullable ByteBuf backlog;
 
     private long backlogCharged;
     private ConnectionMemory.@Nullable Transfer unreadBacklog;
     private boolean awaitsTurn;
-    private boolean awaitsReader;
     private long admittedBytes;
     private ConnectionMemory.@Nullable Transfer transfer;
     private boolean begun;
@@ -167,7 +169,7 @@ final class InboundStream {
     }
 
     private boolean isBlocked() {
-        return awaitsTurn || awaitsReader;
+        return awaitsTurn || unread != null;
     }
 
     /**
@@ -271,17 +273,37 @@ final class InboundStream {
         if (transfer != null) {
             transfer.received();
         }
-        awaitsReader = true;
+        unread = complete;
         sink.accept(complete, false);
         complete.readLater = !complete.release();
+    }
+
+    /**
+     * Keeps the message that gRPC is about to parse charged to the request budget.
+     *
+     * @return a task that releases the charge, and that may run on any thread
+     */
+    Runnable retainCharge() {
+        Message parsed = unread;
+        if (parsed == null || !parsed.charged) {
+            return () -> {};
+        }
+        parsed.charged = false;
+        int bytes = parsed.maxCapacity();
+        return () -> admission.later(() -> release(closed ? 0 : bytes));
     }
 
     private void release(long bytes) {
         admittedBytes -= bytes;
         admission.release(bytes);
-        if (transfer != null && admittedBytes == 0) {
+        if (transfer != null) {
+            // The requests that remain get a new time limit, because a pipelined stream may never be without one.
             transfer.end();
-            transfer = null;
+            transfer =
+                    admittedBytes == 0 ? null : memory.begin(memory.requests().budget());
+        }
+        if (transfer != null && message == null) {
+            transfer.received();
         }
     }
 
@@ -318,25 +340,26 @@ final class InboundStream {
 
     /** A message buffer that detects when gRPC has parsed or discarded it. */
     private final class Message extends UnpooledHeapByteBuf {
-        private final boolean small;
+        /** Whether the message releases its charge when gRPC has parsed it. */
+        private boolean charged;
 
         /** Whether gRPC still held the message when {@link #deliver} returned. */
         private boolean readLater;
 
         Message(int bytes, boolean small) {
             super(UnpooledByteBufAllocator.DEFAULT, bytes, bytes);
-            this.small = small;
+            this.charged = !small && !oneMessage;
         }
 
         @Override
         protected void deallocate() {
-            if (!small && !oneMessage && !closed) {
+            if (charged && !closed) {
                 InboundStream.this.release(maxCapacity());
             }
             if (readLater && backlog != null) {
                 admission.later(InboundStream.this::resume);
             }
-            awaitsReader = false;
+            unread = null;
             super.deallocate();
         }
     }

@@ -42,6 +42,7 @@ record RequestLimiter(int messageBytes, Failures failures) {
             ServerMethodDefinition<Q, R> method, PortBudgets budgets) {
         MethodDescriptor<Q, R> parsed = method.getMethodDescriptor();
         MethodDescriptor<Q, R> spoolable = parsed.toBuilder()
+                .setRequestMarshaller(AppendParser.orDefault(parsed))
                 .setResponseMarshaller(new Spoolable<>(parsed.getResponseMarshaller()))
                 .build();
         MethodDescriptor<InputStream, InputStream> encoded =

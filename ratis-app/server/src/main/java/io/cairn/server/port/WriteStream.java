@@ -3,6 +3,7 @@ package io.cairn.server.port;
 import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
+import io.cairn.store.command.Command.RequestId;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
@@ -10,26 +11,31 @@ import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
-import java.io.FilterInputStream;
-import java.io.IOException;
+import io.grpc.SynchronizationContext;
 import java.io.InputStream;
-import java.io.UncheckedIOException;
+import java.util.ArrayDeque;
+import java.util.List;
+import java.util.Queue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
  * A stream of writes, as {@code session.proto} defines it. Each request becomes a unary call that passes all
- * interceptors, so it is authorized, counted and traced like a standalone call. It works on encoded messages.
- * Thread-safe, since a write may end on any thread.
+ * interceptors, so it is authorized, counted and traced like a standalone call. The writes respond in the order of
+ * their requests. It works on encoded messages. Thread-safe, since a write may end on any thread.
  */
 final class WriteStream extends ServerCall.Listener<InputStream> {
+    /** Requests and confirms pipelining in the headers. In the trailers, it attributes the error to the oldest write. */
+    static final Metadata.Key<String> PIPELINE = Metadata.Key.of("cairn-pipeline", Metadata.ASCII_STRING_MARSHALLER);
 
     private final ServerCall<InputStream, InputStream> stream;
     private final Metadata headers;
     private final ServerMethodDefinition<InputStream, InputStream> unary;
+    private final boolean pipelined;
     private final ServerStreamTracer.Factory counts;
     private final Consumer<WriteStream> whenEnded;
+    private final @Nullable InboundStream transport;
 
     /**
      * The attributes of each write. They omit the connection, because its memory is charged once for the stream and not
@@ -37,34 +43,54 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
      */
     private final Attributes attributes;
 
-    private @Nullable Write running;
+    /** Runs the calls to the stream in the order in which they were decided, but without the monitor. */
+    private final SynchronizationContext output = new SynchronizationContext((thread, failure) -> abort(failure));
+
+    /** The writes that have not responded, oldest first. A failed write stays here, which prevents any further response. */
+    private final Queue<Write> running = new ArrayDeque<>();
+
+    private long started;
     private boolean requested;
 
     /** The status with which to close the stream once no write is running. Null while more writes may follow. */
     private @Nullable Status ending;
 
-    /** @param unary the method for each request, whose handler must not throw */
+    /**
+     * @param unary the method for each request, whose handler must not throw
+     * @param pipelined whether several writes may run at a time
+     */
     WriteStream(
             ServerCall<InputStream, InputStream> stream,
             Metadata headers,
             ServerMethodDefinition<InputStream, InputStream> unary,
+            boolean pipelined,
             ServerStreamTracer.Factory counts,
             Consumer<WriteStream> whenEnded) {
         this.stream = stream;
         this.headers = headers;
         this.unary = unary;
+        this.pipelined = pipelined;
         this.counts = counts;
         this.whenEnded = whenEnded;
+        GrpcConnection connection = stream.getAttributes().get(GrpcConnection.KEY);
+        this.transport = connection == null ? null : connection.inbound().opening();
         this.attributes =
                 stream.getAttributes().toBuilder().discard(GrpcConnection.KEY).build();
     }
 
     void start() {
-        stream.sendHeaders(new Metadata());
+        stream.sendHeaders(marked(new Metadata()));
         proceed();
     }
 
-    /** Lets the running write finish, and starts no other. */
+    private Metadata marked(Metadata metadata) {
+        if (pipelined) {
+            metadata.put(PIPELINE, "true");
+        }
+        return metadata;
+    }
+
+    /** Lets the running writes finish, and starts no other. */
     void stop() {
         endWith(EtcdError.STOPPED.status());
     }
@@ -76,32 +102,29 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
         proceed();
     }
 
+    private void abort(Throwable failure) {
+        stream.close(Status.INTERNAL.withCause(failure), new Metadata());
+    }
+
     @Override
     public void onMessage(InputStream request) {
         Write write;
+        long before;
         synchronized (this) {
             if (ending != null) {
                 return;
             }
-            write = new Write();
+            write = new Write(transport == null ? () -> {} : transport.retainCharge());
             requested = false;
-            running = write;
+            running.add(write);
+            before = started++;
         }
-        write.listener = unary.getServerCallHandler().startCall(write, headers);
-        write.listener.onMessage(chargeable(request));
+        write.listener = unary.getServerCallHandler()
+                .startCall(write, RequestIds.after(headers, before, pipelined && before > 0));
+        write.listener.onMessage(request);
         write.listener.onHalfClose();
-    }
-
-    /**
-     * Keeps a large request charged to the memory budget while it runs. The transport releases its charge as soon as
-     * the request is read, and {@link CallBudget} charges the bytes of a request only if its length is unknown. This
-     * method therefore wraps the request in a stream that hides its length.
-     */
-    private static InputStream chargeable(InputStream request) {
-        try {
-            return request.available() <= RequestAdmission.SMALL_BYTES ? request : new FilterInputStream(request) {};
-        } catch (IOException e) {
-            throw new UncheckedIOException(e);
+        if (pipelined) {
+            proceed();
         }
     }
 
@@ -117,53 +140,87 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
 
     @Override
     public void onComplete() {
-        whenEnded.accept(this);
+        cancelWrites();
     }
 
     @Override
     public void onCancel() {
+        cancelWrites();
+    }
+
+    private void cancelWrites() {
         whenEnded.accept(this);
-        Write write;
+        List<Write> writes;
         synchronized (this) {
-            write = running;
+            writes = List.copyOf(running);
         }
-        if (write != null && write.end(Status.CANCELLED)) {
-            write.listener.onCancel();
+        for (Write write : writes) {
+            if (write.end(Status.CANCELLED)) {
+                write.listener.onCancel();
+            }
         }
     }
 
     /**
-     * Reads the next request or closes the stream, unless a write is running. The next request is read only while the
-     * client consumes responses, so that responses cannot pile up.
+     * Reads the next request if another write may run, or closes the stream after its last write. A request is read only while
+     * the client consumes responses, so that responses cannot pile up.
      */
     private void proceed() {
         boolean ready = stream.isReady();
-        Status last;
         synchronized (this) {
-            last = ending;
-            if (running != null || last == null && (requested || !ready)) {
-                return;
+            Status last = ending;
+            if (last != null && running.isEmpty()) {
+                output.executeLater(() -> stream.close(last, new Metadata()));
+            } else if (last == null
+                    && ready
+                    && !requested
+                    && running.size() < (pipelined ? RequestId.IN_FLIGHT_MAX : 1)) {
+                requested = true;
+                output.executeLater(() -> stream.request(1));
             }
-            requested = true;
         }
-        if (last != null) {
-            stream.close(last, new Metadata());
-        } else {
-            stream.request(1);
-        }
+        output.drain();
     }
 
-    /** One write. A failed write remains in {@code running}, which prevents any further write on the stream. */
+    /** Sends the responses of the oldest writes that have ended. */
+    private void respond() {
+        synchronized (this) {
+            while (!running.isEmpty() && running.element().response != null) {
+                Write oldest = running.element();
+                output.executeLater(oldest.response);
+                oldest.response = null;
+                if (!oldest.failed) {
+                    running.remove();
+                }
+            }
+        }
+        output.drain();
+        // The response must be sent first, since gRPC resets the stream if the next request is too long to read.
+        EventLoops.afterReading(this::proceed);
+    }
+
     private final class Write extends ServerCall<InputStream, InputStream> {
         private final ServerStreamTracer count =
                 counts.newServerStreamTracer(unary.getMethodDescriptor().getFullMethodName(), headers);
+        private final Runnable releaseCharge;
         private final AtomicBoolean ended = new AtomicBoolean();
         private volatile Listener<InputStream> listener = new Listener<>() {};
+        private volatile Runnable sendMessage = () -> {};
+
+        /** Sends the result of this write. It is null until the write has ended, and again once it was sent. */
+        private @Nullable Runnable response;
+
+        private boolean failed;
+
+        Write(Runnable releaseCharge) {
+            this.releaseCharge = releaseCharge;
+        }
 
         private boolean end(Status status) {
             boolean first = ended.compareAndSet(false, true);
             if (first) {
                 count.streamClosed(status);
+                releaseCharge.run();
             }
             return first;
         }
@@ -174,21 +231,22 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
                 return;
             }
             listener.onComplete();
-            if (!status.isOk()) {
-                stream.close(status, trailers);
-                return;
-            }
             synchronized (WriteStream.this) {
-                RequestIds.advance(headers);
-                running = null;
+                failed = !status.isOk();
+                ending = failed ? status : ending;
+                response = failed ? () -> stream.close(status, marked(trailers)) : sendMessage;
             }
-            // The response must be sent first, since gRPC resets the stream if the next request is too long to read.
-            EventLoops.afterReading(WriteStream.this::proceed);
+            respond();
         }
 
+        /** Keeps the response until the earlier writes have responded. Only the small responses of appends wait. */
         @Override
-        public void sendMessage(InputStream response) {
-            stream.sendMessage(response);
+        public void sendMessage(InputStream encoded) {
+            if (pipelined) {
+                sendMessage = () -> stream.sendMessage(encoded);
+            } else {
+                stream.sendMessage(encoded);
+            }
         }
 
         /** Does nothing, because the stream delivers the request unconditionally. */

@@ -3,6 +3,8 @@ package io.cairn.server.port;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.server.budget.PortBudgets;
+import io.cairn.server.rpc.RequestIds;
+import io.cairn.store.command.ClusterVersion;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;
@@ -11,6 +13,7 @@ import java.io.InputStream;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /** Serves the methods that are {@link WriteStream}s, and closes their calls when the peer stops. Thread-safe. */
@@ -25,11 +28,14 @@ final class WriteStreamHandlers {
     private final PortBudgets budgets;
     private final Authorization authorization;
     private final Supplier<CallCounts> counts;
+    private final IntSupplier clusterVersion;
     private final Set<WriteStream> open = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
     /** @param counts supplies the call metrics. It is not called before the first call arrives */
-    WriteStreamHandlers(PortBudgets budgets, Authorization authorization, Supplier<CallCounts> counts) {
+    WriteStreamHandlers(
+            PortBudgets budgets, Authorization authorization, Supplier<CallCounts> counts, IntSupplier clusterVersion) {
+        this.clusterVersion = clusterVersion;
         this.authorization = authorization;
         this.budgets = budgets;
         this.counts = counts;
@@ -72,7 +78,13 @@ final class WriteStreamHandlers {
             ServerCall<InputStream, InputStream> call,
             Metadata headers,
             ServerMethodDefinition<InputStream, InputStream> unary) {
-        WriteStream stream = new WriteStream(call, headers, unary, counts.get(), open::remove);
+        boolean pipelined = headers.containsKey(WriteStream.PIPELINE)
+                && RequestIds.isIn(headers)
+                && unary.getMethodDescriptor()
+                        .getFullMethodName()
+                        .equals(LogGrpc.getAppendMethod().getFullMethodName())
+                && clusterVersion.getAsInt() >= ClusterVersion.V1_2;
+        WriteStream stream = new WriteStream(call, headers, unary, pipelined, counts.get(), open::remove);
         open.add(stream);
         stream.start();
         if (stopped) {
@@ -81,7 +93,7 @@ final class WriteStreamHandlers {
         return stream;
     }
 
-    /** Closes all current and future streams, each as soon as its running write has responded. */
+    /** Closes all current and future streams, each as soon as its running writes have responded. */
     void stop() {
         stopped = true;
         open.forEach(WriteStream::stop);

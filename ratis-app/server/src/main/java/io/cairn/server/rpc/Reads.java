@@ -5,6 +5,7 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.store.View;
 import io.cairn.store.model.TokenKey;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -16,6 +17,11 @@ public interface Reads {
      * executor.
      */
     CompletableFuture<View> linearizable();
+
+    /** Like {@link #linearizable}; see {@link io.cairn.consensus.ReadBarrier#heartbeat}. */
+    default CompletableFuture<View> heartbeat(List<String> logPrefixes) {
+        return linearizable();
+    }
 
     /**
      * Returns the local view, if it includes every write acknowledged up to {@code atMost} ago. If this peer cannot

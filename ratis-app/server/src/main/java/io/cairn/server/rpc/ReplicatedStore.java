@@ -10,6 +10,7 @@ import io.cairn.store.command.Command;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.TokenKey;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,11 @@ public record ReplicatedStore(Consensus consensus, PeerNetwork network, Store st
     @Override
     public CompletableFuture<View> linearizable() {
         return viewAfter(consensus.linearizable());
+    }
+
+    @Override
+    public CompletableFuture<View> heartbeat(List<String> logPrefixes) {
+        return viewAfter(consensus.heartbeat(logPrefixes));
     }
 
     @Override

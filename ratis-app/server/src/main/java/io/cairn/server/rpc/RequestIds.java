@@ -9,6 +9,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 import java.util.HexFormat;
+import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -17,7 +18,7 @@ public final class RequestIds implements ServerInterceptor {
     private static final String NAME = "cairn-request-id";
     private static final Metadata.Key<String> HEADER = Metadata.Key.of(NAME, Metadata.ASCII_STRING_MARSHALLER);
     private static final Context.Key<String> OF_CALL = Context.keyWithDefault(NAME, "");
-    private static final Pattern FORMAT = Pattern.compile("([0-9]{1,9})-([0-9a-f]{1,16})/([0-9]{1,18})");
+    private static final Pattern FORMAT = Pattern.compile("([0-9]{1,9})-([0-9a-f]{1,16})/([0-9]{1,18})(\\+)?");
 
     /** Returns the session id as the client sees it. */
     public static String session(long slot, long nonce) {
@@ -40,17 +41,36 @@ public final class RequestIds implements ServerInterceptor {
                     .asRuntimeException();
         }
         return new RequestId(
-                Long.parseLong(id.group(1)), HexFormat.fromHexDigitsToLong(id.group(2)), Long.parseLong(id.group(3)));
+                Long.parseLong(id.group(1)),
+                HexFormat.fromHexDigitsToLong(id.group(2)),
+                Long.parseLong(id.group(3)),
+                id.group(4) != null);
     }
 
-    /** Increments the sequence number in the request ID header, to prepare the headers for the session's next write. */
-    public static void advance(Metadata headers) {
-        String id = headers.get(HEADER);
-        if (id != null && !id.isEmpty()) {
-            int sequence = id.indexOf('/') + 1;
+    /** Returns whether the headers have a request id, well-formed or not. */
+    public static boolean isIn(Metadata headers) {
+        return !Objects.requireNonNullElse(headers.get(HEADER), "").isEmpty();
+    }
+
+    /**
+     * Returns the headers for a later write of the same session. A malformed request ID stays as it is, so that the write
+     * is rejected for it.
+     *
+     * @param writes how many writes precede that write
+     * @param pipelined see {@link RequestId#pipelined}, which a plus sign after the sequence number marks
+     */
+    public static Metadata after(Metadata first, long writes, boolean pipelined) {
+        Metadata headers = new Metadata();
+        headers.merge(first);
+        Matcher id = FORMAT.matcher(Objects.requireNonNullElse(first.get(HEADER), ""));
+        if (id.matches()) {
             headers.discardAll(HEADER);
-            headers.put(HEADER, id.substring(0, sequence) + (Long.parseLong(id.substring(sequence)) + 1));
+            headers.put(
+                    HEADER,
+                    id.group(1) + "-" + id.group(2) + "/" + (Long.parseLong(id.group(3)) + writes)
+                            + (pipelined ? "+" : ""));
         }
+        return headers;
     }
 
     @Override

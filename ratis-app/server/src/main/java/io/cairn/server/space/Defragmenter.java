@@ -8,8 +8,6 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.store.Store;
 import io.cairn.store.command.Command.Compact;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.recordfile.RecordFileCollector;
-import io.cairn.store.recordfile.RecordFileCollector.Scope;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -19,8 +17,6 @@ import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -37,14 +33,6 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
     static final Compact NO_CHANGE = new Compact(Long.MIN_VALUE);
 
     private static final Duration NEWER_VIEW_TIMEOUT = Duration.ofSeconds(10);
-
-    /**
-     * How long to wait for older views to close. This is longer than most client reads, but shorter than a corruption
-     * check or an export of a large store.
-     */
-    private static final Duration OLDER_VIEW_TIMEOUT = Duration.ofSeconds(1);
-
-    private static final Duration OLDER_VIEW_POLL_INTERVAL = Duration.ofMillis(10);
 
     private final Store store;
     private final Proposals proposals;
@@ -65,36 +53,7 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
 
     /** Like {@link #defragment}, but only for the logs and the state machine. */
     CompletableFuture<Void> defragmentUserData() {
-        return submit(() -> {
-            if (collectRecordFiles(Scope.SPARSE_FILES).deletedRows()) {
-                publishNewView();
-            }
-            rewrite(store.tables()::defragmentUserData);
-        });
-    }
-
-    /**
-     * Deletes the record files whose records have all been trimmed, which copies nothing. Completes with false if a
-     * long read has prevented the deletion of some files.
-     */
-    CompletableFuture<Boolean> deleteUnusedRecordFiles() {
-        AtomicBoolean complete = new AtomicBoolean();
-        return submit(() -> complete.set(collectRecordFiles(Scope.UNUSED_FILES).complete()))
-                .thenApply(done -> complete.get());
-    }
-
-    private RecordFileCollector.Result collectRecordFiles(Scope scope) {
-        long deadline = System.nanoTime() + OLDER_VIEW_TIMEOUT.toNanos();
-        try {
-            return store.tables().collectRecordFiles(scope, () -> pauseUntil(deadline));
-        } catch (FaultException fault) {
-            throw stop(fault);
-        }
-    }
-
-    private static boolean pauseUntil(long deadlineNanos) {
-        LockSupport.parkNanos(OLDER_VIEW_POLL_INTERVAL.toNanos());
-        return System.nanoTime() - deadlineNanos < 0 && !Thread.currentThread().isInterrupted();
+        return submit(() -> rewrite(store.tables()::defragmentUserData));
     }
 
     private CompletableFuture<Void> submit(Runnable task) {
@@ -111,7 +70,6 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
     private void rewriteAll() {
         long start = System.nanoTime();
         long before = store.tables().bytesOnDisk();
-        collectRecordFiles(Scope.ALL_GARBAGE);
         publishNewView();
         rewrite(store.tables()::defragment);
         LOG.info(
@@ -125,13 +83,9 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         try {
             tables.run();
         } catch (FaultException fault) {
-            throw stop(fault);
+            failStop.stop("defragmentation", fault);
+            throw new CompletionException(fault);
         }
-    }
-
-    private CompletionException stop(FaultException fault) {
-        failStop.stop("defragmentation", fault);
-        return new CompletionException(fault);
     }
 
     /**

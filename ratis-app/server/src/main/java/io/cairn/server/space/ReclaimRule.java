@@ -15,17 +15,8 @@ final class ReclaimRule {
     /** While the disk is low on space, the number of bytes that a rewrite must free is divided by this value. */
     private static final int LOW_DISK_PART = 8;
 
-    /** The size of a full record file. */
-    private static final long RECORD_FILE_GROWTH = 32L << 20;
-
     /** The peak number of live bytes since the last rewrite. */
     private long peak;
-
-    /**
-     * The lowest excess since unused record files were last deleted. The excess is the size of the record files minus
-     * the size of the live records, and may be negative.
-     */
-    private long leastExcess;
 
     /**
      * Returns whether the tables should be rewritten now.
@@ -40,22 +31,6 @@ final class ReclaimRule {
         long kept = Math.min(liveBytes, (long) (tableBytes * ((double) liveBytes / Math.max(1, peak))));
         long gainMin = kept + DEAD_BYTES_MIN;
         return tableBytes - kept > (diskIsLow && liveBytes < peak ? gainMin / LOW_DISK_PART : gainMin);
-    }
-
-    /**
-     * Returns whether to look for record files that hold only trimmed records. That is due whenever the files have
-     * outgrown the live records by about another file.
-     *
-     * @param recordBytes the size of the live records, wherever they are stored
-     */
-    boolean areRecordFilesDue(long recordBytes, long fileBytes) {
-        leastExcess = Math.min(leastExcess, fileBytes - recordBytes);
-        return fileBytes > 0 && fileBytes - recordBytes - leastExcess > RECORD_FILE_GROWTH;
-    }
-
-    /** Records the sizes after the unused record files have been collected. */
-    void collectedRecordFiles(long recordBytes, long fileBytes) {
-        leastExcess = fileBytes - recordBytes;
     }
 
     /** Records that a rewrite begins. */

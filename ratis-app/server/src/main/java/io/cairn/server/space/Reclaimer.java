@@ -6,7 +6,6 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
 import io.cairn.server.rpc.ReplicatedStore;
-import io.cairn.store.Store;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -30,6 +29,7 @@ final class Reclaimer implements AutoCloseable {
     private final ReclaimRule rule = new ReclaimRule();
     private final Scheduler scheduler;
     private long nextNanos = System.nanoTime();
+    private boolean diskWasLow;
 
     Reclaimer(ReplicatedStore replicated, Defragmenter defragmenter) {
         this.replicated = replicated;
@@ -42,17 +42,20 @@ final class Reclaimer implements AutoCloseable {
     }
 
     private void poll() {
-        deleteUnusedRecordFiles();
         long live = replicated.store().usage().bytes();
         long tables = replicated.store().tables().userDataBytesOnDisk();
         DiskHeadroom disk = replicated.consensus().replica().disk();
+        if (disk.isLow() && !diskWasLow) {
+            reclaim(CompletableFuture.completedFuture(null), disk);
+        }
+        diskWasLow = disk.isLow();
         if ((rule.isDue(live, tables, disk.isLow())
                         || replicated.store().tables().isFragmented())
                 && System.nanoTime() - nextNanos >= 0
                 && disk.hasFree(Quota.FILES_TWICE * Math.min(live, tables))) {
             long start = System.nanoTime();
             rule.rewriting(live);
-            reclaim(disk);
+            reclaim(defragmenter.defragmentUserData(), disk);
             long end = System.nanoTime();
             nextNanos = end
                     + ReclaimRule.pauseNanos(
@@ -60,30 +63,9 @@ final class Reclaimer implements AutoCloseable {
         }
     }
 
-    private void deleteUnusedRecordFiles() {
-        Store store = replicated.store();
-        long fileBytes = store.tables().recordFileBytes();
-        if (!rule.areRecordFilesDue(store.usage().recordBytes(), fileBytes)) {
-            return;
-        }
+    private void reclaim(CompletableFuture<Void> rewrite, DiskHeadroom disk) {
         try {
-            if (await(defragmenter.deleteUnusedRecordFiles())) {
-                rule.collectedRecordFiles(
-                        store.usage().recordBytes(), store.tables().recordFileBytes());
-            }
-            if (store.tables().recordFileBytes() < fileBytes) {
-                replaceSnapshots(replicated.consensus().replica().disk());
-            }
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.info("the space of trimmed records may not be reclaimed: {}", e.toString());
-        } catch (InterruptedException stopped) {
-            Thread.currentThread().interrupt();
-        }
-    }
-
-    private void reclaim(DiskHeadroom disk) {
-        try {
-            await(defragmenter.defragmentUserData());
+            await(rewrite);
             replaceSnapshots(disk);
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("the space of trimmed records may not be reclaimed: {}", e.toString());
@@ -93,7 +75,7 @@ final class Reclaimer implements AutoCloseable {
     }
 
     /**
-     * Replaces the snapshots while the disk is low on space, because they keep the old tables on disk. The snapshot
+     * Replaces the snapshots while the disk is low on space, because they keep the old files on disk. The snapshot
      * schedule replaces them only as the Raft log grows, which it may not do if writes are being rejected.
      */
     private void replaceSnapshots(DiskHeadroom disk) throws ExecutionException, TimeoutException, InterruptedException {

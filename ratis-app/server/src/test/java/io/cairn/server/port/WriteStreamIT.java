@@ -218,8 +218,9 @@ class WriteStreamIT {
         Metadata.Key<String> id = Metadata.Key.of("cairn-request-id", Metadata.ASCII_STRING_MARSHALLER);
         headers.put(id, "3-ab/9");
 
-        RequestIds.advance(headers);
-
-        assertIterableEquals(List.of("3-ab/10"), headers.getAll(id));
+        assertIterableEquals(
+                List.of("3-ab/10"), RequestIds.after(headers, 1, false).getAll(id));
+        assertIterableEquals(
+                List.of("3-ab/11+"), RequestIds.after(headers, 2, true).getAll(id));
     }
 }

@@ -41,19 +41,4 @@ class ReclaimRuleTest {
         assertEquals(0, ReclaimRule.pauseNanos(5, 217 * MIB, 100 * MIB));
         assertEquals(100, ReclaimRule.pauseNanos(5, 217 * MIB, 200 * MIB));
     }
-
-    @Test
-    void shouldLookForUnusedRecordFilesEachTimeThatAboutOneFileWasTrimmed() {
-        assertFalse(rule.areRecordFilesDue(1000 * MIB, 1000 * MIB));
-        assertFalse(rule.areRecordFilesDue(1000 * MIB, 1032 * MIB));
-        assertTrue(rule.areRecordFilesDue(1000 * MIB, 1033 * MIB));
-        rule.collectedRecordFiles(1000 * MIB, 1033 * MIB);
-        assertFalse(rule.areRecordFilesDue(1000 * MIB, 1033 * MIB), "no file was unused");
-    }
-
-    @Test
-    void shouldLookForUnusedRecordFilesAlthoughMostRecordsAreElsewhere() {
-        assertFalse(rule.areRecordFilesDue(1000 * MIB, 100 * MIB));
-        assertTrue(rule.areRecordFilesDue(1000 * MIB, 133 * MIB));
-    }
 }

@@ -4,6 +4,7 @@ import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
@@ -43,6 +44,9 @@ public interface ClusterState {
     Outcome.@Nullable Reason rejection(ClusterCommand command);
 
     List<Alarm> alarms();
+
+    /** Returns the last report of each backup schedule. */
+    List<BackupStatus> backups();
 
     SpareTable spareTable();
 

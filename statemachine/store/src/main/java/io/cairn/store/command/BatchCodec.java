@@ -29,6 +29,7 @@ import java.util.List;
  *          | 12 body | 13 body                                  (13 must not add data)
  *          | 14 member:fixed64 bytes:varint
  *          | 50 nonce:fixed64 | 51 slot:varint nonce:fixed64 sequence:varint operation      (not a range read)
+ *          | 52 as 51, for a pipelined write
  *          | 20..28, 40, 41: see AuthCodec | 30..38, 90..92: see ClusterCodec
  *          | 60 upgrade | 61 | 68 | 69 millis:varint | 62..67, 80..84 as operations
  *          | 70..76: see MachineControlCodec
@@ -73,7 +74,7 @@ public final class BatchCodec {
      * @throws IllegalArgumentException for transactions nested deeper than {@link #MAX_TXN_DEPTH}
      */
     public static byte[] encode(Batch batch) {
-        return new BatchEncoder(batch).encode(batch);
+        return new BatchEncoder().encode(batch);
     }
 
     public static Batch decode(byte[] bytes) throws MalformedBatchException {

@@ -83,7 +83,8 @@ final class BatchDecoder {
             case Tag.MACHINE_COMMAND_WITHOUT_PUTS -> new MachineCommand(in.readBytes(), false);
             case Tag.PUBLISH_ENTRY_LIMIT -> new PublishEntryLimit(in.readFixed64(), in.readVarint());
             case Tag.OPEN_SESSION -> new OpenSession(in.readFixed64());
-            case Tag.SESSION_WRITE -> sessionWrite();
+            case Tag.SESSION_WRITE -> sessionWrite(false);
+            case Tag.PIPELINED_SESSION_WRITE -> sessionWrite(true);
 
             case Tag.SUBMIT -> new Operation.Submit(in.readBytes());
             case Tag.SUBMIT_WITH_KEY -> submitWithKey();
@@ -96,8 +97,8 @@ final class BatchDecoder {
         };
     }
 
-    private Command sessionWrite() throws UnknownCommandException {
-        RequestId id = new RequestId(in.readVarint(), in.readFixed64(), in.readVarint());
+    private Command sessionWrite(boolean pipelined) throws UnknownCommandException {
+        RequestId id = new RequestId(in.readVarint(), in.readFixed64(), in.readVarint(), pipelined);
         if (operation(0) instanceof Command write) {
             return new SessionWrite(id, write);
         }

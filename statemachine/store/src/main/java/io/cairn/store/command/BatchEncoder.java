@@ -21,20 +21,9 @@ import java.util.List;
 
 /** Writes a batch in the format that {@link BatchCodec} describes. */
 final class BatchEncoder {
-    /** An upper bound on the encoded size of a batch without its commands. */
-    private static final int HEADER_BYTES_MAX = 64;
 
-    private final ByteWriter out;
+    private final ByteWriter out = new ByteWriter();
     private int depth;
-
-    /** Presizes the buffer for the whole batch. */
-    BatchEncoder(Batch batch) {
-        long size = HEADER_BYTES_MAX;
-        for (Command command : batch.commands()) {
-            size += BatchCodec.encodedSize(command);
-        }
-        out = new ByteWriter(Math.toIntExact(size));
-    }
 
     byte[] encode(Batch batch) {
         out.writeByte(BatchCodec.VERSION);
@@ -78,7 +67,8 @@ final class BatchEncoder {
         } else if (command instanceof OpenSession open) {
             out.writeByte(Tag.OPEN_SESSION).writeFixed64(open.nonce());
         } else if (command instanceof SessionWrite sessionWrite) {
-            out.writeByte(Tag.SESSION_WRITE).writeVarint(sessionWrite.id().slot());
+            out.writeByte(sessionWrite.id().pipelined() ? Tag.PIPELINED_SESSION_WRITE : Tag.SESSION_WRITE)
+                    .writeVarint(sessionWrite.id().slot());
             out.writeFixed64(sessionWrite.id().nonce())
                     .writeVarint(sessionWrite.id().sequence());
             command(sessionWrite.write());

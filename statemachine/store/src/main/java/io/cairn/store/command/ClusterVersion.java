@@ -19,6 +19,9 @@ public final class ClusterVersion {
      */
     public static final int V1_1 = 7;
 
+    /** The version of Cairn 1.2. A session can have several appends in flight. */
+    public static final int V1_2 = 8;
+
     private ClusterVersion() {}
 
     /** Rejects data that was written at a version below {@link #OLDEST}. */
@@ -32,13 +35,16 @@ public final class ClusterVersion {
 
     /** Returns the highest version that this build can run at. */
     public static int latest() {
-        return V1_1;
+        return V1_2;
     }
 
     /** Returns the version from which a command may enter the Raft log. */
     public static int requiredBy(Command command) {
         if (command instanceof Command.UserCommand user) {
             return requiredBy(user.command());
+        }
+        if (command instanceof Command.SessionWrite write && write.id().pipelined()) {
+            return V1_2;
         }
         boolean added = command instanceof ClusterCommand.SpareCommand
                 || command instanceof MachineControl.ResolveFailedTimers

@@ -1,6 +1,7 @@
 package io.cairn.store.command;
 
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The contents of one Raft log entry.
@@ -17,17 +18,37 @@ public record Entry(long timeMillis, List<Batch> batches) {
      */
     public boolean isAwaitedAt(long peer, boolean hasReaders) {
         for (Batch batch : batches) {
-            if (batch.origin() == peer || hasReaders && appends(batch)) {
+            if (batch.origin() == peer || hasReaders && appends(batch, log -> true)) {
                 return true;
             }
         }
         return false;
     }
 
-    private static boolean appends(Batch batch) {
+    /** Returns whether the entry may append to one of these logs. The state machine and its timers can append to any log. */
+    public boolean mayAppendTo(Predicate<String> logs) {
+        for (Batch batch : batches) {
+            if (appends(batch, logs) || batch.callsMachine() || batch.commands().contains(new Command.Tick())) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the number of commands in all batches. */
+    public int commands() {
+        int commands = 0;
+        for (Batch batch : batches) {
+            commands += batch.commands().size();
+        }
+        return commands;
+    }
+
+    private static boolean appends(Batch batch, Predicate<String> logs) {
         for (Command command : batch.commands()) {
             if (Batch.unwrapped(command) instanceof Operation operation
-                    && operation.contains(Operation.Append.class::isInstance)) {
+                    && operation.contains(
+                            inner -> inner instanceof Operation.Append append && logs.test(append.log()))) {
                 return true;
             }
         }

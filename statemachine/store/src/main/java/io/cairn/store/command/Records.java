@@ -27,13 +27,22 @@ public final class Records implements Iterable<Bytes> {
 
     /** Copies the records. */
     public static Records of(List<Bytes> records) {
+        return copyOf(records.stream()
+                .map(record -> ByteBuffer.wrap(record.unsafeArray()))
+                .toList());
+    }
+
+    /** Copies the remaining bytes of each buffer as one record. */
+    public static Records copyOf(List<ByteBuffer> records) {
         int size = 0;
-        for (Bytes record : records) {
-            size += ByteWriter.sizeOf(record.length());
+        int valueBytes = 0;
+        for (ByteBuffer record : records) {
+            size += ByteWriter.sizeOf(record.remaining());
+            valueBytes += record.remaining();
         }
         ByteWriter out = new ByteWriter(size);
-        records.forEach(out::writeBytes);
-        return unpack(ByteBuffer.wrap(out.toArray()));
+        records.forEach(record -> out.writeVarint(record.remaining()).writeRaw(record));
+        return new Records(records.size(), valueBytes, ByteBuffer.wrap(out.toArray()));
     }
 
     /**

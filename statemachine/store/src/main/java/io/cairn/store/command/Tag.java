@@ -21,6 +21,7 @@ final class Tag {
     static final int PUBLISH_ENTRY_LIMIT = 14;
     static final int OPEN_SESSION = 50;
     static final int SESSION_WRITE = 51;
+    static final int PIPELINED_SESSION_WRITE = 52;
 
     static final int UPGRADE = 60;
     static final int TICK = 61;

@@ -20,7 +20,7 @@ import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 /**
- * Writes all of an entry's changes as one RocksDB batch, with RocksDB's WAL disabled. The rows of a family are added in
+ * Writes the changes of one or more entries as one RocksDB batch, with RocksDB's WAL disabled. The rows of a family are added in
  * key order, so that most of each insert's search path through the memtable is already in the CPU cache.
  */
 public final class BatchWriter implements AutoCloseable {
@@ -35,57 +35,61 @@ public final class BatchWriter implements AutoCloseable {
     private WriteBatch batch = new WriteBatch();
 
     /**
-     * Writes the changes and the metadata of one entry.
+     * Adds the keys and leases that an entry changed to the batch, and computes the entry's checksum. The other rows are
+     * added by {@link #commit}, because consecutive entries often overwrite the same ones.
      *
-     * @param state the entry's changes, or null if only the metadata changed
      * @return {@code after}, with the checksum that covers the entry
      */
-    public StoreMetadata write(Database database, @Nullable Overlay state, StoreMetadata before, StoreMetadata after) {
+    public StoreMetadata add(Database database, Overlay entry, StoreMetadata after) {
         try {
-            batch.clear();
-            StoreMetadata written = state == null
-                    ? after
-                    : addRows(database, state, appendBulkChunks(database, state, before, after), after);
-            MetaRows.write(batch, database.handle(Family.META), before, written);
-            database.rocks().write(options, batch);
-            if (state != null) {
-                database.ranges().apply(state.newest(), state.revision());
-                database.keys().apply(state.newest(), state.revision());
-            }
-            if (batch.getDataSize() > KEPT_BATCH_BYTES_MAX) {
-                batch.close();
-                batch = new WriteBatch();
-            }
-            return written;
+            checksum.begin(after);
+            addHistory(database, entry);
+            addIndex(database, entry);
+            addLatest(database, entry);
+            addToChecksum(key -> Family.META, entry.meta());
+            addToChecksum(UserDataRows::family, entry.userData());
+            add(database, entry.leases());
+            return after.withChecksum(checksum.value());
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }
     }
 
     /**
-     * Appends the entry's large, incompressible chunks of log records to a record file, and returns the pointers to
-     * store instead of those chunks. Appends nothing before cluster version 7, because Cairn 1.0 cannot read record
-     * files. Also appends nothing for a change outside an entry, because a new file is named after the index of its
-     * entry.
+     * Writes the entries that were added, together with the metadata.
+     *
+     * @param state the merged changes of those entries, or null if only the metadata changed
      */
-    private Map<Bytes, byte[]> appendBulkChunks(
-            Database database, Overlay state, StoreMetadata before, StoreMetadata after) throws RocksDBException {
-        long index = after.lastEntry().index();
-        return before.versions().hasV11() && index > before.lastEntry().index()
-                ? database.recordFiles().append(index, state.userData().changes(), batch)
-                : Map.of();
+    public void commit(Database database, @Nullable Overlay state, StoreMetadata before, StoreMetadata after) {
+        try {
+            if (state != null) {
+                add(database, key -> Family.META, state.meta());
+                add(database, UserDataRows::family, state.userData());
+            }
+            MetaRows.write(batch, database.handle(Family.META), before, after);
+            writeBatch(database);
+            if (state != null) {
+                database.ranges().apply(state.newest(), state.revision());
+                database.keys().apply(state.newest(), state.revision());
+            }
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
+        }
     }
 
-    private StoreMetadata addRows(Database database, Overlay state, Map<Bytes, byte[]> pointers, StoreMetadata after)
-            throws RocksDBException {
-        checksum.begin(after);
-        addHistory(database, state);
-        addIndex(database, state);
-        addLatest(database, state);
-        add(database, key -> Family.META, state.meta(), Map.of());
-        add(database, UserDataRows::family, state.userData(), pointers);
-        add(database, state.leases());
-        return after.withChecksum(checksum.value());
+    /** Writes the changes and the metadata of one entry. */
+    public void write(Database database, Overlay entry, StoreMetadata before, StoreMetadata after) {
+        commit(database, entry, before, add(database, entry, after));
+    }
+
+    private void writeBatch(Database database) throws RocksDBException {
+        database.rocks().write(options, batch);
+        if (batch.getDataSize() > KEPT_BATCH_BYTES_MAX) {
+            batch.close();
+            batch = new WriteBatch();
+        } else {
+            batch.clear();
+        }
     }
 
     private void addHistory(Database database, Overlay state) throws RocksDBException {
@@ -114,29 +118,36 @@ public final class BatchWriter implements AutoCloseable {
         }
     }
 
-    private void add(
-            Database database, Function<Bytes, Family> families, TableOverlay rows, Map<Bytes, byte[]> pointers)
-            throws RocksDBException {
-        for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
-            Family family = families.apply(row.getKey());
-            byte[] value = row.getValue().orElse(null);
-            byte[] pointer = family == Family.RECORDS ? pointers.get(row.getKey()) : null;
-            byte[] key = row.getKey().unsafeArray();
-            if (pointer == null) {
-                set(database, family, key, value);
-            } else {
-                // The checksum must not depend on where a chunk is stored.
-                addToChecksum(family, key, value);
-                batch.put(database.handle(family), key, pointer);
+    private void addToChecksum(Function<Bytes, Family> families, TableOverlay rows) {
+        rows.changes().forEach((key, row) -> {
+            Family family = families.apply(key);
+            if (!LocalRows.includes(family, key.unsafeArray())) {
+                checksum.add(family, key.unsafeArray(), row.orElse(null));
             }
+        });
+        for (KeyRange range : rows.discarded()) {
+            checksum.add(families.apply(range.start()), range.start().unsafeArray(), end(range));
+        }
+    }
+
+    private void add(Database database, Function<Bytes, Family> families, TableOverlay rows) throws RocksDBException {
+        for (Map.Entry<Bytes, Optional<byte[]>> row : rows.changes().entrySet()) {
+            put(
+                    database,
+                    families.apply(row.getKey()),
+                    row.getKey().unsafeArray(),
+                    row.getValue().orElse(null));
         }
         for (KeyRange range : rows.discarded()) {
-            Family family = families.apply(range.start());
-            byte[] start = range.start().unsafeArray();
-            byte[] end = Objects.requireNonNull(range.end()).unsafeArray();
-            checksum.add(family, start, end);
-            batch.deleteRange(database.handle(family), start, end);
+            batch.deleteRange(
+                    database.handle(families.apply(range.start())),
+                    range.start().unsafeArray(),
+                    end(range));
         }
+    }
+
+    private static byte[] end(KeyRange range) {
+        return Objects.requireNonNull(range.end()).unsafeArray();
     }
 
     private void add(Database database, LeaseOverlay leases) throws RocksDBException {
@@ -151,17 +162,15 @@ public final class BatchWriter implements AutoCloseable {
 
     /** Adds a row to the batch and the checksum. A null value deletes the row. */
     private void set(Database database, Family family, byte[] key, byte @Nullable [] value) throws RocksDBException {
-        addToChecksum(family, key, value);
+        checksum.add(family, key, value);
+        put(database, family, key, value);
+    }
+
+    private void put(Database database, Family family, byte[] key, byte @Nullable [] value) throws RocksDBException {
         if (value == null) {
             batch.delete(database.handle(family), key);
         } else {
             batch.put(database.handle(family), key, value);
-        }
-    }
-
-    private void addToChecksum(Family family, byte[] key, byte @Nullable [] value) {
-        if (!LocalRows.includes(family, key)) {
-            checksum.add(family, key, value);
         }
     }
 
@@ -173,9 +182,8 @@ public final class BatchWriter implements AutoCloseable {
     /** Writes the current format version to a fresh database. */
     public void writeFormat(Database database) {
         try {
-            batch.clear();
             MetaRows.writeFormat(batch, database.handle(Family.META));
-            database.rocks().write(options, batch);
+            writeBatch(database);
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
         }

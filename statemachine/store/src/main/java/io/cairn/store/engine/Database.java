@@ -1,8 +1,7 @@
 package io.cairn.store.engine;
 
 import io.cairn.store.model.CrashPoint;
-import io.cairn.store.recordfile.MovedChunks;
-import io.cairn.store.recordfile.RecordCatalog;
+import io.cairn.store.recordfile.RecordFileConversion;
 import io.cairn.store.recordfile.RecordFiles;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.LiveFiles;
@@ -55,7 +54,6 @@ public final class Database {
     private final ReferenceCount references = new ReferenceCount();
     private final RangeCache ranges;
     private final RecordFiles recordFiles;
-    private final OpenSnapshots snapshots = new OpenSnapshots();
     private final KeyCache keys = new KeyCache();
     private final HistoricalCounts pastCounts = new HistoricalCounts();
     private final AtomicReference<ScanHints> collected = new AtomicReference<>(ScanHints.UNKNOWN);
@@ -63,11 +61,13 @@ public final class Database {
     private volatile boolean closed;
     private volatile boolean flushOnClose = true;
 
-    private Database(RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges, RecordFiles recordFiles) {
+    private Database(Path directory, RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges)
+            throws IOException, RocksDBException {
         this.ranges = ranges;
-        this.recordFiles = recordFiles;
         this.rocks = rocks;
         this.handles = handles;
+        this.recordFiles = new RecordFileConversion(directory, rocks, handle(Family.META), handle(Family.RECORDS))
+                .run(directory.toFile().getUsableSpace(), this::flush);
     }
 
     /**
@@ -95,11 +95,7 @@ public final class Database {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         RocksDB rocks = RocksDB.open(tuning.database(), directory.toString(), families, handles);
         try {
-            RecordFiles recordFiles = RecordFiles.open(
-                    directory,
-                    new RecordCatalog(rocks, handles.get(Family.META.ordinal())),
-                    new MovedChunks(rocks, handles.get(Family.RECORDS.ordinal())));
-            return new Database(rocks, List.copyOf(handles), ranges, recordFiles);
+            return new Database(directory, rocks, List.copyOf(handles), ranges);
         } catch (IOException | RocksDBException | RuntimeException e) {
             handles.forEach(ColumnFamilyHandle::close);
             rocks.close();
@@ -136,15 +132,11 @@ public final class Database {
 
     /** Converts a value as RocksDB stores it to the row that was written. */
     byte[] resolve(Family family, byte[] value) {
-        return family == Family.RECORDS ? recordFiles.resolve(value) : value;
+        return family == Family.RECORDS ? recordFiles.resolve(value, rocks, handle(family)) : value;
     }
 
     List<ColumnFamilyHandle> handles() {
         return handles;
-    }
-
-    OpenSnapshots snapshots() {
-        return snapshots;
     }
 
     HistoricalCounts pastCounts() {
@@ -230,16 +222,6 @@ public final class Database {
      * {@link io.cairn.store.model.FaultException}.
      */
     public void writeCheckpoint(Path directory) throws IOException, RocksDBException {
-        recordFiles.beginCheckpoint();
-        try {
-            writeTables(directory);
-            recordFiles.linkInto(directory);
-        } finally {
-            recordFiles.endCheckpoint();
-        }
-    }
-
-    private void writeTables(Path directory) throws IOException, RocksDBException {
         try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
             // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
             flush();
@@ -249,6 +231,7 @@ public final class Database {
             throw e;
         }
         RocksManifest.verify(directory);
+        recordFiles.linkInto(directory);
     }
 
     /** Rewrites the files of these families to drop deleted data, concurrently with reads and writes. */

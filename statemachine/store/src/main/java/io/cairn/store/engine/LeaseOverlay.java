@@ -61,6 +61,10 @@ public final class LeaseOverlay implements LeaseTable {
         edits.add(edit);
     }
 
+    void merge(LeaseOverlay later) {
+        later.edits.forEach(edit -> edit(edit.row(), edit.value()));
+    }
+
     /** Returns the number of changes so far. */
     int edits() {
         return edits.size();

@@ -156,8 +156,11 @@ public final class Overlay implements State {
 
     private void add(Bytes key, @Nullable KeyValue kv) {
         byte[] row = kv == null ? KeyValueRow.encodeTombstone(key) : KeyValueRow.encode(kv);
-        Change change = new Change(key, revision, nextSub++, kv, row, newest.get(key));
-        newest.put(key, change);
+        add(new Change(key, revision, nextSub++, kv, row, newest.get(key)));
+    }
+
+    private void add(Change change) {
+        newest.put(change.key(), change);
         changes.add(change);
     }
 
@@ -214,6 +217,19 @@ public final class Overlay implements State {
             }
         }
         return found;
+    }
+
+    /** Takes over the changes of a later entry, whose overlay is layered directly over this one. */
+    public void merge(Overlay later) {
+        for (Change change : later.changes) {
+            add(new Change(
+                    change.key(), change.main(), change.sub(), change.kv(), change.row(), newest.get(change.key())));
+        }
+        meta.merge(later.meta);
+        userData.merge(later.userData);
+        leases.merge(later.leases);
+        revision = later.revision;
+        compactedRevision = later.compactedRevision;
     }
 
     /** Returns all changes, in order. */

@@ -2,7 +2,6 @@ package io.cairn.store.engine;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.row.Family;
-import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
@@ -41,7 +40,6 @@ public final class ReadSnapshot {
         this.chain = chain == null ? new ScanHintsCache.Chain(hints) : chain;
         this.deletedRuns = deletedRuns;
         this.recent = recent;
-        database.snapshots().add(this);
     }
 
     /**
@@ -94,19 +92,6 @@ public final class ReadSnapshot {
         return new Rows(database, options, this, metadata.revision(), metadata.compactedRevision());
     }
 
-    /** Returns the options for reading at this snapshot. The snapshot owns them, so the caller must not close them. */
-    public ReadOptions options() {
-        return options;
-    }
-
-    /**
-     * Returns the RocksDB sequence number of the newest open snapshot that is older than this snapshot. Older snapshots
-     * can only be closed, never opened, after this call.
-     */
-    public OptionalLong newestOlderSequence() {
-        return database.snapshots().newestBefore(sequence);
-    }
-
     long sequence() {
         return sequence;
     }
@@ -117,7 +102,6 @@ public final class ReadSnapshot {
 
     public void release() {
         if (references.release()) {
-            database.snapshots().remove(this);
             hints.close();
             options.close();
             database.rocks().releaseSnapshot(snapshot);

@@ -8,6 +8,7 @@ import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Versions;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
@@ -97,6 +98,11 @@ public record StoreMetadata(
     @Override
     public List<Alarm> alarms() {
         return clusterMetadata.alarms();
+    }
+
+    @Override
+    public List<BackupStatus> backups() {
+        return clusterMetadata.backups();
     }
 
     @Override

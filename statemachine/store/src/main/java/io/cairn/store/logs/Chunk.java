@@ -9,7 +9,6 @@ import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
-import java.nio.ByteBuffer;
 
 /**
  * Consecutive records of one append, stored as one row. The key ends in the last position, so a seek to any position
@@ -91,18 +90,15 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
     }
 
     byte[] encode() {
-        ByteWriter header = new ByteWriter(HEADER_BYTES_MAX)
+        return new ByteWriter(HEADER_BYTES_MAX)
                 .writeVarint(first)
                 .writeVarint(sequence)
-                .writeVarint(previous);
-        byte[] start = header.writeVarint(offset)
+                .writeVarint(previous)
+                .writeVarint(offset)
                 .writeVarint(timeMillis)
                 .writeVarint(records.count())
+                .writeRaw(records.packed())
                 .toArray();
-        return ByteBuffer.allocate(start.length + records.size())
-                .put(start)
-                .put(records.packed())
-                .array();
     }
 
     /** Returns the position after the last record. */

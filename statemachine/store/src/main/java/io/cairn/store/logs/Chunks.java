@@ -1,7 +1,6 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
-import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.Records;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
@@ -100,14 +99,15 @@ final class Chunks {
 
     /** Deletes the whole chunks before a position. */
     private void drop(LogHead log, long before, long offset, long lastSequence) {
-        KeyRange chunks = Chunk.range(log.id(), log.first(), before);
         if (offset - log.firstOffset() + RECORD_OVERHEAD * (before - log.first()) >= DISCARD_BYTES_MIN) {
-            table.discard(chunks);
+            table.discard(Chunk.range(log.id(), log.first(), before));
         } else {
-            table.scan(chunks, (key, row) -> {
-                rows.delete(key);
-                return true;
-            });
+            // The keys come from the index, so that a corrupt chunk can be deleted.
+            for (ChunkIndex row = ChunkIndex.load(table, lastSequence);
+                    row != null && row.lastPosition() >= log.first();
+                    row = ChunkIndex.load(table, row.previous())) {
+                rows.delete(Chunk.key(log.id(), row.lastPosition()));
+            }
         }
         sweep(lastSequence);
     }

@@ -3,6 +3,7 @@ package io.cairn.store.model;
 import io.cairn.common.Bytes;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
@@ -11,6 +12,14 @@ public final class ByteWriter {
     /** The default capacity, which is enough for a small put and its key. */
     private static final int INITIAL_CAPACITY = 256;
 
+    /** The size from which a value is referenced until {@link #toArray}, so that it is copied only once. */
+    private static final int SLICE_BYTES_MIN = 2 << 10;
+
+    /** @param at the length of the buffer when the slice was written */
+    private record Slice(int at, ByteBuffer bytes) {}
+
+    private List<Slice> slices = List.of();
+    private int sliceBytes;
     private byte[] buffer;
     private int length;
 
@@ -66,8 +75,14 @@ public final class ByteWriter {
         return writeArray(bytes.unsafeArray());
     }
 
-    /** Writes the buffer's remaining bytes without a length prefix. Does not change the buffer's position. */
+    /** Writes the buffer's remaining bytes without a length prefix. Does not change the buffer's position. The bytes must not change before {@link #toArray}. */
     public ByteWriter writeRaw(ByteBuffer bytes) {
+        if (bytes.remaining() >= SLICE_BYTES_MIN && bytes.remaining() > buffer.length - length) {
+            slices = slices.isEmpty() ? new ArrayList<>() : slices;
+            slices.add(new Slice(length, bytes.slice()));
+            sliceBytes = Math.addExact(sliceBytes, bytes.remaining());
+            return this;
+        }
         reserve(bytes.remaining());
         bytes.get(bytes.position(), buffer, length, bytes.remaining());
         length += bytes.remaining();
@@ -87,6 +102,9 @@ public final class ByteWriter {
 
     private ByteWriter writeArray(byte[] array) {
         writeVarint(array.length);
+        if (array.length >= SLICE_BYTES_MIN) {
+            return writeRaw(ByteBuffer.wrap(array));
+        }
         reserve(array.length);
         System.arraycopy(array, 0, buffer, length, array.length);
         length += array.length;
@@ -95,7 +113,16 @@ public final class ByteWriter {
 
     /** Returns the bytes that were written. Nothing may be written afterwards. */
     public byte[] toArray() {
-        return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+        if (slices.isEmpty()) {
+            return length == buffer.length ? buffer : Arrays.copyOf(buffer, length);
+        }
+        ByteBuffer all = ByteBuffer.allocate(Math.addExact(length, sliceBytes));
+        int from = 0;
+        for (Slice slice : slices) {
+            all.put(buffer, from, slice.at - from).put(slice.bytes.duplicate());
+            from = slice.at;
+        }
+        return all.put(buffer, from, length - from).array();
     }
 
     private void reserve(int more) {

@@ -8,8 +8,8 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.StoredState;
-import io.cairn.store.recordfile.RecordCatalog;
 import io.cairn.store.recordfile.RecordFileFormat;
+import io.cairn.store.recordfile.RecordFiles;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.NativeLibrary;
 import io.cairn.store.rocksdb.RocksFailures;
@@ -87,16 +87,16 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * @throws IOException if the files cannot be read
      */
     public static void verify(Path files) throws IOException {
-        scrub(files, (rocks, records, catalog) -> {
+        scrub(files, (rocks, records, recordFiles) -> {
             TableScrub.run(rocks, records, bytes -> {});
-            catalog.verifyChunks(files);
+            recordFiles.verify(bytes -> {});
         });
     }
 
     /** Like {@link #verify}, for one file of a database whose other files may be missing. Thread-safe. */
     public static void verifyFile(Path file) throws IOException {
         if (RecordFileFormat.isRecordFile(file.toString())) {
-            RecordFileFormat.verify(file);
+            RecordFileFormat.verify(file, Files.size(file), bytes -> {});
             return;
         }
         RocksVersion.loaded().requireReadableFile(file);
@@ -115,14 +115,11 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
      * only a few bytes of each file.
      */
     public static void verifyStructure(Path files) throws IOException {
-        scrub(files, (rocks, records, catalog) -> {
-            TableScrub.verifyStructure(rocks, records);
-            catalog.verify(files);
-        });
+        scrub(files, (rocks, records, recordFiles) -> TableScrub.verifyStructure(rocks, records));
     }
 
     private interface Scrub {
-        void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, RecordCatalog catalog)
+        void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, RecordFiles recordFiles)
                 throws IOException, RocksDBException;
     }
 
@@ -136,7 +133,10 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
             throw FaultException.corruption("store in " + files + " is corrupt: it has no metadata", null);
         }
         read(files, all, (rocks, families) -> {
-            scrub.run(rocks, records < 0 ? null : families.get(records), new RecordCatalog(rocks, families.get(meta)));
+            scrub.run(
+                    rocks,
+                    records < 0 ? null : families.get(records),
+                    RecordFiles.list(files, rocks, families.get(meta)));
             return files;
         });
     }

@@ -25,18 +25,4 @@ record RecordPointer(long file, long offset, int length, int checksum) {
         ByteBuffer in = ByteBuffer.wrap(value, 1, BYTES - 1);
         return new RecordPointer(in.getLong(), in.getLong(), in.getInt(), in.getInt());
     }
-
-    byte[] encode() {
-        return ByteBuffer.allocate(BYTES)
-                .put(MARKER)
-                .putLong(file)
-                .putLong(offset)
-                .putInt(length)
-                .putInt(checksum)
-                .array();
-    }
-
-    int frameBytes() {
-        return FrameHeader.BYTES + length;
-    }
 }

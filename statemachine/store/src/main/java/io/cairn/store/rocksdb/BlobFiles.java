@@ -23,7 +23,7 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
      * The size below which a file counts as small, which is half of the smallest memtable. A merge creates far larger
      * files, so merges become rarer as the logs grow.
      */
-    public static final long SMALL_FILE_BYTES = 2 << 20;
+    private static final long SMALL_FILE_BYTES = 2 << 20;
 
     /**
      * The files are rewritten if more than a tenth of their size is garbage. For example, files of 500 MB are rewritten

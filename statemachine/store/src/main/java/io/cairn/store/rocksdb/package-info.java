@@ -6,7 +6,7 @@
  *
  * <p>Records never change, but they are sorted by log, so every flush overlaps every table. In a measurement without
  * blob files, compactions wrote each record about ten times. Chunks of 1 KiB or more therefore go to RocksDB's blob
- * files, unless they go to a record file. Compactions then move only the references. Such a record is written twice,
+ * files. Compactions then move only the references. Such a record is written twice,
  * once to the Raft log and once to the store. Smaller chunks, such as single short events, stay in the tables and are
  * rewritten by compactions.
  *

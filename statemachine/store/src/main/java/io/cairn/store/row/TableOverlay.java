@@ -59,6 +59,12 @@ public final class TableOverlay implements RowTable {
         return done.changes;
     }
 
+    /** Takes over the changes of a later entry, whose overlay is layered directly over this one. */
+    public void merge(TableOverlay later) {
+        changes().putAll(later.changes());
+        discarded.addAll(later.discarded);
+    }
+
     /** Returns the ranges to delete after the {@link #changes} are written. */
     public List<KeyRange> discarded() {
         return discarded;

@@ -15,6 +15,8 @@ import io.cairn.store.engine.Overlay;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.row.LocalRows;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
@@ -23,12 +25,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Client sessions, as in section 6.3 of the Raft dissertation. Each session records its last write and that write's
- * outcome. Slots are allocated round-robin, evicting the oldest session, so no clock is needed. A user who has used up
+ * outcome. After a pipelined write, it also records the outcomes of the earlier writes that may still be in flight. Slots are allocated round-robin, evicting the oldest session, so no clock is needed. A user who has used up
  * their share of the slots evicts only their own sessions.
  *
  * <pre>
  * session.next     varint: the slot that is taken next
- * session.SLOT     nonce:fixed64 user sequence:varint outcome?     see {@link OutcomeCodec}
+ * session.SLOT     nonce:fixed64 user sequence:varint outcome*     newest first; see {@link OutcomeCodec}
  * local.session.SLOT   nonce:fixed64 user sequence:varint outcome     for a write that calls the state machine
  * </pre>
  */
@@ -81,7 +83,7 @@ public final class Sessions {
         Owners.SESSIONS.remove(state.meta(), slot);
         Owners.SESSIONS.add(state.meta(), slot, tenant);
         state.meta().put(NEXT, new ByteWriter().writeVarint((slot + 1) % SLOTS).toArray());
-        save(slot, new Row(open.nonce(), user, 0, null));
+        save(slot, new Row(open.nonce(), user, 0, List.of()));
         return new Outcome.SessionOpened(state.revision(), slot);
     }
 
@@ -108,24 +110,26 @@ public final class Sessions {
         if (row == null || !row.admits(id, user)) {
             return new Outcome.SessionExpired(state.revision());
         }
-        if (id.sequence() == row.sequence()) {
-            Outcome first = row.outcome() == null ? localOutcome(id) : row.outcome();
-            if (first == null) {
-                return new Outcome.AlreadyApplied(state.revision());
-            }
-            return isOutcomeOf(write.write(), first)
-                    ? first
-                    : new Outcome.Failed(
-                            state.revision(),
-                            new Rejection("the request id was already used for another kind of write"));
+        if (id.sequence() <= row.sequence()) {
+            return repeat(write, row.outcomes().isEmpty() ? localOutcome(id) : row.outcomeOf(id));
         }
         if (((Operation) write.write()).contains(Operation.Submit.class::isInstance)) {
             return submit(write, user, apply);
         }
         Outcome outcome = apply.get();
-        boolean fits = OutcomeCodec.size(outcome) <= OUTCOME_BYTES_MAX;
-        save(id.slot(), new Row(id.nonce(), user, id.sequence(), fits ? outcome : null));
+        save(id.slot(), row.next(id, outcome));
         return outcome;
+    }
+
+    /** Returns the outcome of a retry, given the outcome of the first attempt, or null if that was too large to store. */
+    private Outcome repeat(SessionWrite write, @Nullable Outcome first) {
+        if (first == null) {
+            return new Outcome.AlreadyApplied(state.revision());
+        }
+        return isOutcomeOf(write.write(), first)
+                ? first
+                : new Outcome.Failed(
+                        state.revision(), new Rejection("the request id was already used for another kind of write"));
     }
 
     /**
@@ -136,14 +140,14 @@ public final class Sessions {
      */
     private Outcome submit(SessionWrite write, String user, Supplier<Outcome> apply) {
         RequestId id = write.id();
-        byte[] row = new Row(id.nonce(), user, id.sequence(), null).encode();
+        byte[] row = new Row(id.nonce(), user, id.sequence(), List.of()).encode();
         budget.accept(row.length);
         Outcome outcome = apply.get();
         state.meta().put(key(id.slot()), row);
         state.meta()
                 .put(
                         localKey(id.slot()),
-                        new Row(id.nonce(), user, id.sequence(), withoutLargeResults(outcome)).encode());
+                        new Row(id.nonce(), user, id.sequence(), List.of(withoutLargeResults(outcome))).encode());
         return outcome;
     }
 
@@ -176,7 +180,7 @@ public final class Sessions {
         budget.accept(OUTCOME_BYTES_MAX);
         byte[] stored = state.meta().row(localKey(id.slot()));
         Row row = stored == null ? null : MetaRows.parse(stored, Row::read);
-        return row != null && row.nonce() == id.nonce() && row.sequence() == id.sequence() ? row.outcome() : null;
+        return row != null && row.nonce() == id.nonce() && row.sequence() == id.sequence() ? row.outcomeOf(id) : null;
     }
 
     private @Nullable Row load(Bytes key) {
@@ -202,29 +206,49 @@ public final class Sessions {
         return Bytes.utf8(LocalRows.META_PREFIX + "session." + slot);
     }
 
-    private record Row(
-            long nonce,
-            String user,
-            long sequence,
-            @Nullable Outcome outcome) {
+    /** @param outcomes the outcomes of the write {@code sequence} and of the writes before it, newest first */
+    private record Row(long nonce, String user, long sequence, List<Outcome> outcomes) {
+        /** Returns whether the write is a retry that this row can answer, or a new write that may be applied now. */
         boolean admits(RequestId id, String caller) {
-            return id.nonce() == nonce && caller.equals(user) && id.sequence() >= Math.max(1, sequence);
+            if (id.nonce() != nonce || !caller.equals(user) || id.sequence() < 1) {
+                return false;
+            }
+            if (id.sequence() <= sequence) {
+                return sequence - id.sequence() < Math.max(1, outcomes.size());
+            }
+            return !id.pipelined()
+                    || id.sequence() == sequence + 1
+                            && !outcomes.isEmpty()
+                            && outcomes.get(0) instanceof Outcome.Appended;
+        }
+
+        Outcome outcomeOf(RequestId id) {
+            return outcomes.get((int) (sequence - id.sequence()));
+        }
+
+        /** Returns the row after a new write. */
+        Row next(RequestId id, Outcome outcome) {
+            List<Outcome> kept = new ArrayList<>();
+            if (OutcomeCodec.size(outcome) <= OUTCOME_BYTES_MAX) {
+                kept.add(outcome);
+                kept.addAll(outcomes.subList(
+                        0, id.pipelined() ? Math.min(outcomes.size(), RequestId.IN_FLIGHT_MAX - 1) : 0));
+            }
+            return new Row(nonce, user, id.sequence(), kept);
         }
 
         static Row read(ByteReader in) {
-            return new Row(
-                    in.readFixed64(),
-                    in.readText(),
-                    in.readVarint(),
-                    in.remaining() > 0 ? OutcomeCodec.read(in) : null);
+            Row row = new Row(in.readFixed64(), in.readText(), in.readVarint(), new ArrayList<>());
+            while (in.remaining() > 0) {
+                row.outcomes.add(OutcomeCodec.read(in));
+            }
+            return row;
         }
 
         byte[] encode() {
             ByteWriter out =
                     new ByteWriter().writeFixed64(nonce).writeText(user).writeVarint(sequence);
-            if (outcome != null) {
-                OutcomeCodec.write(out, outcome);
-            }
+            outcomes.forEach(outcome -> OutcomeCodec.write(out, outcome));
             return out.toArray();
         }
     }

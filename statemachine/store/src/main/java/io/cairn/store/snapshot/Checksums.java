@@ -12,7 +12,6 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.function.Supplier;
 
 /**
  * Computes file checksums. An earlier snapshot's checksum is reused only for the same file on disk: RocksDB reuses
@@ -26,17 +25,17 @@ final class Checksums {
      */
     private final Map<Object, FileSum> known = new HashMap<>();
 
-    private final Supplier<Map<String, Integer>> fromSource;
+    private final Map<String, Integer> fromSource;
 
-    private Checksums(Supplier<Map<String, Integer>> fromSource) {
+    private Checksums(Map<String, Integer> fromSource) {
         this.fromSource = fromSource;
     }
 
     /**
      *
-     * @param fromSource supplies the checksums that the source database has already computed, by file name
+     * @param fromSource the checksums that the caller has already computed, by file name
      */
-    static Checksums of(List<Snapshot> earlier, Supplier<Map<String, Integer>> fromSource) throws IOException {
+    static Checksums of(List<Snapshot> earlier, Map<String, Integer> fromSource) throws IOException {
         Checksums sums = new Checksums(fromSource);
         for (Snapshot snapshot : earlier) {
             sums.learn(snapshot);
@@ -67,7 +66,7 @@ final class Checksums {
     /** Returns the checksums of a directory's files, sorted by name. New files are fsynced first. */
     List<FileSum> syncAndChecksum(Path directory) throws IOException {
         List<FileSum> files = new ArrayList<>();
-        Map<String, Integer> given = fromSource.get();
+
         for (String name : DurableFiles.names(directory)) {
             Path path = directory.resolve(name);
             BasicFileAttributes attributes = DurableFiles.attributes(path);
@@ -75,7 +74,7 @@ final class Checksums {
                 throw new IOException(path + " is not a plain file");
             }
             FileSum same = known.get(attributes.fileKey());
-            Integer checksum = Generations.isImmutable(name) ? given.get(name) : null;
+            Integer checksum = Generations.isImmutable(name) ? fromSource.get(name) : null;
             if (same != null) {
                 files.add(new FileSum(name, same.size(), same.crc32c()));
             } else if (checksum != null) {

@@ -23,7 +23,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -96,18 +95,18 @@ public final class SnapshotStore {
      */
     public @Nullable Snapshot create(SnapshotInfo info, SnapshotSource source, BooleanSupplier abort)
             throws IOException {
-        return create(info, source, Map::of, abort);
+        return create(info, source, Map.of(), abort);
     }
 
     /**
      * Like {@link #create(SnapshotInfo, SnapshotSource, BooleanSupplier)}, for a source that knows the checksums of
      * some of its files.
      *
-     * @param known supplies the CRC-32C of files by name, after the source has written them. Immutable files with a
+     * @param known the CRC-32C of files, by name. Immutable files with a
      *     known checksum are neither synced nor read
      */
     public @Nullable Snapshot create(
-            SnapshotInfo info, SnapshotSource source, Supplier<Map<String, Integer>> known, BooleanSupplier abort)
+            SnapshotInfo info, SnapshotSource source, Map<String, Integer> known, BooleanSupplier abort)
             throws IOException {
         Snapshot newest = notBelow(EntryId.lastOf(info));
         if (newest != null) {

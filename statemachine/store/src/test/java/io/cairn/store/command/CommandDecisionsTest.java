@@ -33,7 +33,7 @@ class CommandDecisionsTest {
      * NOSPACE and a CORRUPT alarm, whether a {@link WriteSet} fences it, its {@link RequiredPermission}, and the
      * {@link ClusterVersion} that it requires. The sample transaction, user command and session write each contain a
      * put. The last two are wrappers, which are removed before the alarms, the fence and the permission of the inner
-     * command are checked.
+     * command are checked. The sample session write is pipelined.
      */
     private static final String DECISIONS = """
             Put                    grows    NOSPACE  CORRUPT  fenced  Execute     6
@@ -54,7 +54,7 @@ class CommandDecisionsTest {
             LeaseRevoke            -        -        CORRUPT  -       WriteLease  6
             LeaseExpire            -        -        CORRUPT  -       Admin       6
             OpenSession            -        -        -        -       AnyUser     6
-            SessionWrite           grows    NOSPACE  CORRUPT  -       Execute     6
+            SessionWrite           grows    NOSPACE  CORRUPT  -       Execute     8
             UserCommand            grows    NOSPACE  CORRUPT  -       Admin       6
             Tick                   -        -        -        -       Admin       6
             Upgrade                -        -        -        -       Admin       6

@@ -1,54 +1,49 @@
 package io.cairn.store.recordfile;
 
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
-import io.cairn.common.Fsyncs;
-import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
+import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.Append;
-import io.cairn.store.command.Operation.Retain;
-import io.cairn.store.command.Operation.Submit;
-import io.cairn.store.command.Operation.Trim;
 import io.cairn.store.command.Records;
-import io.cairn.store.command.Versions;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.model.Retention;
 import io.cairn.store.offline.Inspection;
-import io.cairn.store.offline.StoreSeeder;
-import io.cairn.store.offline.UserDataExport;
-import io.cairn.store.recordfile.RecordFileCollector.Scope;
+import io.cairn.store.row.Family;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
+import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.api.io.TempDir;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.RocksDB;
+import org.rocksdb.RocksDBException;
+import org.rocksdb.RocksIterator;
 
 class RecordFilesTest {
     private static final int RECORD_BYTES = 16 << 10;
-
-    /** The number of records per append, which is just enough for the append to go to a record file. */
     private static final int RECORDS = 8;
+    private static final int HEADER_BYTES = 29;
 
     private final Random random = new Random(0);
 
@@ -56,12 +51,26 @@ class RecordFilesTest {
     private Path directory;
 
     private Fixture peer;
-    private int checkpoints;
+    private List<Bytes> first;
+    private List<Bytes> second;
+    private int hash;
+
+    /** The file that has the chunks of the first log. Those of the second log are in another file. */
+    private Path file;
 
     @BeforeEach
-    void open() throws IOException {
+    void writeAsVersion11() throws Exception {
         peer = new Fixture(directory.resolve("store"));
-        peer.apply(new Command.Upgrade(ClusterVersion.V1_1, null));
+        first = append("first");
+        second = append("second");
+        hash = stateHash();
+        peer.close();
+        file = RecordFileFormat.path(live(), 1);
+        edit(database -> {
+            List<byte[]> keys = chunkKeys(database);
+            moveToFile(database, keys.subList(0, keys.size() / 2), 1);
+            moveToFile(database, keys.subList(keys.size() / 2, keys.size()), 2);
+        });
     }
 
     @AfterEach
@@ -69,123 +78,157 @@ class RecordFilesTest {
         peer.close();
     }
 
-    private void crashAndReopen() throws IOException {
+    @Test
+    void shouldConvertTheFilesAndKeepTheirRecordsThroughACrash() throws IOException {
+        open();
+        assertEquals(List.of(), files(live()));
+
         peer.store.skipLastFlush();
         peer.close();
+        open();
+
+        assertHasAllRecords();
+    }
+
+    /** This is what a crash leaves after the flush of a conversion, or before the first flush of a new file. */
+    @Test
+    void shouldDeleteAFileThatNoRowPointsTo() throws IOException {
+        byte[] contents = Files.readAllBytes(file);
+        open();
+        peer.close();
+        Files.write(file, contents);
+
+        open();
+
+        assertEquals(List.of(), files(live()));
+        assertHasAllRecords();
+    }
+
+    @Test
+    void shouldConvertTheFilesOfASnapshotThatItInstalls() throws IOException {
+        Path snapshot = live();
+        peer = new Fixture(directory.resolve("other"));
+
+        assertTrue(peer.store.install(snapshot));
+
+        assertEquals(List.of(), files(Inspection.live(directory.resolve("other"))));
+        assertHasAllRecords();
+        Inspection.verify(snapshot);
+    }
+
+    @Test
+    void shouldConvertTheChunksThatWereMovedOutOfADeletedFile() throws Exception {
+        edit(database -> {
+            for (byte[] key : chunkKeys(database)) {
+                byte[] pointer = database.rocks().get(records(database), key);
+                RecordPointer decoded = Objects.requireNonNull(RecordPointer.decode(pointer));
+                if (decoded.file() == 1) {
+                    database.rocks().put(records(database), prefixed('q', pointer), key);
+                    database.rocks()
+                            .put(records(database), prefixed('r', pointer), RecordFileFormat.read(file, decoded));
+                }
+            }
+            database.rocks().delete(database.handle(Family.META), RecordFiles.sizeKey(1));
+            Files.delete(file);
+        });
+
+        open();
+
+        assertHasAllRecords();
+        peer.close();
+        edit(database -> assertTrue(chunkKeys(database).stream().noneMatch(key -> key[0] == 'q' || key[0] == 'r')));
+    }
+
+    @Test
+    void shouldKeepWhatDoesNotFitOnTheDiskAndConvertItLater() throws Exception {
+        edit(database -> {
+            RecordFiles remaining = new RecordFileConversion(
+                            live(), database.rocks(), database.handle(Family.META), records(database))
+                    .run(RecordFileConversion.RESERVED_BYTES + 3 * RECORDS * RECORD_BYTES, database::flush);
+            assertEquals(1, remaining.sizes().size());
+            // No chunk of the remaining file was copied, because that would have used space and freed none.
+            int pointers = 0;
+            for (byte[] key : chunkKeys(database)) {
+                pointers += RecordPointer.decode(database.rocks().get(records(database), key)) == null ? 0 : 1;
+            }
+            assertEquals(chunkKeys(database).size() / 2, pointers);
+        });
+        assertEquals(1, files(live()).size());
+        Inspection.verify(live());
+
+        open();
+
+        assertEquals(List.of(), files(live()));
+        assertHasAllRecords();
+    }
+
+    @Test
+    void shouldNotUseTheDiskSpaceThatWritesNeed() throws Exception {
+        edit(database -> new RecordFileConversion(
+                        live(), database.rocks(), database.handle(Family.META), records(database))
+                .run(RecordFileConversion.RESERVED_BYTES, database::flush));
+
+        assertEquals(2, files(live()).size());
+    }
+
+    @Test
+    void shouldKeepACorruptFileUntilItsRecordsAreDeleted() throws IOException {
+        flipBit(HEADER_BYTES + 100);
+        open();
+        assertEquals(second, read("second"));
+        assertCorrupt(() -> read("first"));
+        assertCorrupt(peer.store::verify);
+        peer.store.writeCheckpoint(directory.resolve("checkpoint"));
+        assertEquals(1, files(directory.resolve("checkpoint")).size());
+
+        peer.apply(new Operation.DeleteLog("first", true));
+        peer.close();
+        open();
+
+        assertEquals(List.of(), files(live()));
+        peer.store.verify();
+    }
+
+    @Test
+    void shouldFindAFlippedBitInAHeaderOrAChunk() throws IOException {
+        for (int at = 0; at < Files.size(file); at += at <= HEADER_BYTES ? 1 : RECORD_BYTES) {
+            flipBit(at);
+            assertCorrupt(() -> Inspection.verifyFile(file));
+            flipBit(at);
+        }
+        Inspection.verifyFile(file);
+    }
+
+    @Test
+    void shouldFindAMissingOrTruncatedFile() throws IOException {
+        DurableFiles.truncate(file, Files.size(file) - 1);
+        assertCorrupt(() -> Inspection.verifyStructure(live()));
+        Files.delete(file);
+        assertCorrupt(this::open);
+    }
+
+    private void open() throws IOException {
         peer = new Fixture(directory.resolve("store"));
     }
 
-    private List<Bytes> randomRecords(int count) {
-        return Stream.generate(() -> {
-                    byte[] record = new byte[RECORD_BYTES];
-                    random.nextBytes(record);
-                    return Bytes.unsafeWrap(record);
-                })
-                .limit(count)
-                .toList();
+    private Path live() throws IOException {
+        return Inspection.live(directory.resolve("store"));
     }
 
     private List<Bytes> append(String log) {
-        List<Bytes> records = randomRecords(RECORDS);
+        List<Bytes> records = Stream.generate(this::randomRecord).limit(RECORDS).toList();
         peer.apply(new Append(log, Records.of(records), 0));
         return records;
     }
 
-    private static List<Bytes> read(Fixture from, String log) {
-        return from.read(log, from.log(log).first()).stream()
-                .map(LogRecord::value)
-                .toList();
+    private Bytes randomRecord() {
+        byte[] record = new byte[RECORD_BYTES];
+        random.nextBytes(record);
+        return Bytes.unsafeWrap(record);
     }
 
-    private Path checkpoint() throws IOException {
-        Path files = directory.resolve("checkpoint" + ++checkpoints);
-        peer.store.writeCheckpoint(files);
-        return files;
-    }
-
-    private List<Path> files() throws IOException {
-        return DurableFiles.list(Inspection.live(directory.resolve("store"))).stream()
-                .filter(file -> RecordFileFormat.isRecordFile(file.toString()))
-                .sorted()
-                .toList();
-    }
-
-    private boolean collect(Scope scope) {
-        return peer.store.tables().collectRecordFiles(scope, () -> false).deletedRows();
-    }
-
-    private static void assertCorrupt(Executable action) {
-        FaultException found = assertThrows(FaultException.class, action);
-        assertTrue(found.isCorruption(), found.getMessage());
-    }
-
-    /** Each sync blocks the apply thread, and therefore delays all writes. */
-    @Test
-    @Tag("thorough")
-    void shouldSyncTheDirectoryOncePerFileAndTheFileOncePerAppend() throws Throwable {
-        List<Path> synced = Fsyncs.during(() -> {
-            append("log");
-            append("log");
-        });
-
-        Path file = files().get(0);
-        assertEquals(
-                List.of(file.getParent(), file, file),
-                synced.stream().filter(path -> path.startsWith(directory)).toList());
-    }
-
-    @Test
-    void shouldWriteABulkAppendToAFileThatASnapshotLinks() throws IOException {
-        List<Bytes> records = append("log");
-        Path file = files().get(0);
-        assertEquals(RECORDS * RECORD_BYTES, Files.size(file), 256);
-        assertEquals(records, read(peer, "log"));
-
-        Path checkpoint = checkpoint();
-        append("log");
-
-        assertTrue(Files.isSameFile(file, checkpoint.resolve(file.getFileName())));
-        assertEquals(2, files().size(), "the linked file is sealed");
-        byte[] bytes = Files.readAllBytes(file);
-        assertEquals(
-                FrameHeader.checksum(bytes, bytes.length),
-                peer.store.knownChecksums().get(file.getFileName().toString()));
-        try (Fixture other = new Fixture(directory.resolve("other"))) {
-            assertTrue(other.store.install(checkpoint));
-            assertEquals(records, read(other, "log"));
-        }
-    }
-
-    @Test
-    void shouldLeaveSmallAppendsAndCompressibleRecordsToRocksDb() throws IOException {
-        peer.apply(new Append("small", Records.of(randomRecords(RECORDS - 1)), 0));
-        peer.apply(Fixture.append(
-                "text", 0, "{\"event\": \"The quick brown fox jumps over 13 lazy dogs!\"}".repeat(5000)));
-        assertEquals(List.of(), files());
-    }
-
-    @Test
-    void shouldWriteNoFileThatVersion10CouldNotRead() throws IOException {
-        try (Fixture old = new Fixture(directory.resolve("old"))) {
-            old.apply(new Append("log", Records.of(randomRecords(RECORDS)), 0));
-            assertEquals(0, old.store.tables().recordFileBytes());
-        }
-    }
-
-    @Test
-    void shouldHashAndExportTheSameRowsWhereverTheChunksAre() {
-        append("log");
-        peer.apply(new Trim("log", 3));
-        int hash = stateHash();
-        List<Bytes> exported = export();
-
-        collect(Scope.ALL_GARBAGE);
-        peer.apply(new Trim("log", 3));
-
-        assertEquals(0, peer.store.tables().recordFileBytes());
-        assertEquals(hash, stateHash());
-        assertEquals(exported, export());
-        assertTrue(exported.stream().mapToInt(Bytes::length).sum() > (RECORDS - 2) * RECORD_BYTES);
+    private List<Bytes> read(String log) {
+        return peer.read(log, 1).stream().map(LogRecord::value).toList();
     }
 
     private int stateHash() {
@@ -194,251 +237,107 @@ class RecordFilesTest {
         }
     }
 
-    private List<Bytes> export() {
-        List<Bytes> items = new ArrayList<>();
-        try (View view = peer.store.view();
-                UserDataExport export = view.exportUserData()) {
-            for (byte[] item = export.next(); item != null; item = export.next()) {
-                items.add(Bytes.unsafeWrap(item));
-            }
-        }
-        return items;
-    }
-
-    @Test
-    void shouldDeleteOnlyTheUnusedFilesWithoutCopyingAnything() throws IOException {
-        for (int i = 0; i < 3; i++) {
-            append("log");
-            checkpoint();
-        }
-        List<Path> before = files();
-        peer.apply(new Trim("log", RECORDS + 2));
-        collect(Scope.UNUSED_FILES);
-        assertEquals(before.subList(1, 3), files());
-        assertEquals(2 * RECORDS - 1, read(peer, "log").size());
-    }
-
-    @Test
-    void shouldKeepTheLiveChunksOfASparseFileThroughACrashUntilTheyAreTrimmedToo() throws IOException {
-        append("short");
-        List<Bytes> kept = append("long");
-        append("short");
-        collect(Scope.SPARSE_FILES);
-        assertEquals(1, files().size());
-
-        peer.apply(new Trim("short", 2 * RECORDS + 1));
-        assertFalse(collect(Scope.SPARSE_FILES));
-        assertEquals(List.of(), files());
-        assertEquals(kept, read(peer, "long"));
-        crashAndReopen();
-        assertEquals(kept, read(peer, "long"));
-
-        peer.apply(new Trim("long", RECORDS + 1));
-        assertTrue(collect(Scope.SPARSE_FILES));
-        peer.apply(new Trim("long", RECORDS + 1));
-        peer.store.tables().defragment();
-        assertTrue(
-                peer.store.tables().userDataBytesOnDisk() < 3 * RECORD_BYTES,
-                () -> peer.store.tables().userDataBytesOnDisk() + " bytes");
-    }
-
-    @Test
-    void shouldKeepTrimmedChunksForAnOlderView() throws IOException {
-        append("log");
-        try (View older = peer.store.view()) {
-            int hash = older.stateHash();
-            peer.apply(new Trim("log", RECORDS + 1));
-            collect(Scope.ALL_GARBAGE);
-            assertEquals(hash, older.stateHash());
-        }
-        collect(Scope.ALL_GARBAGE);
-        assertEquals(List.of(), files());
-    }
-
-    /** A corruption check holds its view for minutes. Meanwhile, retention can replace a log's records many times. */
-    @Test
-    void shouldDeleteTheFilesThatAnOlderViewCannotRead() throws IOException {
-        append("log");
-        checkpoint();
-        List<Path> visible = files();
-        try (View older = peer.store.view()) {
-            int hash = older.stateHash();
-            append("log");
-            peer.apply(new Trim("log", 2 * RECORDS + 1));
-            assertFalse(peer.store
-                    .tables()
-                    .collectRecordFiles(Scope.ALL_GARBAGE, () -> false)
-                    .complete());
-            assertEquals(visible, files());
-            assertEquals(hash, older.stateHash());
-        }
-    }
-
-    /** The pause lets an entry be applied after the collector has taken its view. */
-    @Test
-    void shouldKeepAFileThatWasAppendedToAfterTheCollectorTookItsView() {
-        append("log");
-        View older = peer.store.view();
-        peer.apply(new Trim("log", RECORDS + 1));
-        List<Bytes> late = new ArrayList<>();
-        peer.store.tables().collectRecordFiles(Scope.ALL_GARBAGE, () -> {
-            late.addAll(append("log"));
-            older.close();
-            return true;
-        });
-        assertEquals(RECORDS, late.size());
-        assertEquals(late, read(peer, "log"));
-    }
-
-    @Test
-    void shouldRemoveWhatLostEntriesWroteAndApplyThemAgain() throws IOException {
-        List<Bytes> records = new ArrayList<>(append("log"));
-        peer.store.tables().defragment();
-        append("log");
-        Path continued = files().get(0);
-        long intact = Files.size(continued);
-        Files.write(continued, new byte[100], StandardOpenOption.APPEND);
-        Files.write(RecordFileFormat.path(continued.getParent(), peer.index + 1), new byte[100]);
-        peer.store.skipLastFlush();
-        peer.close();
-        Inspection.verify(continued.getParent());
-
-        peer = new Fixture(directory.resolve("store"));
-
-        assertEquals(List.of(continued), files());
-        assertEquals(intact, Files.size(continued));
-        assertEquals(records, read(peer, "log"));
-        records.addAll(append("log"));
-        assertEquals(records, read(peer, "log"));
-        Inspection.verifyFile(checkpoint().resolve(continued.getFileName()));
-    }
-
-    @Test
-    void shouldFindAFlippedBitInAHeaderOrAChunk() throws IOException {
-        append("log");
-        Path checkpoint = checkpoint();
-        Path file = files().get(0);
-        byte[] good = Files.readAllBytes(file);
-        for (int at = 0; at < good.length; at += at <= FrameHeader.BYTES ? 1 : RECORD_BYTES) {
-            byte[] bad = good.clone();
-            bad[at] ^= 4;
-            Files.write(file, bad);
-            assertCorrupt(peer.store::verify);
-            assertCorrupt(() -> Inspection.verifyFile(file));
-            assertCorrupt(at < FrameHeader.BYTES ? () -> collect(Scope.ALL_GARBAGE) : () -> read(peer, "log"));
-        }
-        assertCorrupt(() -> Inspection.verify(checkpoint));
-        Files.write(file, good);
+    private void assertHasAllRecords() {
+        assertEquals(first, read("first"));
+        assertEquals(second, read("second"));
+        assertEquals(hash, stateHash());
         peer.store.verify();
-        Inspection.verify(checkpoint);
     }
 
-    @Test
-    void shouldFindAMissingOrTruncatedFile() throws IOException {
-        append("log");
-        Path checkpoint = checkpoint();
-        Path file = files().get(0);
-        DurableFiles.truncate(file, Files.size(file) - 1);
-        assertCorrupt(() -> Inspection.verifyStructure(checkpoint));
-        assertCorrupt(peer.store::verify);
-
-        Files.delete(file);
-        assertCorrupt(() -> read(peer, "log"));
-        assertCorrupt(this::checkpoint);
-        assertCorrupt(this::crashAndReopen);
+    private static void assertCorrupt(Executable action) {
+        FaultException found = assertThrows(FaultException.class, action);
+        assertTrue(found.isCorruption(), found.getMessage());
     }
 
-    @Test
-    void shouldAppendOnAThreadThatAStateMachineHasInterrupted() {
-        Thread.currentThread().interrupt();
-        List<Bytes> records = append("log");
-        assertTrue(Thread.interrupted());
-        assertEquals(records, read(peer, "log"));
+    private void flipBit(int offset) throws IOException {
+        byte[] contents = Files.readAllBytes(file);
+        contents[offset] ^= 4;
+        Files.write(file, contents);
     }
 
-    @Test
-    @Tag("slow")
-    void shouldMoveTheChunksOfManySmallFiles() throws IOException {
-        int appends = 0;
-        for (; !peer.store.tables().isFragmented(); appends++) {
-            assertTrue(appends < 300, "too many files");
-            append("log");
-            DurableFiles.delete(checkpoint());
+    private static List<Path> files(Path database) throws IOException {
+        return DurableFiles.list(database).stream()
+                .filter(path -> RecordFileFormat.isRecordFile(path.toString()))
+                .toList();
+    }
+
+    /** The rows and the files of a database. */
+    private record Raw(RocksDB rocks, List<ColumnFamilyHandle> handles) {
+        ColumnFamilyHandle handle(Family family) {
+            return handles.get(family.ordinal());
         }
-        collect(Scope.SPARSE_FILES);
-        assertEquals(List.of(), files());
-        assertEquals(appends * RECORDS, read(peer, "log").size());
-    }
 
-    /** Every checkpoint must open and be complete, however it interleaves with appends, trims and the deletion of files. */
-    @Test
-    @Tag("thorough")
-    void shouldWriteCompleteCheckpointsWhileFilesAreWrittenAndDeleted() throws Exception {
-        AtomicBoolean done = new AtomicBoolean();
-        CompletableFuture<Void> writer = repeatUntil(done, () -> {
-            append("log");
-            peer.apply(new Trim("log", Math.max(1, peer.log("log").next() - 3 * RECORDS - 1)));
-        });
-        CompletableFuture<Void> collector = repeatUntil(done, () -> {
-            int[] pauses = {0};
-            peer.store.tables().collectRecordFiles(Scope.ALL_GARBAGE, () -> ++pauses[0] < 1000);
-        });
-        try {
-            for (int i = 0; i < 40 && !writer.isDone() && !collector.isDone(); i++) {
-                Path copy = directory.resolve("copy" + i);
-                StoreSeeder.link(checkpoint(), copy);
-                try (Fixture other = new Fixture(copy)) {
-                    other.store.verify();
-                    assertEquals(
-                            other.log("log").next() - other.log("log").first(),
-                            read(other, "log").size());
-                }
+        void flush() throws RocksDBException {
+            try (FlushOptions options = new FlushOptions()) {
+                rocks.flush(options, handles);
             }
-        } finally {
-            done.set(true);
-            CompletableFuture.allOf(writer, collector).get(1, TimeUnit.MINUTES);
         }
     }
 
-    private static CompletableFuture<Void> repeatUntil(AtomicBoolean done, Runnable task) {
-        return CompletableFuture.runAsync(
-                () -> {
-                    while (!done.get()) {
-                        task.run();
-                    }
-                },
-                runnable -> new Thread(runnable).start());
+    /** Opens the database without the store, which would convert the files. */
+    private void edit(ThrowingConsumer<Raw> change) throws Exception {
+        List<ColumnFamilyDescriptor> families = Stream.of(Family.values())
+                .map(family -> new ColumnFamilyDescriptor(family.label()))
+                .toList();
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (RocksDB rocks = RocksDB.open(live().toString(), families, handles)) {
+            Raw database = new Raw(rocks, handles);
+            assertDoesNotThrow(() -> change.accept(database));
+            database.flush();
+            handles.forEach(ColumnFamilyHandle::close);
+        }
     }
 
-    @Test
-    void shouldStopInsteadOfRejectingATrimWhenAFileCannotBeOpened() throws IOException {
-        append("log");
-        assertStopsWithoutFileDescriptors(new Trim("log", 2));
+    private static ColumnFamilyHandle records(Raw database) {
+        return database.handle(Family.RECORDS);
     }
 
-    @Test
-    void shouldStopInsteadOfFailingAStateMachineWhenAFileCannotBeOpened() throws IOException {
-        StateMachine machine = (command, transaction) -> {
-            for (int i = 0; i < RECORDS - 1; i++) {
-                transaction.append("log", command);
+    private static List<byte[]> chunkKeys(Raw database) {
+        List<byte[]> keys = new ArrayList<>();
+        try (RocksIterator rows = database.rocks().newIterator(records(database))) {
+            for (rows.seekToFirst(); rows.isValid(); rows.next()) {
+                keys.add(rows.key());
             }
-            return command;
-        };
-        peer.store.use(machine);
-        peer.apply(new Command.Upgrade(ClusterVersion.V1_1, Versions.Machine.of(machine)));
-        peer.apply(new Retain("log", new Retention(RECORDS, 0, 0)));
-        append("log");
-        assertStopsWithoutFileDescriptors(new Submit(Bytes.utf8("record")));
+        }
+        return keys;
     }
 
-    /** Opening a directory fails with the same exception as opening a file without a free file descriptor. */
-    private void assertStopsWithoutFileDescriptors(Command command) throws IOException {
-        checkpoint();
-        Path file = files().get(0);
-        Files.delete(file);
-        Files.createDirectory(file);
+    /** Writes a file as Cairn 1.1 did. The script {@code formats.sh} opens files that the real release has written. */
+    private void moveToFile(Raw database, List<byte[]> keys, long number) throws IOException, RocksDBException {
+        ByteArrayOutputStream frames = new ByteArrayOutputStream();
+        for (byte[] key : keys) {
+            byte[] chunk = database.rocks().get(records(database), key);
+            int checksum = checksum(chunk, chunk.length);
+            ByteBuffer pointer =
+                    ByteBuffer.allocate(25).put((byte) 0).putLong(number).putLong(frames.size());
+            database.rocks()
+                    .put(
+                            records(database),
+                            key,
+                            pointer.putInt(chunk.length).putInt(checksum).array());
+            ByteBuffer header = ByteBuffer.allocate(HEADER_BYTES)
+                    .put(key)
+                    .putInt(chunk.length)
+                    .putInt(checksum);
+            frames.write(
+                    header.putInt(checksum(header.array(), header.position())).array());
+            frames.write(chunk);
+        }
+        Files.write(RecordFileFormat.path(live(), number), frames.toByteArray());
+        byte[] size = ByteBuffer.allocate(Long.BYTES).putLong(frames.size()).array();
+        database.rocks().put(database.handle(Family.META), RecordFiles.sizeKey(number), size);
+    }
 
-        FaultException fault = assertThrows(FaultException.class, () -> peer.apply(command));
-        assertFalse(fault.isCorruption());
+    private static int checksum(byte[] bytes, int length) {
+        CRC32C checksum = new CRC32C();
+        checksum.update(bytes, 0, length);
+        return (int) checksum.getValue();
+    }
+
+    private static byte[] prefixed(char prefix, byte[] pointer) {
+        return ByteBuffer.allocate(1 + pointer.length)
+                .put((byte) prefix)
+                .put(pointer)
+                .array();
     }
 }

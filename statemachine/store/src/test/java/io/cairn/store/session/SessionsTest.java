@@ -87,6 +87,32 @@ class SessionsTest {
         assertEquals(5, fixture.store.status().revision());
     }
 
+    private static Command pipelined(long sequence, long expected) {
+        return new SessionWrite(
+                new RequestId(0, NONCE, sequence, true), Fixture.append("log", expected, "r" + sequence));
+    }
+
+    @Test
+    void shouldGiveEachPipelinedAppendThatMayBeInFlightItsFirstOutcome() {
+        fixture.apply(write(1, Fixture.append("log", 0, "r1")));
+        List<Outcome> first = fixture.apply(pipelined(2, 0), pipelined(3, 0), pipelined(4, 0), pipelined(5, 0));
+
+        assertEquals(first, fixture.apply(pipelined(2, 0), pipelined(3, 0), pipelined(4, 0), pipelined(5, 0)));
+        assertEquals(first.get(0), fixture.applyOne(write(2, Fixture.append("log", 0, "r2"))), "on another stream");
+        assertExpired(write(1, Fixture.append("log", 0, "r1")));
+        assertEquals(6, fixture.log("log").next());
+    }
+
+    @Test
+    void shouldApplyAPipelinedAppendOnlyDirectlyAfterASuccessfulAppend() {
+        assertExpired(pipelined(1, 0));
+        fixture.apply(write(1, Fixture.append("log", 0, "r1")));
+        assertExpired(pipelined(3, 0));
+        assertInstanceOf(Outcome.WrongPosition.class, fixture.applyOne(pipelined(2, 99)));
+        assertExpired(pipelined(3, 0));
+        assertEquals(2, fixture.log("log").next());
+    }
+
     @Test
     void shouldRememberInASnapshot() throws IOException {
         Outcome first = fixture.applyOne(write(1, PUT));

@@ -31,6 +31,11 @@ final class RatisMetricNames {
         return of(info, name, "_seconds");
     }
 
+    /** Returns whether the timer is exported, which it is if it has a name of etcd. */
+    static boolean isExported(MetricRegistryInfo info, String name) {
+        return timer(info, name).startsWith("etcd_");
+    }
+
     /** Returns whether the timer measures syncs of the Raft log, which etcd calls WAL fsyncs. */
     static boolean isLogSync(MetricRegistryInfo info, String name) {
         return info.getMetricsComponentName().equals("log_worker") && name.equals("syncTime");

@@ -18,9 +18,12 @@ import org.apache.ratis.metrics.Timekeeper;
 
 /**
  * One of Ratis' metric registries, as a part of a Dropwizard registry. Ratis records about ten timings per log entry,
- * which makes Dropwizard's default timers too expensive.
+ * so only the timers
+ * that have an equivalent in etcd measure anything.
  */
 final class RatisRegistry implements RatisMetricRegistry {
+    private static final Timekeeper.Context UNTIMED = () -> 0;
+
     private final MetricRegistry metrics;
     private final MetricRegistryInfo info;
     private final Set<String> gauges = ConcurrentHashMap.newKeySet();
@@ -39,6 +42,9 @@ final class RatisRegistry implements RatisMetricRegistry {
     @Override
     public Timekeeper timer(String name) {
         return timers.computeIfAbsent(name, key -> {
+            if (!RatisMetricNames.isExported(info, key)) {
+                return () -> UNTIMED;
+            }
             Timer timer = metrics.timer(
                     RatisMetricNames.timer(info, key),
                     RatisMetricNames.isLogSync(info, key) ? BucketTimer::forDisk : BucketTimer::forCalls);

@@ -1,7 +1,9 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.store.command.Entry;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.server.raftlog.RaftLog;
 
@@ -24,7 +26,7 @@ final class CommitTiming {
     private static final Duration INTERVAL = Duration.ofMillis(20);
 
     /**
-     * How long a follower counts as having readers after its last read. A peer whose clients watch keys or subscribe to
+     * How long a follower counts as having readers after its last read, or after the last append for its subscribers. A peer whose clients watch keys or subscribe to
      * a log requests a read index every two seconds.
      */
     private static final Duration READERS_TIMEOUT = Duration.ofSeconds(5);
@@ -36,6 +38,11 @@ final class CommitTiming {
 
     private volatile long readersUntilNanos;
 
+    /** The prefixes of the logs that the follower has subscribers for, until {@link #subscribedUntilNanos}. */
+    private volatile List<String> subscribedPrefixes = List.of();
+
+    private volatile long subscribedUntilNanos;
+
     CommitTiming(Clock clock) {
         this.clock = clock;
         this.readersUntilNanos = clock.nanoTime();
@@ -46,10 +53,31 @@ final class CommitTiming {
         awaited.accumulateAndGet(index, Math::max);
     }
 
-    /** Like {@link #expedite}, for a read at the follower. */
-    void read(long index) {
-        readersUntilNanos = clock.nanoTime() + READERS_TIMEOUT.toNanos();
+    /**
+     * Like {@link #expedite}, for a read at the follower.
+     *
+     * @param prefixes the prefixes of the subscribed logs if the read is a heartbeat of subscribers, and otherwise empty
+     */
+    void read(long index, List<String> prefixes) {
+        long until = clock.nanoTime() + READERS_TIMEOUT.toNanos();
+        if (prefixes.isEmpty()) {
+            readersUntilNanos = until;
+        } else {
+            subscribedPrefixes = prefixes;
+            subscribedUntilNanos = until;
+        }
         expedite(index);
+    }
+
+    /** Counts the follower's subscribers as readers if the entry may have records for them. */
+    void appended(Entry entry) {
+        List<String> prefixes = subscribedPrefixes;
+        long now = clock.nanoTime();
+        if (!prefixes.isEmpty()
+                && now - subscribedUntilNanos < 0
+                && entry.mayAppendTo(log -> prefixes.stream().anyMatch(log::startsWith))) {
+            readersUntilNanos = now + READERS_TIMEOUT.toNanos();
+        }
     }
 
     long awaited() {

@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -161,6 +162,7 @@ public final class Replicator extends LogAppenderBase {
      * Thread-safe.
      */
     void appended(Entry entry, long index) {
+        timing.appended(entry);
         if (entry.isAwaitedAt(id, timing.hasReaders())) {
             expedite(index);
         }
@@ -172,8 +174,8 @@ public final class Replicator extends LogAppenderBase {
     }
 
     /** Sends the commit index without delay once it reaches an index that a read waits for. Thread-safe. */
-    void expediteRead(long index) {
-        timing.read(index);
+    void expediteRead(long index, List<String> subscribedPrefixes) {
+        timing.read(index, subscribedPrefixes);
         notifyLogAppender();
     }
 

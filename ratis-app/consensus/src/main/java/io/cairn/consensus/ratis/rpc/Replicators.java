@@ -12,6 +12,7 @@ import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Collection;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -82,10 +83,10 @@ public final class Replicators {
     }
 
     /** Notifies a follower as soon as the index is committed, because a read on that follower waits for it. */
-    public void expedite(long follower, long index) {
+    public void expedite(long follower, long index, List<String> subscribedPrefixes) {
         Replicator replicator = byFollower.get(follower);
         if (replicator != null) {
-            replicator.expediteRead(index - 1);
+            replicator.expediteRead(index - 1, subscribedPrefixes);
         }
     }
 

@@ -8,9 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.MetricRegistry;
-import io.cairn.consensus.metrics.BucketTimer;
+import com.codahale.metrics.Timer;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import org.apache.ratis.metrics.LongCounter;
 import org.apache.ratis.metrics.MetricRegistries;
@@ -84,11 +85,9 @@ class RatisRegistriesTest {
     }
 
     @Test
-    void shouldMeasureWhatRatisMeasures() {
+    void shouldKeepTheCountersAndGaugesOfRatisButNotItsTimers() {
         RatisRegistry registry = (RatisRegistry) registries.create(SERVER);
-        Timekeeper timer = registry.timer("flushTime");
-        assertSame(timer, registry.timer("flushTime"));
-        assertTrue(timer.time().stop() >= 0);
+        registry.timer("flushTime").time().stop();
         LongCounter counter = registry.counter("flushCount");
         counter.inc(5);
         registry.counter("flushCount").dec(2);
@@ -97,18 +96,25 @@ class RatisRegistriesTest {
         registry.gauge("queue", () -> () -> 18);
         MetricRegistry metrics = registry.metrics();
         String labels = "{peer=\"n1\",group=\"group-1B\"}";
-        assertEquals(1, ((BucketTimer) metrics.getMetrics().get("ratis_server_flushTime_seconds" + labels)).getCount());
+        assertEquals(Map.of(), metrics.getTimers());
         assertEquals(3, metrics.counter("ratis_server_flushCount" + labels).getCount());
         assertEquals(17, metrics.getGauges().get("ratis_server_queue" + labels).getValue());
     }
 
     @Test
     void shouldForgetWhatRatisRemoves() {
-        RatisRegistry registry = (RatisRegistry) registries.create(SERVER);
-        registry.timer("flushTime");
+        RatisRegistry registry = (RatisRegistry) registries.create(NETWORK);
+        Timekeeper timer = registry.timer("n2_round_trip_time");
+        assertSame(timer, registry.timer("n2_round_trip_time"));
+        timer.time().stop();
+        assertEquals(
+                List.of(1L),
+                registry.metrics().getTimers().values().stream()
+                        .map(Timer::getCount)
+                        .toList());
         registry.counter("flushCount");
         registry.gauge("queue", () -> () -> 17);
-        assertTrue(registry.remove("flushTime"));
+        assertTrue(registry.remove("n2_round_trip_time"));
         assertTrue(registry.remove("flushCount"));
         assertTrue(registry.remove("queue"));
         assertFalse(registry.remove("queue"));

@@ -27,7 +27,7 @@ record LeaseCallService(Lessor lessor, RaftState raft) implements PeerService.Ca
                 .thenApply(response -> {
                     if (response.getLeftCount() > 0) {
                         // The requesting peer waits until it has applied the response's index.
-                        raft.expediteCommit(request.getSender(), response.getIndex());
+                        raft.expediteCommit(request.getSender(), response.getIndex(), List.of());
                     }
                     return PeerResponse.newBuilder().setLease(response);
                 })

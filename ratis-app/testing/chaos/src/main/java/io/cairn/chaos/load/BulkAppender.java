@@ -12,7 +12,7 @@ import java.util.Random;
 import java.util.stream.Stream;
 
 /**
- * Appends incompressible records in bulk to a log with retention, so that faults also affect record files. These
+ * Appends incompressible records in bulk to a log with retention, so that faults also affect blob files. These
  * records would bloat the history, so they are not recorded. Instead, each record begins with the seed of its contents
  * and is verified when it is read back.
  */
@@ -20,7 +20,7 @@ final class BulkAppender implements Actor {
     private static final Duration PACE = Duration.ofMillis(700);
     private static final int RECORD_BYTES = 16 << 10;
 
-    /** The number of records per append. It is just large enough for the store to write them to a record file. */
+    /** The number of records per append. It is large enough for the append to span several chunks. */
     private static final int RECORDS_PER_APPEND = 9;
 
     private static final int RECORDS_RETAINED = 100;

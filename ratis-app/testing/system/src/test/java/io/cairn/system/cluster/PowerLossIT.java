@@ -55,7 +55,7 @@ class PowerLossIT {
     private static final Duration WRITTEN_TIMEOUT = Duration.ofMinutes(4);
     private static final int FAULT = 3;
 
-    /** The size of a record that the store writes to a record file. */
+    /** The size of a record that the store writes to a blob file. */
     private static final int BULK_RECORD_BYTES = 256 << 10;
 
     /** These disks are slow on a busy host, which must not trigger an election. */
@@ -136,7 +136,7 @@ class PowerLossIT {
     }
 
     @Test
-    void shouldKeepTheRecordFilesOfASnapshot() throws IOException {
+    void shouldKeepTheBlobFilesOfASnapshot() throws IOException {
         Cluster cluster = cluster();
         PeerProcess leader = cluster.awaitLeader();
         List<Bytes> acknowledged = new ArrayList<>();
@@ -149,8 +149,8 @@ class PowerLossIT {
             }
             for (PeerProcess peer : cluster.peers()) {
                 Await.until(
-                        peer.name() + " has a snapshot with a record file",
-                        () -> hasRecordFile(peer.data().resolve("snapshots")));
+                        peer.name() + " has a snapshot with a blob file",
+                        () -> hasBlobFile(peer.data().resolve("snapshots")));
             }
             disks.cut();
             cluster.peers().forEach(PeerProcess::kill);
@@ -172,9 +172,9 @@ class PowerLossIT {
         cluster.assertSameState();
     }
 
-    private static boolean hasRecordFile(Path directory) {
+    private static boolean hasBlobFile(Path directory) {
         try (Stream<Path> files = Files.walk(directory)) {
-            return files.anyMatch(file -> file.toString().endsWith(".records"));
+            return files.anyMatch(file -> file.toString().endsWith(".blob"));
         } catch (IOException | UncheckedIOException deletedMeanwhile) {
             return false;
         }

@@ -15,6 +15,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -24,8 +25,6 @@ import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Detects a slower recovery by counting entries and bytes. Unlike durations, counts do not depend on the host. */
-@Tag("slow")
-@Tag("storage")
 class RecoveryCostIT {
     private static final int PUTS = 1000;
 
@@ -34,6 +33,11 @@ class RecoveryCostIT {
      * so only the cluster's internal entries can remain unflushed.
      */
     private static final int REPLAYED_MAX = 10;
+
+    private static final int WARM_UP_PUTS = 5000;
+
+    /** The number of small entries that a new JVM replays in one second. */
+    private static final int BUSY_REPLAYED_MAX = 1250;
 
     private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(10);
     private static final int VALUE_BYTES = 512 << 10;
@@ -46,6 +50,26 @@ class RecoveryCostIT {
     Path directory;
 
     @Test
+    void shouldReplayFewEntriesAfterAWarmPeerIsKilledUnderLoad() {
+        Cluster cluster = clusters.of(1, directory).start();
+        PeerProcess peer = cluster.awaitLeader();
+        long start = System.nanoTime();
+        IntStream.range(0, WARM_UP_PUTS).forEach(i -> peer.client().put("small/" + i % PUTS, "value"));
+        long putsPerSecond = TimeUnit.SECONDS.toNanos(WARM_UP_PUTS) / (System.nanoTime() - start);
+        peer.kill();
+        peer.start();
+        peer.awaitReady();
+
+        Startup startup = peer.status().getStartup();
+        System.out.printf(
+                "%d entries replayed after %d puts per second%n", startup.getReplayedEntries(), putsPerSecond);
+        // The peer keeps applying entries until it notices that a flush is due and until the flush has completed.
+        assertTrue(startup.getReplayedEntries() <= BUSY_REPLAYED_MAX + putsPerSecond / 2, startup::toString);
+    }
+
+    @Test
+    @Tag("slow")
+    @Tag("storage")
     void shouldReplayLittleAfterAnIdleKillAndReadEachByteOfATransferAboutOnce() throws IOException {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess leader = cluster.awaitLeader();
@@ -68,6 +92,8 @@ class RecoveryCostIT {
 
     /** A follower without disk space receives no entries, so it must be able to purge without a new entry. */
     @Test
+    @Tag("slow")
+    @Tag("storage")
     void shouldPurgeAfterARestartThatReplayedNothing() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess peer = cluster.awaitLeader();
