@@ -281,4 +281,4 @@ trap clean_up EXIT
 dir=$(mktemp -d "${PEER_ARCHIVE%/*}/prepare.XXXXXX")
 say "creating the class archive for Java $JAVA_MAJOR (once per build, about $((60 + 2 * training)) seconds) ..."
 run || die "could not create the class archive, so peers will start more slowly: $(tail -n 3 "$dir/${NAMES[0]}.out" | cut -c 1-200)"
-((training != QUICK_TRAINING_SECONDS)) || say "For peers that warm up faster, run $CAIRN_HOME/scripts/prepare.sh once, which trains the archive for longer."
+((training != QUICK_TRAINING_SECONDS)) || say "This was the short training. For the complete training, run $CAIRN_HOME/scripts/prepare.sh once."
