@@ -1,8 +1,9 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!--
   A peer logs to standard error. With -Dcairn.log.file=FILE, which start-cluster.sh sets, it logs to that file instead.
-  The file is rotated at 16 MiB, and four old files are kept (FILE.1 is the newest), for about 80 MiB in total. Logging
-  is synchronous, so that the line that explains a fatal error is never lost.
+  The file is rotated at 16 MiB, and four old files are kept (FILE.1 is the newest), for about 80 MiB in total. A
+  separate thread writes the lines, so that a log on a hung disk blocks nothing else. If 4,096 lines are waiting, further
+  lines are dropped. A peer that exits waits up to two seconds for the lines that explain why.
 -->
 <configuration>
   <variable name="PATTERN" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{0} [%thread] %msg%n" />
@@ -38,6 +39,14 @@
     </else>
   </if>
 
+  <appender name="QUEUE" class="ch.qos.logback.classic.AsyncAppender">
+    <queueSize>4096</queueSize>
+    <discardingThreshold>0</discardingThreshold>
+    <neverBlock>true</neverBlock>
+    <maxFlushTime>0</maxFlushTime>
+    <appender-ref ref="LOG" />
+  </appender>
+
   <!-- Ratis logs elections and role changes, and otherwise only warnings and errors. -->
   <logger name="org.apache.ratis" level="WARN" />
   <logger name="org.apache.ratis.server.impl.RoleInfo" level="INFO" />
@@ -46,6 +55,6 @@
   <logger name="io.netty" level="WARN" />
 
   <root level="INFO">
-    <appender-ref ref="LOG" />
+    <appender-ref ref="QUEUE" />
   </root>
 </configuration>

@@ -5,7 +5,7 @@
 # By default, the script performs 10 runs. With --minutes, it performs as many runs as fit into that time.
 #   --faults kill-leader,wipe   inject only these faults (--faults help lists all faults)
 #   --faults lasting            inject only lasting faults, during which a healthy majority must keep serving requests.
-#                               By default, every third run has one.
+#                               By default, every second run has one.
 #   --faults disaster           only take backups under load, destroy all peers, and restore the cluster
 #   --mutant NAME               run the peers with this deliberate bug, under the faults that expose it or under --faults.
 #                               The name "all" runs each mutant. Exits with 0 if each bug was detected at least once.

@@ -1,6 +1,5 @@
 package io.cairn.consensus;
 
-import io.cairn.common.concurrent.IdleBackoff;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.command.BatchResult;
@@ -16,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * <p>Any peer accepts any request: {@link #propose} to write, {@link #linearizable} to read. Thread-safe; never blocks.
  */
 public interface Consensus extends Proposals, ReadBarrier {
+    /** The factor by which the periods of background tasks are at most extended while a peer is idle. */
+    int IDLE_FACTOR = 10;
+
     /** Returns the control that takes snapshots on demand and explains why the Raft log still holds its entries. */
     SnapshotControl snapshots();
 
@@ -31,7 +33,7 @@ public interface Consensus extends Proposals, ReadBarrier {
 
     /**
      * Creates a scheduler for background work, whose tasks may block. Its periodic tasks run up to
-     * {@value IdleBackoff#FACTOR} times less often while this peer is idle, that is, while it is healthy and its Raft
+     * {@value #IDLE_FACTOR} times less often while this peer is idle, that is, while it is healthy and its Raft
      * log has not changed for some seconds. The caller closes the scheduler.
      *
      * @param name the name of the thread that runs a task

@@ -102,6 +102,11 @@ public final class ApiServer implements AutoCloseable {
         return backend.spaceMaintenance().proposals();
     }
 
+    /** Returns whether the store exceeded its quota at the last measurement. Never blocks. */
+    boolean exceedsQuota() {
+        return backend.spaceMaintenance().exceedsQuota();
+    }
+
     /** Returns the client connections. Used only by tests. */
     public ClientConnections connections() {
         return ports.client().connections();

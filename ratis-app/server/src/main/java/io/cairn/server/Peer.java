@@ -207,6 +207,11 @@ public final class Peer implements AutoCloseable {
         }
 
         @Override
+        public boolean exceedsQuota() {
+            return api.exceedsQuota();
+        }
+
+        @Override
         public boolean awaitsOperator() {
             return machineHost.awaitsOperator();
         }

@@ -1,5 +1,6 @@
 package io.cairn.server;
 
+import ch.qos.logback.classic.LoggerContext;
 import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
@@ -17,6 +18,8 @@ import java.lang.management.ManagementFactory;
 import java.security.Security;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
@@ -46,6 +49,9 @@ public final class PeerMain {
      * need no lookup.
      */
     private static final String NAME_CACHE_SECONDS = "1";
+
+    /** How long an exiting peer waits for its log, and then again for its last message. A working disk needs far less. */
+    private static final Duration FLUSH_TIMEOUT = Duration.ofSeconds(2);
 
     private static final AtomicReference<@Nullable Peer> RUNNING = new AtomicReference<>();
 
@@ -174,7 +180,7 @@ public final class PeerMain {
             LOG.info("stopped");
             status = 0;
         } finally {
-            Runtime.getRuntime().halt(status);
+            terminate(status, () -> {});
         }
     }
 
@@ -186,13 +192,33 @@ public final class PeerMain {
         } else {
             LOG.error("stopped: {}", what);
         }
-        System.err.println("cairn: stopped: " + what + (fault ? ": " + cause : ""));
-        Runtime.getRuntime().halt(fault ? EXIT_FAULT : cause instanceof RemovedException ? EXIT_REMOVED : EXIT_REFUSED);
+        terminate(
+                fault ? EXIT_FAULT : cause instanceof RemovedException ? EXIT_REMOVED : EXIT_REFUSED,
+                () -> System.err.println("cairn: stopped: " + what + (fault ? ": " + cause : "")));
     }
 
     private static void exit(@Nullable String message, int status) {
         LOG.error("not started: {}", message);
-        System.err.println("cairn: " + message);
-        Runtime.getRuntime().halt(status);
+        terminate(status, () -> System.err.println("cairn: " + message));
+    }
+
+    /** Writes the queued log lines and the last message, and halts the JVM. A log on a hung disk delays that only briefly. */
+    private static void terminate(int status, Runnable lastMessage) {
+        try {
+            CompletableFuture.runAsync(PeerMain::flushLog, task -> DaemonThreads.start("flush-log", task))
+                    .completeOnTimeout(null, FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .whenCompleteAsync(
+                            (flushed, failure) -> lastMessage.run(), task -> DaemonThreads.start("last-message", task))
+                    .orTimeout(2 * FLUSH_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                    .join();
+        } finally {
+            Runtime.getRuntime().halt(status);
+        }
+    }
+
+    private static void flushLog() {
+        if (LoggerFactory.getILoggerFactory() instanceof LoggerContext logback) {
+            logback.stop();
+        }
     }
 }

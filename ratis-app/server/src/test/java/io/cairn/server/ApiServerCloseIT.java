@@ -113,6 +113,11 @@ class ApiServerCloseIT {
             }
 
             @Override
+            public boolean exceedsQuota() {
+                return false;
+            }
+
+            @Override
             public boolean awaitsOperator() {
                 return false;
             }

@@ -119,7 +119,12 @@ public final class GlobalOptions {
     }
 
     public Duration commandTimeout() {
-        return Objects.requireNonNullElse(commandTimeout, COMMAND_TIMEOUT);
+        return commandTimeoutOr(COMMAND_TIMEOUT);
+    }
+
+    /** Returns {@code --command-timeout}, or the given timeout if that option is not set. */
+    public Duration commandTimeoutOr(Duration otherwise) {
+        return Objects.requireNonNullElse(commandTimeout, otherwise);
     }
 
     /** Returns the connection settings from the options and the environment. */

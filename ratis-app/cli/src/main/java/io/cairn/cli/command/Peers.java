@@ -20,7 +20,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -90,7 +89,12 @@ public final class Peers {
      * part of the cluster.
      */
     public static List<Peer> allOrEndpoints(CairnClient client) {
-        List<Peer> members = located(client, lists(client));
+        return allOrEndpoints(client, lists(client));
+    }
+
+    /** Like {@link #allOrEndpoints(CairnClient)}, given the member list of each endpoint that has responded. */
+    public static List<Peer> allOrEndpoints(CairnClient client, Map<String, MemberList> lists) {
+        List<Peer> members = located(client, lists);
         return members.isEmpty()
                 ? client.endpoints().stream()
                         .map(endpoint -> new Peer("", 0, endpoint))
@@ -183,14 +187,14 @@ public final class Peers {
 
     /** Calls all endpoints concurrently, and returns the responses in the order of the endpoints. */
     public static <T> List<Response<T>> query(List<String> endpoints, Function<String, CompletableFuture<T>> call) {
-        List<Supplier<Response<T>>> pending =
+        List<CompletableFuture<Response<T>>> pending =
                 endpoints.stream().map(endpoint -> start(endpoint, call)).toList();
-        return pending.stream().map(Supplier::get).toList();
+        return pending.stream().map(CompletableFuture::join).toList();
     }
 
     /** Calls one endpoint. */
     public static <T> Response<T> query(String endpoint, Function<String, CompletableFuture<T>> call) {
-        return start(endpoint, call).get();
+        return start(endpoint, call).join();
     }
 
     public static List<String> endpoints(Collection<Peer> peers) {
@@ -208,15 +212,18 @@ public final class Peers {
         return values;
     }
 
-    private static <T> Supplier<Response<T>> start(String endpoint, Function<String, CompletableFuture<T>> call) {
+    /** Calls one endpoint without waiting for its response. */
+    public static <T> CompletableFuture<Response<T>> start(
+            String endpoint, Function<String, CompletableFuture<T>> call) {
         if (endpoint.isEmpty()) {
-            return () -> new Response.Failure<>("it has never started, or has no client port");
+            return CompletableFuture.completedFuture(
+                    new Response.Failure<>("it has never started, or has no client port"));
         }
         try {
             CompletableFuture<T> response = call.apply(endpoint);
-            return () -> Response.of(response);
+            return response.handle((value, failure) -> Response.of(response));
         } catch (IllegalArgumentException unusable) {
-            return () -> new Response.Failure<>(String.valueOf(unusable.getMessage()));
+            return CompletableFuture.completedFuture(new Response.Failure<>(String.valueOf(unusable.getMessage())));
         }
     }
 
@@ -256,12 +263,13 @@ public final class Peers {
     }
 
     private static List<Peer> members(CairnClient client, Map<String, MemberList> lists) {
-        return newest(lists)
-                .map(list -> list.members().stream()
-                        .map(member -> peer(member, client.isTlsEnabled()))
-                        .toList())
-                .orElse(List.of())
-                .stream()
+        return newest(lists).map(list -> listed(client, list)).orElse(List.of());
+    }
+
+    /** Returns the members of a list, ordered by name. */
+    public static List<Peer> listed(CairnClient client, MemberList list) {
+        return list.members().stream()
+                .map(member -> peer(member, client.isTlsEnabled()))
                 .sorted(Comparator.comparing(Peer::name))
                 .toList();
     }

@@ -1,5 +1,6 @@
 package io.cairn.cli.status;
 
+import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
 import io.cairn.cli.command.Peers.Response;
@@ -43,24 +44,23 @@ record ClusterDiagnosis(
         Connectivity connectivity,
         SpareAdvice spares) {
     /** @throws CliException if a reachable member rejects the request because it is not Cairn or requires a login */
-    static ClusterDiagnosis of(CairnClient client) {
-        ClusterDiagnosis first = collect(client);
+    static ClusterDiagnosis of(CairnClient client, GlobalOptions options) {
+        ClusterDiagnosis first = collect(client, new Survey(client, options, true));
         // Try again if members were missed. The request for the member list also opens the connections, so it may have
         // timed out even though the later requests succeeded.
-        return first.uncheckedMembers().isEmpty() ? first : collect(client);
+        return first.uncheckedMembers().isEmpty() ? first : collect(client, new Survey(client, options, true));
     }
 
-    private static ClusterDiagnosis collect(CairnClient client) {
-        List<Peer> listed = Peers.allOrEndpoints(client);
+    private static ClusterDiagnosis collect(CairnClient client, Survey survey) {
+        List<Peer> listed = survey.members();
         List<String> endpoints = Stream.concat(listed.stream().map(Peer::endpoint), client.endpoints().stream())
                 .toList();
-        List<Response<PeerStatus>> responses =
-                Peers.query(endpoints, client.status().async()::peer);
+        List<Response<PeerStatus>> responses = survey.statuses(endpoints);
         requireAccess(client, listed, responses.subList(0, listed.size()));
         Map<Peer, PeerStatus> running = running(endpoints, responses);
         List<Peer> queried = List.copyOf(running.keySet());
         boolean leaderKnown = running.values().stream().anyMatch(status -> status.leaderId() != 0);
-        Connectivity connectivity = Connectivity.of(client, queried);
+        Connectivity connectivity = new Connectivity(survey.probes(queried));
         Map<Peer, Response<PeerStatus>> members =
                 unreachable(listed, responses, leaderKnown ? Set.of() : connectivity.memberIds());
         running.forEach((peer, status) -> {

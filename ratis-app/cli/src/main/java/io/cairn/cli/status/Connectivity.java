@@ -1,8 +1,6 @@
 package io.cairn.cli.status;
 
-import io.cairn.cli.command.Peers;
 import io.cairn.cli.command.Peers.Peer;
-import io.cairn.client.CairnClient;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.Status.Probe;
 import io.cairn.client.admin.Status.Probes;
@@ -21,10 +19,6 @@ import java.util.stream.Collectors;
  *     do not respond or whose version is too old to probe
  */
 record Connectivity(Map<Peer, Probes> probes) {
-    static Connectivity of(CairnClient client, List<Peer> running) {
-        return new Connectivity(Peers.successes(
-                running, Peers.query(Peers.endpoints(running), client.status().async()::probePeers)));
-    }
 
     /** Returns the IDs of all members in the Raft configurations of the peers that probed. */
     Set<Long> memberIds() {

@@ -38,7 +38,7 @@ public final class DoctorCommand extends CliCommand {
             return report(diagnosis.findings(File::getUsableSpace), diagnosis.summary());
         }
         try (CairnClient client = globals().connect()) {
-            ClusterDiagnosis diagnosis = ClusterDiagnosis.of(client);
+            ClusterDiagnosis diagnosis = ClusterDiagnosis.of(client, globals());
             return report(diagnosis.findings(), diagnosis.summary());
         }
     }

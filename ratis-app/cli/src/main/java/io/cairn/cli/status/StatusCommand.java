@@ -43,9 +43,9 @@ public final class StatusCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) {
-        List<Peer> peers = Peers.allOrEndpoints(client);
-        List<Response<PeerStatus>> responses =
-                Peers.query(Peers.endpoints(peers), client.status().async()::peer);
+        Survey survey = new Survey(client, globals(), false);
+        List<Peer> peers = survey.members();
+        List<Response<PeerStatus>> responses = survey.statuses(Peers.endpoints(peers));
         Table table = new Table(HEADINGS);
         List<Json> list = new ArrayList<>();
         boolean healthy = true;

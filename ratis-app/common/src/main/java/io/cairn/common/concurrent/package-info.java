@@ -5,10 +5,10 @@
  *
  * <h2>Background tasks borrow their threads</h2>
  *
- * <p>The disk monitor, the quota, the leader watchdog and about twenty other components run tasks that can block on a
- * disk or on Ratis. If they shared a thread, a hanging disk would block the watchdog that is meant to detect it. Each
- * component therefore has a {@code PooledScheduler}, which borrows a thread from a growing pool while it has a task to
- * run. Only a few checks that never block, such as the election timer, run directly on the timer thread.
+ * <p>The disk monitor, the quota and about twenty other components run tasks that can block on a disk. If they
+ * shared a thread, a hanging disk would block them all. Each such component therefore has a {@code PooledScheduler},
+ * which borrows a thread from a growing pool while it has a task to run. Only the checks that never block, such as the
+ * control loop and the election timer, run directly on the timer thread.
  *
  * <h2>Application callbacks run on a replaceable thread</h2>
  *

@@ -4,6 +4,7 @@ import io.cairn.consensus.Consensus;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.raft.PurgeLimit;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
@@ -14,10 +15,8 @@ import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -32,7 +31,7 @@ public final class Applier implements CommitListener {
      *
      * @param committed the Raft log's commit index
      */
-    public record Listeners(OwnBatches own, Installs installs, Consensus.Listener entries, LongSupplier committed) {}
+    public record Listeners(OwnBatches own, Consensus.Listener entries, LongSupplier committed) {}
 
     /**
      * The number of committed entries that are collected before they are applied together. More would save little, and
@@ -88,13 +87,8 @@ public final class Applier implements CommitListener {
     }
 
     @Override
-    public EntryId reported() {
-        return progress.reported();
-    }
-
-    @Override
-    public EntryId report() {
-        return progress.report();
+    public PurgeLimit purgeLimit() {
+        return progress.purgeLimit();
     }
 
     @Override
@@ -196,15 +190,10 @@ public final class Applier implements CommitListener {
     }
 
     @Override
-    public CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members) {
-        return listeners.installs().fetch(leader, first, members);
-    }
-
-    @Override
-    public void install() throws IOException {
+    public void installed() {
         // The Raft log may have been closed in the middle of a run.
         clearRun();
-        listeners.installs().install();
+
         CrashPoint.INSTALL_CONTINUES.reached();
         LOG.info("installed the snapshot {}; the store is at {}", delivered(), store.lastEntry());
         listeners.entries().installed();
@@ -251,23 +240,6 @@ public final class Applier implements CommitListener {
         if (!stopping) {
             failStop.stop(what, cause);
         }
-    }
-
-    /** Supplies snapshots from other peers when the required Raft log entries have been purged. */
-    public interface Installs {
-
-        /**
-         * Fetches and verifies a snapshot that is recent enough to leave no gap before the Raft log entry {@code
-         * first}. Completes with null if the leader has no snapshot and none is needed. Thread-safe; must not block.
-         * The caller cancels by failing the future.
-         */
-        CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members);
-
-        /**
-         * Installs the most recently fetched snapshot, and restarts the {@link ApplyProgress}. The Raft log must be
-         * closed. Blocks.
-         */
-        void install() throws IOException;
     }
 
     /** The callbacks that notify the proposer of applied entries. They run on the apply thread and must be quick. */

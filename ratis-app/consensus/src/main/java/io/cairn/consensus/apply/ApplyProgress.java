@@ -2,13 +2,14 @@ package io.cairn.consensus.apply;
 
 import io.cairn.consensus.Startup;
 import io.cairn.consensus.raft.AppliedIndex;
+import io.cairn.consensus.raft.PurgeLimit;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.EntryId;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tracks how far the Raft log has been applied, and how far it may be purged. The {@link Applier} updates it, and any
+ * Tracks how far the Raft log has been applied. The {@link Applier} updates it, and any
  * thread may read it.
  */
 public final class ApplyProgress {
@@ -21,8 +22,7 @@ public final class ApplyProgress {
     private volatile long termBefore;
 
     private volatile EntryId lastIncluded;
-    private volatile EntryId purgeLimit;
-    private volatile EntryId reportedPurgeLimit;
+    private final PurgeLimit purgeLimit;
     private volatile long lastChange;
 
     /** The point at which applying began, given as the last index of the snapshot and the last index of the store. */
@@ -40,8 +40,7 @@ public final class ApplyProgress {
         this.meter = meter;
         this.delivered = from;
         this.lastIncluded = from;
-        this.purgeLimit = from;
-        this.reportedPurgeLimit = from;
+        this.purgeLimit = new PurgeLimit(from);
         this.lastChange = store.lastEntry().index();
         this.origin = new Origin(from.index(), lastChange);
         publish();
@@ -88,14 +87,8 @@ public final class ApplyProgress {
         return lastIncluded;
     }
 
-    /**
-     * Raises the purge limit to the last entry of a finished snapshot. The Raft log sees the limit at its next query.
-     * Thread-safe.
-     */
-    public synchronized void allowPurge(EntryId lastIncluded) {
-        if (lastIncluded.index() > purgeLimit.index()) {
-            purgeLimit = lastIncluded;
-        }
+    public PurgeLimit purgeLimit() {
+        return purgeLimit;
     }
 
     /**
@@ -105,17 +98,6 @@ public final class ApplyProgress {
      */
     public long termBefore(long term) {
         return delivered.term() == term ? termBefore : 0;
-    }
-
-    /** Returns the purge limit last reported to the Raft log; never decreases. */
-    public EntryId reported() {
-        return reportedPurgeLimit;
-    }
-
-    /** Reports the current purge limit to the Raft log, and returns it. */
-    public synchronized EntryId report() {
-        reportedPurgeLimit = purgeLimit;
-        return reportedPurgeLimit;
     }
 
     /**
@@ -147,10 +129,9 @@ public final class ApplyProgress {
 
     private void continueAfter(EntryId entryId) {
         // This is set first, so that no reader of the Raft log mistakes the skipped entries for delivered entries.
-        reportedPurgeLimit = entryId;
+        purgeLimit.reset(entryId);
         delivered = entryId;
         lastIncluded = entryId;
-        purgeLimit = entryId;
     }
 
     /**

@@ -13,6 +13,8 @@ import io.cairn.store.model.Member;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * the calls, a member that has lost its disk learns where its cluster is (see {@link ExistingClusterDetector}). The
  * state of this class is confined to the scheduler.
  */
-public final class MemberWatch implements AutoCloseable {
+public final class MemberWatch {
     /**
      * The number of polls per election timeout. A member that has lost its disk waits only one election timeout for a
      * call, so several calls must fit into that time.
@@ -40,6 +42,8 @@ public final class MemberWatch implements AutoCloseable {
 
     /** The members with a call in flight. */
     private final Set<Long> called = new HashSet<>();
+
+    private volatile Future<?> polls = CompletableFuture.completedFuture(null);
 
     /** @param removed the callback that stops this peer; must not block */
     public MemberWatch(
@@ -65,7 +69,7 @@ public final class MemberWatch implements AutoCloseable {
     public void start(Identity identity, long storedIndex) {
         RemovalCheck check = RemovalCheck.of(
                 identity, storedIndex, store.cluster().lastEntry().index());
-        scheduler.every(electionTimeout.dividedBy(POLLS_PER_TIMEOUT), () -> poll(check));
+        polls = scheduler.every(electionTimeout.dividedBy(POLLS_PER_TIMEOUT), () -> poll(check));
     }
 
     private void poll(RemovalCheck check) {
@@ -94,15 +98,10 @@ public final class MemberWatch implements AutoCloseable {
         ClusterState applied = store.cluster();
         RemovalCheck current =
                 check.withApplied(applied.configuration(), applied.lastEntry().index());
-        if (response != null && current.provesRemoval(response)) {
-            close();
+        if (response != null && !polls.isCancelled() && current.provesRemoval(response)) {
+            polls.cancel(false);
             removed.accept(new RemovedException(
                     response.getReplacedList().contains(hello.self().getId())));
         }
-    }
-
-    @Override
-    public void close() {
-        scheduler.close();
     }
 }

@@ -8,7 +8,7 @@ import io.cairn.consensus.DiskSpace.Level;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerService;
-import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.raft.RaftState;
 import io.cairn.protocol.DiskRequest;
 import io.cairn.protocol.DiskResponse;
 import io.cairn.protocol.PeerRequest;
@@ -17,11 +17,11 @@ import io.cairn.protocol.Refusal;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongPredicate;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -46,17 +46,10 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
      */
     private static final Duration REPORT_TIMEOUT = REPORT_INTERVAL.multipliedBy(3);
 
-    private static final Duration TRANSFER_TIMEOUT = Duration.ofSeconds(3);
-
-    /**
-     * The minimum time between two attempts to transfer leadership. Clients wait during a transfer, so a failed
-     * transfer is not retried immediately.
-     */
-    private static final Duration TRANSFER_INTERVAL = Duration.ofSeconds(10);
-
     private final long ownId;
 
-    private final MemberChanges raft;
+    private final RaftState raft;
+    private final LongPredicate inSync;
     private final PeerCalls calls;
     private final Clock clock;
 
@@ -76,20 +69,20 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
 
     private boolean reportedFull;
     private long nextReport;
-    private long nextTransfer;
 
     private record Report(long atNanos, boolean full, boolean needed) {}
 
     private record Leader(long id, long sinceNanos) {}
 
-    public DiskPressure(long ownId, MemberChanges raft, PeerCalls calls, Clock clock) {
+    /** @param inSync whether another member can accept the next entry, as far as this leader knows */
+    public DiskPressure(long ownId, RaftState raft, LongPredicate inSync, PeerCalls calls, Clock clock) {
         this.ownId = ownId;
         this.raft = raft;
+        this.inSync = inSync;
         this.calls = calls;
         this.clock = clock;
         this.leader = new Leader(0, clock.nanoTime());
         this.nextReport = leader.sinceNanos();
-        this.nextTransfer = leader.sinceNanos();
     }
 
     @Override
@@ -158,7 +151,7 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
         nextReport = now + REPORT_INTERVAL.toNanos();
         reportedFull = full;
         if (leader.id() == ownId) {
-            lead(now);
+            lead();
         } else if (leader.id() != 0) {
             report(leader.id(), full);
         }
@@ -208,29 +201,16 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
                 && clock.nanoTime() - current.sinceNanos() >= REPORT_TIMEOUT.toNanos();
     }
 
-    private void lead(long now) {
+    private void lead() {
         boolean healthy = hasHealthyMajority();
-        if (!canDecide()) {
-            return;
-        }
-        setNeeded(!healthy);
-        if (!needed && now - nextTransfer >= 0) {
-            nextTransfer = now + TRANSFER_INTERVAL.toNanos();
-            raft.configuration().current().stream()
-                    .filter(p -> p.voter() && p.id() != ownId && hasSpace(p.id()) && isInSync(p.id()))
-                    .max(Comparator.comparingLong(p -> raft.commitOf(p.id())))
-                    .ifPresent(this::transferLeadership);
+        if (canDecide()) {
+            setNeeded(!healthy);
         }
     }
 
-    private void transferLeadership(Participant successor) {
-        String name = Long.toHexString(successor.id());
-        LOG.warn("transferring leadership to {}: the local disk is nearly full", name);
-        raft.transfer(successor.id(), TRANSFER_TIMEOUT).whenComplete((done, failure) -> {
-            if (failure != null) {
-                LOG.warn("could not transfer leadership to {}: {}", name, failure.toString());
-            }
-        });
+    /** Returns whether this leader's disk is nearly full, and the other voters could do without it. Thread-safe. */
+    public boolean shouldYield() {
+        return space.isNearlyFull() && hasHealthyMajority() && canDecide();
     }
 
     /**
@@ -265,6 +245,6 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     private boolean isInSync(long voter) {
-        return voter == ownId || raft.replication(voter).isInSync();
+        return voter == ownId || inSync.test(voter);
     }
 }

@@ -7,7 +7,8 @@ import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
 import io.cairn.consensus.MemberControl.Plan;
 import io.cairn.consensus.MemberControl.Quorum;
 import io.cairn.consensus.bootstrap.PeerUrls;
-import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.health.ClusterHealth;
+import io.cairn.consensus.health.MemberHealth;
 import io.cairn.store.command.ClusterCommand.AddMember;
 import io.cairn.store.command.ClusterCommand.RemoveMember;
 import io.cairn.store.command.ClusterCommand.UpdateMember;
@@ -15,7 +16,6 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;
 import java.util.ArrayList;
-import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -23,12 +23,12 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The rules for membership changes. The planner turns one change into steps, and rejects the change if, after any step,
- * the voters that are in sync would not form a quorum. It changes nothing, so a dry run and the real change both use
+ * the voters that are in sync would not form a quorum. It reads only one {@link ClusterHealth} and changes nothing, so a dry run and the real change both use
  * it. Planning continues after a rejection, because a dry run also shows the steps of a rejected change. Not
  * thread-safe.
  */
 final class ChangePlanner {
-    private final MemberChanges raft;
+    private final ClusterHealth health;
     private final Configuration configuration;
     private final MemberTable table;
     private final Map<Long, String> unavailable;
@@ -42,12 +42,11 @@ final class ChangePlanner {
     /** The voters after the steps so far. */
     private VoterSet voters;
 
-    /** @param unavailable see {@link VoterSet}; covers the voters and a learner that the change promotes */
-    ChangePlanner(MemberChanges raft, MemberTable table, Map<Long, String> unavailable, int learnersMax) {
-        this.raft = raft;
-        this.configuration = raft.configuration();
-        this.table = table;
-        this.unavailable = unavailable;
+    ChangePlanner(ClusterHealth health, int learnersMax) {
+        this.health = health;
+        this.configuration = health.configuration();
+        this.table = new MemberTable(health.cluster());
+        this.unavailable = MemberTable.problems(health);
         this.learnersMax = learnersMax;
         this.voters = new VoterSet(VoterSet.idsOf(configuration), unavailable);
         quorums.add(voters.quorum());
@@ -71,6 +70,28 @@ final class ChangePlanner {
             update(update);
         }
         return new Plan(descriptions, quorums, refusal);
+    }
+
+    /** Plans what remains of a takeover. Call once. */
+    Plan plan(Takeover.Replace takeover) {
+        requireLearner(takeover.spare());
+        requireCaughtUp(takeover.spare());
+        if (configuration.includes(takeover.voter())) {
+            if (!health.member(takeover.voter()).isDown() || takeover.voter() == health.ownId()) {
+                refuse(Reason.UNHEALTHY, table.label(takeover.voter()) + " is no longer down");
+            }
+            steps.add(new ChangeStep.BeginTakeover(takeover));
+            // A peer that had begun to rejoin in place of this voter would become an extra voter if it restarted later.
+            Predecessor.rejoining(takeover.voter(), health).forEach(this::drop);
+            drop(participant(takeover.voter()));
+        }
+        addVoter(takeover.spare(), table.label(takeover.spare()));
+        return new Plan(descriptions, quorums, refusal);
+    }
+
+    /** Returns the view that the plan is based on. */
+    ClusterHealth health() {
+        return health;
     }
 
     /** Returns the steps that run during the request. Omits those that must wait for a new member's peer to join. */
@@ -219,12 +240,12 @@ final class ChangePlanner {
      * that the others learn of the change.
      */
     private void leaveLeadership(long id) {
-        if (id != raft.leader()) {
+        if (id != health.ownId()) {
             return;
         }
         VoterSet others = voters.without(id);
         Optional<Long> successor =
-                others.ids().stream().filter(others::isInSync).max(Comparator.comparingLong(raft::commitOf));
+                health.successors(MemberHealth::isAvailable).stream().findFirst();
         if (successor.isPresent()) {
             step(
                     new ChangeStep.TransferLeadership(successor.get()),
@@ -297,6 +318,11 @@ final class ChangePlanner {
             refuse(Reason.NOT_IN_SYNC, unavailable.get(id));
         } else if (table.publishedName(id).isEmpty()) {
             refuse(Reason.NOT_IN_SYNC, table.label(id) + " is still joining");
+        } else if (health.member(id).condition().lacksSpace()
+                && !health.member(health.ownId()).condition().lacksSpace()) {
+            refuse(
+                    Reason.NOT_IN_SYNC,
+                    table.label(id) + " exceeds its quota or has a nearly full disk, so writes would be rejected");
         }
     }
 

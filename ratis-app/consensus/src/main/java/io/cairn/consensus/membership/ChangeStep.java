@@ -14,6 +14,9 @@ sealed interface ChangeStep {
     /** Completes the request. The remaining steps follow when the new member's peer has started and caught up. */
     record AwaitJoin() implements ChangeStep {}
 
+    /** Commits the vacancy, after which the marks of the voter and the spare can no longer change. */
+    record BeginTakeover(Takeover.Replace takeover) implements ChangeStep {}
+
     record Promote(long id) implements ChangeStep {}
 
     record Remove(Participant leaving) implements ChangeStep {}

@@ -3,6 +3,7 @@ package io.cairn.consensus.membership;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.bootstrap.PeerUrls;
+import io.cairn.consensus.health.MemberCheck;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.MemberChanges;
@@ -25,13 +26,11 @@ import io.cairn.store.model.Invitation;
 import io.cairn.store.model.SpareTable;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -42,7 +41,8 @@ import org.slf4j.LoggerFactory;
  * only when it is in sync. Every step is idempotent, and the joiner repeats it until it succeeds. Thread-safe; never
  * blocks.
  */
-public record JoinService(MemberChanges raft, ReplicatedState store, Proposals proposals, Duration electionTimeout)
+public record JoinService(
+        MemberChanges raft, MemberCheck members, ReplicatedState store, Proposals proposals, Duration electionTimeout)
         implements PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
 
@@ -121,14 +121,13 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
      */
     private CompletableFuture<PeerResponse.Builder> removeFirst(
             Configuration now, Predecessor predecessor, PeerRequest request) {
-        if (predecessor.votes()) {
-            requireInSync(request.getSender());
-            requireQuorum(voters(now).without(predecessor.id()));
-        }
+        CompletableFuture<?> checked = predecessor.votes()
+                ? check(now, request.getSender(), voters -> voters.without(predecessor.id()))
+                : CompletableFuture.completedFuture(null);
         PeerRequest rest = request.toBuilder()
                 .setJoin(request.getJoin().toBuilder().setReplacesVoter(predecessor.votes()))
                 .build();
-        return inheritMarks(predecessor.id(), request.getSender())
+        return checked.thenCompose(passed -> inheritMarks(predecessor.id(), request.getSender()))
                 .thenCompose(marked -> reconfigure(now, without(now.current(), predecessor.id())))
                 .thenCompose(done -> handle(rest));
     }
@@ -166,12 +165,8 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         if (last && !now.includes(me.getId())) {
             throw new PeerRefusalException(Refusal.Reason.NOT_READY, "not a learner yet");
         }
-        boolean voter = VoterSet.idsOf(now).contains(me.getId());
-        if (last && isToVote && !voter) {
-            requireInSync(me.getId());
-            requireQuorum(voters(now).with(me.getId()));
-            voter = true;
-        }
+        boolean wasVoter = now.hasVoter(me.getId());
+        boolean voter = wasVoter || last && isToVote;
         List<Participant> next = new ArrayList<>(without(kept, me.getId()));
         next.add(new Participant(me.getId(), me.getPeerUrl(), voter));
         JoinResponse.Builder response =
@@ -179,7 +174,11 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
         if (Set.copyOf(next).equals(Set.copyOf(now.current()))) {
             return CompletableFuture.completedFuture(accepted(response));
         }
-        return reconfigure(now, next).thenApply(done -> accepted(response));
+        CompletableFuture<?> changed = voter == wasVoter
+                ? reconfigure(now, next)
+                : check(now, me.getId(), voters -> voters.with(me.getId()))
+                        .thenCompose(passed -> reconfigure(now, next));
+        return changed.thenApply(done -> accepted(response));
     }
 
     private MemberTable table() {
@@ -268,29 +267,19 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
     }
 
     /**
-     * Rejects a joiner that is not in sync. The joiner cannot check this itself. It knows only that it has the entries
-     * that were committed when it was added, which may be long ago.
+     * Fails unless the joiner and a majority of the planned voters acknowledge a new entry. The joiner cannot check this
+     * itself. It knows only that it has the entries that were committed when it was added, which may be long ago.
      */
-    private void requireInSync(long joiner) {
-        MemberProbe.cause(raft.replication(joiner)).ifPresent(cause -> {
-            throw new PeerRefusalException(Refusal.Reason.NOT_READY, "this peer " + cause);
+    private CompletableFuture<?> check(Configuration now, long joiner, UnaryOperator<VoterSet> change) {
+        return members.check(VoterSet.idsWith(now, joiner)).thenAccept(health -> {
+            health.member(joiner).problem().ifPresent(problem -> {
+                throw new PeerRefusalException(Refusal.Reason.NOT_READY, "this peer " + problem);
+            });
+            VoterSet planned = change.apply(VoterSet.of(health));
+            if (!planned.hasQuorum()) {
+                throw new PeerRefusalException(Refusal.Reason.NOT_READY, planned.shortfall());
+            }
         });
-    }
-
-    private static void requireQuorum(VoterSet planned) {
-        if (!planned.hasQuorum()) {
-            throw new PeerRefusalException(Refusal.Reason.NOT_READY, planned.shortfall());
-        }
-    }
-
-    private VoterSet voters(Configuration now) {
-        List<Long> ids = VoterSet.idsOf(now);
-        Map<Long, String> unavailable = new HashMap<>();
-        for (long id : ids) {
-            MemberProbe.cause(raft.replication(id))
-                    .ifPresent(cause -> unavailable.put(id, table().label(id) + " " + cause));
-        }
-        return new VoterSet(ids, unavailable);
     }
 
     /**
@@ -300,9 +289,8 @@ public record JoinService(MemberChanges raft, ReplicatedState store, Proposals p
     private CompletableFuture<?> reconfigure(Configuration from, List<Participant> to) {
         LOG.info("changing the configuration from {} to {}", from.current(), to);
         return raft.reconfigure(from, to).exceptionally(failure -> {
-            Throwable cause =
-                    failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(cause));
+            throw new PeerRefusalException(
+                    Refusal.Reason.TOO_BUSY, String.valueOf(MemberChangeExecutor.cause(failure)));
         });
     }
 }

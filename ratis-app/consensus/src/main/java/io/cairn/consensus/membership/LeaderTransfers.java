@@ -5,36 +5,25 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.LeaderTransfer;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
-import io.cairn.consensus.leadership.LeadershipLimits;
-import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.health.ClusterHealth;
+import io.cairn.consensus.health.HealthLimits;
+import io.cairn.consensus.health.MemberCheck;
 import io.cairn.consensus.raft.MemberChanges;
-import io.cairn.protocol.TermResponse;
-import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.model.Alarm;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
-import java.util.function.Supplier;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Transfers leadership to a voter that is in sync, and waits until that voter is known to be the leader.
- *
- * @param syncLatency how long a sync takes on this peer's disk, or zero if that is not known yet
- * @param blocking the executor that begins a transfer, which may wait for a lock of Ratis
- */
+/** Transfers leadership at an operator's request, or because this peer is shutting down. */
 public record LeaderTransfers(
-        long ownId,
-        MemberChanges raft,
-        PeerCalls calls,
-        Supplier<ClusterState> cluster,
-        LeadershipLimits limits,
-        Supplier<Duration> syncLatency,
-        Clock clock,
-        Scheduler scheduler,
-        Executor blocking)
+        long ownId, MemberChanges raft, MemberCheck members, HealthLimits limits, Clock clock, Scheduler scheduler)
         implements LeaderTransfer {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderTransfers.class);
 
@@ -45,10 +34,7 @@ public record LeaderTransfers(
 
     @Override
     public CompletableFuture<Result> transfer(long member) {
-        return transferOnceInSync(member, clock.nanoTime() + MemberProbe.CATCH_UP_TIMEOUT.toNanos());
-    }
 
-    private CompletableFuture<Result> transferOnceInSync(long member, long deadline) {
         if (raft.leader() != ownId) {
             return CompletableFuture.completedFuture(Result.NOT_LEADER);
         }
@@ -58,34 +44,58 @@ public record LeaderTransfers(
         if (member == ownId) {
             return CompletableFuture.completedFuture(Result.DONE);
         }
-        MemberProbe probe = new MemberProbe(raft, calls);
-        if (probe.isCatchingUp(member) && clock.nanoTime() - deadline < 0) {
-            return later(() -> transferOnceInSync(member, deadline));
+        return members.check(List.of(member)).thenCompose(health -> {
+            if (!health.leads()) {
+                return CompletableFuture.completedFuture(Result.NOT_LEADER);
+            }
+            return health.member(member)
+                    .problem()
+                    .or(() -> slowDisk(health, member))
+                    .map(cause -> refuse(new MemberTable(health.cluster()).label(member) + " " + cause))
+                    .orElseGet(() -> begin(member));
+        });
+    }
+
+    /**
+     * Tries the voters that respond, best successor first, so that the cluster need not wait for an election timeout. Blocks
+     * until another peer is the leader or no successor is left.
+     */
+    public void handOver(ClusterHealth health) {
+        long timeoutMillis = limits.electionTimeout().toMillis();
+        for (long successor : health.successors(voter -> true)) {
+            try {
+                if (raft.leader() == ownId && raft.silentMillis(successor) < timeoutMillis) {
+                    raft.transfer(successor, limits.electionTimeout()).get(timeoutMillis, TimeUnit.MILLISECONDS);
+                    return;
+                }
+            } catch (ExecutionException | TimeoutException e) {
+                LOG.info("could not transfer leadership to {}: {}", Long.toHexString(successor), e.toString());
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return;
+            }
         }
-        return probe.check(member, this::slowDisk)
-                .thenComposeAsync(cause -> cause.isEmpty() ? begin(member) : refuse(member, cause.get()), blocking);
     }
 
     /**
      * Rejects a member whose disk is clearly slower than the leader's. Writes would wait for several of its syncs
-     * during the transfer, and then again until its watchdog had given up the leadership.
+     * during the transfer, and then again until it had given up the leadership.
      */
-    private Optional<String> slowDisk(TermResponse response) {
-        Duration sync = Duration.ofMillis(response.getSyncMillis());
-        Duration ownSync = syncLatency.get();
-        if (ownSync.isZero() || !limits.isClearlyBehind(sync.toNanos(), ownSync.toNanos()) || isDataDisputed()) {
+    private Optional<String> slowDisk(ClusterHealth health, long member) {
+        Duration sync = health.member(member).condition().sync();
+        Duration ownSync = health.local().stalls().sync();
+        if (ownSync.isZero() || !limits.isClearlyBehind(sync.toNanos(), ownSync.toNanos()) || isDataDisputed(health)) {
             return Optional.empty();
         }
         return Optional.of("has a much slower disk than the leader: a sync takes at least " + sync.toMillis() + " ms");
     }
 
     /** During a dispute, writes are rejected anyway, and the member with the correct data has to become the leader. */
-    private boolean isDataDisputed() {
-        return cluster.get().alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT);
+    private static boolean isDataDisputed(ClusterHealth health) {
+        return health.cluster().alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT);
     }
 
-    private CompletableFuture<Result> refuse(long member, String cause) {
-        String detail = new MemberTable(cluster.get()).label(member) + " " + cause;
+    private static CompletableFuture<Result> refuse(String detail) {
         LOG.info("rejected a leadership transfer: {}", detail);
         return CompletableFuture.failedFuture(new MemberChangeException(Reason.BAD_TRANSFEREE, detail));
     }
@@ -108,11 +118,8 @@ public record LeaderTransfers(
         if (clock.nanoTime() - deadline > 0) {
             return timedOut();
         }
-        return later(() -> awaitLeader(member, deadline));
-    }
-
-    private CompletableFuture<Result> later(Supplier<CompletableFuture<Result>> next) {
         Executor delayed = task -> scheduler.schedule(POLL_INTERVAL, task);
-        return CompletableFuture.supplyAsync(next, delayed).thenCompose(result -> result);
+        return CompletableFuture.completedFuture(member)
+                .thenComposeAsync(same -> awaitLeader(member, deadline), delayed);
     }
 }

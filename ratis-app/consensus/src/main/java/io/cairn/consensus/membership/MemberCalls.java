@@ -1,5 +1,7 @@
 package io.cairn.consensus.membership;
 
+import static io.cairn.consensus.membership.MemberChangeExecutor.cause;
+
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.MemberControl;
@@ -8,25 +10,24 @@ import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberProgress;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.bootstrap.PeerUrls;
+import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.AppliedIndex;
-import io.cairn.consensus.raft.RaftState;
+import io.cairn.consensus.raft.MemberChanges;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.protocol.MemberChangeRequest;
 import io.cairn.protocol.MemberChangeResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
-import io.cairn.store.ReplicatedState;
 import io.cairn.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.Executor;
-import java.util.concurrent.Future;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Supplier;
 
 /**
  * Forwards membership changes from any peer to the leader and waits until they are visible locally.
@@ -35,11 +36,12 @@ import java.util.concurrent.TimeoutException;
  */
 public record MemberCalls(
         long ownId,
-        RaftState raft,
+        MemberChanges raft,
+        Supplier<ClusterHealth> observe,
         MemberService local,
         PeerCalls calls,
         AppliedIndex applied,
-        ReplicatedState store,
+        Supplier<ClusterState> cluster,
         Clock clock,
         Scheduler scheduler)
         implements MemberControl {
@@ -60,7 +62,7 @@ public record MemberCalls(
         CompletableFuture<Void> visible = callLeader(MemberMessages.request(change))
                 .thenApply(MemberMessages::index)
                 .thenCompose(index -> cutOff ? CompletableFuture.completedFuture(null) : applied.reach(index));
-        return withTimeout(visible.thenApply(done -> store.cluster()));
+        return withTimeout(visible.thenApply(done -> cluster.get()));
     }
 
     @Override
@@ -72,23 +74,24 @@ public record MemberCalls(
     }
 
     private <T> CompletableFuture<T> withTimeout(CompletableFuture<T> result) {
-        CompletableFuture<T> done = new CompletableFuture<>();
-        Future<?> timer =
-                scheduler.schedule(REQUEST_TIMEOUT, () -> result.completeExceptionally(new TimeoutException()));
-        result.whenComplete((value, failure) -> {
-            timer.cancel(false);
-            if (failure == null) {
-                done.complete(value);
-            } else {
-                done.completeExceptionally(translate(failure));
-            }
-        });
-        return done;
+        return scheduler
+                .withTimeout(result, REQUEST_TIMEOUT)
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(translate(failure)));
     }
 
     @Override
     public List<MemberProgress> progress() {
-        return local.progress();
+        ClusterHealth health = observe.get();
+        if (!health.ready()) {
+            return List.of();
+        }
+        return health.configuration().current().stream()
+                .map(p -> new MemberProgress(
+                        p.id(),
+                        p.voter(),
+                        health.member(p.id()).replication() != ReplicationState.UNREACHABLE,
+                        p.id() == ownId ? raft.commit() : raft.commitOf(p.id())))
+                .toList();
     }
 
     /**
@@ -147,9 +150,5 @@ public record MemberCalls(
         // After any other failure, the leader may have made the change, so the failure is reported as a timeout.
         return new UnavailableException(
                 leaderless ? UnavailableException.Reason.NO_LEADER : UnavailableException.Reason.TIMED_OUT);
-    }
-
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 }

@@ -1,14 +1,14 @@
 package io.cairn.consensus.membership;
 
-import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
-import io.cairn.consensus.MemberControl.MemberProgress;
 import io.cairn.consensus.MemberControl.Plan;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.health.MemberCheck;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.MemberChanges;
@@ -16,47 +16,48 @@ import io.cairn.consensus.raft.RefusedException;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.protocol.RemovedRequest;
-import io.cairn.store.ReplicatedState;
+import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.ClusterCommand.AddMember;
+import io.cairn.store.command.ClusterCommand.SetVacancy;
 import io.cairn.store.command.ClusterCommand.UpdateMember;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.SpareTable;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
-import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Executes the plans of {@link ChangePlanner} on the leader, one at a time. Blocks, with timeouts. Single-threaded unless
- * noted.
+ * Tests the members, plans a change with {@link ChangePlanner}, and executes exactly that plan. Run one change at a time.
+ * Never blocks.
+ *
+ * <p>A change fails with {@link MemberChangeException} if etcd would reject it, with {@link PeerRefusalException} if
+ * nothing changed and a retry may succeed, and with {@link UnavailableException} if the outcome is unknown.
+ *
+ * @param learnersMax how many learners there may be at the same time
+ * @param scheduler runs the steps, which log
  */
-record MemberChangeExecutor(
+public record MemberChangeExecutor(
         MemberChanges raft,
-        ReplicatedState store,
+        MemberCheck members,
+        Supplier<ClusterState> cluster,
         Proposals proposals,
         PeerCalls calls,
         int learnersMax,
-        Duration electionTimeout,
-        BooleanSupplier stopping,
-        Clock clock) {
+        Scheduler scheduler) {
     private static final Logger LOG = LoggerFactory.getLogger(MemberChangeExecutor.class);
 
     /** The timeout of one step. It leaves the rest of the 7 s request timeout for finding the leader. */
@@ -64,35 +65,39 @@ record MemberChangeExecutor(
 
     private static final Duration NOTIFY_TIMEOUT = Duration.ofSeconds(2);
 
-    private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+    /** Makes a change, and completes with an index at which it is visible. */
+    CompletableFuture<Long> execute(MemberChange change) {
+        return planner(promoted(change))
+                .thenCompose(planner -> run(planner, planner.plan(change)))
+                .thenApply(done -> raft.commit());
+    }
 
-    /** A peer counts as down once it has been silent for this many times the maximum election timeout. */
-    private static final int ALIVE_ELECTION_TIMEOUTS = 2;
+    /** Takes as many steps of a takeover as are safe now. */
+    CompletableFuture<?> execute(Takeover takeover) {
+        return takeover instanceof Takeover.Replace replace
+                ? planner(replace.spare()).thenCompose(planner -> run(planner, planner.plan(replace)))
+                : propose(new SetVacancy(0));
+    }
 
-    /**
-     * Plans a change and executes its steps.
-     *
-     * @return an index at which the change is visible
-     * @throws MemberChangeException if etcd would reject the change
-     * @throws PeerRefusalException if nothing changed and a retry, later or on another peer, may succeed
-     * @throws UnavailableException if the outcome is unknown
-     */
-    long execute(MemberChange change) {
-        ChangePlanner planner = planner(change);
-        MemberChangeException refusal = planner.plan(change).refusal();
+    private CompletableFuture<?> run(ChangePlanner planner, Plan plan) {
+        MemberChangeException refusal = plan.refusal();
         if (refusal != null) {
             throw refusal;
         }
+        CompletableFuture<List<Long>> voters = CompletableFuture.completedFuture(
+                planner.health().configuration().voterIds());
         boolean reconfigured = false;
         for (ChangeStep step : planner.steps()) {
-            try {
-                execute(step);
-            } catch (PeerRefusalException stopped) {
-                throw reconfigured ? halfDone(stopped) : stopped;
-            }
+            boolean isHalfDone = reconfigured;
+            voters = voters.thenCompose(before -> CompletableFuture.completedFuture(step)
+                    .thenCompose(next -> execute(next, before))
+                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(
+                            isHalfDone && cause(failure) instanceof PeerRefusalException stopped
+                                    ? halfDone(stopped)
+                                    : failure)));
             reconfigured |= step instanceof ChangeStep.Promote || step instanceof ChangeStep.Remove;
         }
-        return raft.commit();
+        return voters;
     }
 
     /**
@@ -104,18 +109,15 @@ record MemberChangeExecutor(
         return new UnavailableException(UnavailableException.Reason.TIMED_OUT);
     }
 
-    /**
-     * Runs the checks of {@link #execute(MemberChange)}, including those of the state machine, and changes nothing.
-     *
-     * @throws MemberChangeException if the change names an unknown member
-     * @throws PeerRefusalException if a retry, later or on another peer, may succeed
-     */
-    Plan dryRun(MemberChange change) {
-        ChangePlanner planner = planner(change);
-        Plan plan = planner.plan(change);
+    /** Runs the checks of {@link #execute(MemberChange)}, including those of the state machine, and changes nothing. */
+    CompletableFuture<Plan> dryRun(MemberChange change) {
+        return planner(promoted(change)).thenApply(planner -> withRejection(planner, planner.plan(change)));
+    }
+
+    private Plan withRejection(ChangePlanner planner, Plan plan) {
         for (ChangeStep step : planner.steps()) {
             if (plan.refusal() == null && step instanceof ChangeStep.Propose propose) {
-                Outcome.Reason rejection = store.cluster().rejection(propose.command());
+                Outcome.Reason rejection = cluster.get().rejection(propose.command());
                 if (rejection != null) {
                     return new Plan(plan.steps(), plan.quorums(), refusal(propose.command(), rejection));
                 }
@@ -124,133 +126,106 @@ record MemberChangeExecutor(
         return plan;
     }
 
-    private ChangePlanner planner(MemberChange change) {
-        requireStableLeadership();
-        Map<Long, String> unavailable = probe(requiredMembers(change));
-        // The probe may have taken long enough for an election or a join.
-        requireStableLeadership();
-        return new ChangePlanner(raft, table(), unavailable, learnersMax);
-    }
-
-    /**
-     * Returns the members that a change depends on, which are the voters and the learner that it promotes. No other
-     * learner can delay a change.
-     */
-    private List<Long> requiredMembers(MemberChange change) {
-        Configuration now = raft.configuration();
-        List<Long> ids = new ArrayList<>(VoterSet.idsOf(now));
-        if (change instanceof MemberChange.Promote promote) {
-            ids.add(promote.id());
-        } else if (change instanceof MemberChange.Replace replace) {
-            ids.add(replace.by());
+    /** Returns the learner that a change promotes, or 0. No other learner can delay a change. */
+    private static long promoted(MemberChange change) {
+        if (change instanceof MemberChange.Replace replace) {
+            return replace.by();
         }
-        return ids.stream().filter(now::includes).distinct().toList();
+        return change instanceof MemberChange.Promote ? change.id() : 0;
     }
 
-    /** Returns the members that are not in sync, each mapped to a sentence with its name and the cause. */
-    private Map<Long, String> probe(List<Long> ids) {
-        MemberProbe probe = new MemberProbe(raft, calls);
-        long deadline = clock.nanoTime() + MemberProbe.CATCH_UP_TIMEOUT.toNanos();
-        while (raft.leadsReady() && ids.stream().anyMatch(probe::isCatchingUp) && clock.nanoTime() - deadline < 0) {
-            pause();
-        }
-        Map<Long, CompletableFuture<Optional<String>>> checks =
-                ids.stream().collect(Collectors.toMap(id -> id, probe::check));
-        Map<Long, String> unavailable = new HashMap<>();
-        checks.forEach((id, check) ->
-                check.join().ifPresent(cause -> unavailable.put(id, table().label(id) + " " + cause)));
-        return unavailable;
+    private CompletableFuture<ChangePlanner> planner(long promoted) {
+        requireStableLeadership(raft.leadsReady(), raft.configuration());
+        return members.check(VoterSet.idsWith(raft.configuration(), promoted)).thenApply(health -> {
+            // The check may have taken long enough for an election or a join.
+            requireStableLeadership(health.ready(), health.configuration());
+            if (health.member(health.ownId()).condition().stopping()) {
+                // A change depends on its leader's vote, so a leader that is stopping leaves the change to its
+                // successor.
+                throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "the leader is shutting down");
+            }
+            return new ChangePlanner(health, learnersMax);
+        });
     }
 
-    private void pause() {
-        try {
-            clock.sleep(POLL_INTERVAL);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "the leader is shutting down");
-        }
-    }
-
-    private void requireStableLeadership() {
-        if (!raft.leadsReady()) {
+    private static void requireStableLeadership(boolean ready, Configuration configuration) {
+        if (!ready) {
             throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "not the leader");
         }
-        if (stopping.getAsBoolean()) {
-            // A change depends on its leader's vote, so a leader that is stopping leaves the change to its successor.
-            throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "the leader is shutting down");
-        }
-        if (!raft.configuration().isStable()) {
+        if (!configuration.isStable()) {
             throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "another configuration change is in progress");
         }
     }
 
-    /** Returns the progress of all participants; empty unless this peer is the leader. Thread-safe. */
-    List<MemberProgress> progress() {
-        if (!raft.leadsReady()) {
-            return List.of();
-        }
-        long self = raft.leader();
-        return raft.configuration().current().stream()
-                .map(p -> new MemberProgress(
-                        p.id(),
-                        p.voter(),
-                        p.id() == self || raft.silentMillis(p.id()) <= aliveMillis(),
-                        p.id() == self ? raft.commit() : raft.commitOf(p.id())))
-                .toList();
+    private MemberTable table() {
+        return new MemberTable(cluster.get());
     }
 
-    private long aliveMillis() {
-        return ALIVE_ELECTION_TIMEOUTS * electionTimeout.toMillis();
-    }
-
-    MemberTable table() {
-        return new MemberTable(store.cluster());
-    }
-
-    private void execute(ChangeStep step) {
-        if (step instanceof ChangeStep.Propose propose) {
-            propose(propose.command());
-        } else if (step instanceof ChangeStep.TransferLeadership transfer) {
-            transferLeadership(transfer.successor());
-        } else if (step instanceof ChangeStep.Promote promote) {
-            reconfigure(promote.id(), p -> Stream.of(new Participant(p.id(), p.address(), true)));
+    /** Executes a step on a cluster that has these voters, and completes with the voters after it. */
+    private CompletableFuture<List<Long>> execute(ChangeStep step, List<Long> voters) {
+        if (step instanceof ChangeStep.Promote promote) {
+            return reconfigure(voters, promote.id(), p -> Stream.of(new Participant(p.id(), p.address(), true)));
         } else if (step instanceof ChangeStep.Move move) {
-            reconfigure(move.id(), p -> Stream.of(new Participant(p.id(), move.address(), p.voter())));
+            return reconfigure(voters, move.id(), p -> Stream.of(new Participant(p.id(), move.address(), p.voter())));
         } else if (step instanceof ChangeStep.Remove remove) {
-            reconfigure(remove.leaving().id(), p -> Stream.empty());
-            notifyRemoved(remove.leaving());
+            return reconfigure(voters, remove.leaving().id(), p -> Stream.empty())
+                    .thenApply(remaining -> {
+                        notifyRemoved(remove.leaving());
+                        return remaining;
+                    });
+        } else if (step instanceof ChangeStep.TransferLeadership transfer) {
+            return transferLeadership(transfer.successor());
+        } else if (step instanceof ChangeStep.BeginTakeover begin) {
+            return beginTakeover(begin.takeover()).thenApply(done -> voters);
         }
+        return propose(((ChangeStep.Propose) step).command()).thenApply(done -> voters);
     }
 
-    private void transferLeadership(long successor) {
+    /** The marks can change until the vacancy is committed, so the spare's marks are checked again afterwards. */
+    private CompletableFuture<?> beginTakeover(Takeover.Replace takeover) {
+        return propose(new SetVacancy(takeover.voter())).thenRun(() -> {
+            SpareTable marks = cluster.get().spareTable();
+            String spare = table().label(takeover.spare());
+            if (marks.spare(takeover.spare()).isEmpty() || marks.maintenance().contains(takeover.spare())) {
+                throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the marks of " + spare + " have just changed");
+            }
+            LOG.warn("{} has been down for too long; the spare {} takes over", table().label(takeover.voter()), spare);
+        });
+    }
+
+    /** Always fails, so that the request is sent again and the successor plans the remaining steps. */
+    private CompletableFuture<List<Long>> transferLeadership(long successor) {
         LOG.info("transferring leadership to {} before leaving", hex(successor));
-        await(raft.transfer(successor, STEP_TIMEOUT).exceptionally(failure -> {
-            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
+        return await(raft.transfer(successor, STEP_TIMEOUT).handle((done, failure) -> {
+            throw failure == null
+                    ? new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader")
+                    : new PeerRefusalException(Refusal.Reason.TOO_BUSY, String.valueOf(failure));
         }));
-        throw new PeerRefusalException(Refusal.Reason.NOT_LEADER, "no longer the leader");
     }
 
-    /**
-     * Changes one participant. Reads the configuration again, because a learner may have joined since the change was
-     * planned.
-     */
-    private void reconfigure(long id, Function<Participant, Stream<Participant>> change) {
+    /** Changes one participant. A learner may have joined since the change was planned, but the voters must be the same. */
+    private CompletableFuture<List<Long>> reconfigure(
+            List<Long> voters, long id, Function<Participant, Stream<Participant>> change) {
         Configuration now = raft.configuration();
+        if (!Set.copyOf(now.voterIds()).equals(Set.copyOf(voters))) {
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the voters have changed meanwhile");
+        }
         List<Participant> next = now.current().stream()
                 .flatMap(p -> p.id() == id ? change.apply(p) : Stream.of(p))
                 .toList();
         LOG.info("changing the configuration from {} to {}", now.current(), next);
-        await(raft.reconfigure(now, next));
+        return await(raft.reconfigure(now, next)).thenApply(done -> new Configuration(next, List.of()).voterIds());
     }
 
-    void propose(ClusterCommand command) {
-        Outcome outcome = await(proposals.propose(command, Requester.CLUSTER));
-        if (outcome instanceof Outcome.Rejected rejected) {
-            throw refusal(command, rejected.reason());
-        }
-        if (command instanceof AddMember add) {
-            LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
-        }
+    private CompletableFuture<?> propose(ClusterCommand command) {
+        return await(proposals.propose(command, Requester.CLUSTER)).thenAccept(outcome -> {
+            if (outcome instanceof Outcome.Rejected rejected) {
+                throw refusal(command, rejected.reason());
+            }
+            if (command instanceof AddMember add) {
+                LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
+            }
+        });
     }
 
     private MemberChangeException refusal(ClusterCommand command, Outcome.Reason rejection) {
@@ -288,17 +263,23 @@ record MemberChangeExecutor(
                 .collect(Collectors.joining(", "));
     }
 
-    private static <T> T await(CompletableFuture<T> future) {
-        try {
-            return future.get(STEP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException e) {
-            throw translate(Objects.requireNonNullElse(e.getCause(), e));
-        } catch (TimeoutException e) {
-            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
-        }
+    /** Returns a future that completes on the scheduler, at the latest after {@link #STEP_TIMEOUT}. */
+    private <T> CompletableFuture<T> await(CompletableFuture<T> step) {
+        return scheduler
+                .withTimeout(step, STEP_TIMEOUT)
+                .handleAsync(
+                        (result, failure) -> {
+                            if (failure != null) {
+                                throw translate(cause(failure));
+                            }
+                            return result;
+                        },
+                        scheduler);
+    }
+
+    /** Returns the exception with which a future has failed. */
+    static Throwable cause(Throwable failure) {
+        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private static RuntimeException translate(Throwable failure) {
@@ -328,7 +309,7 @@ record MemberChangeExecutor(
      * hearing from the leader and calls the other members.
      */
     private void notifyRemoved(Participant removed) {
-        boolean replaced = store.cluster().spareTable().vacancy() == removed.id();
+        boolean replaced = cluster.get().spareTable().vacancy() == removed.id();
         PeerRequest.Builder request =
                 PeerRequest.newBuilder().setRemoved(RemovedRequest.newBuilder().setReplaced(replaced));
         calls.callAt(removed.address(), removed.id(), request, NOTIFY_TIMEOUT).whenComplete((response, failure) -> {

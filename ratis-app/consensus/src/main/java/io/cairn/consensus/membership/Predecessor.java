@@ -1,5 +1,6 @@
 package io.cairn.consensus.membership;
 
+import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.protocol.InitialMember;
 import io.cairn.protocol.Refusal;
@@ -45,10 +46,23 @@ record Predecessor(long id, boolean votes) {
     }
 
     /** Returns whether the participant has joined without an invitation, and has not replaced its predecessor yet. */
-    static boolean isUnfinishedReplacement(Participant p, MemberTable table) {
+    private static boolean isUnfinishedReplacement(Participant p, MemberTable table) {
         return !p.voter()
                 && table.publishedName(p.id()).isEmpty()
                 && table.invitation(p.id()).isEmpty();
+    }
+
+    /** Returns the peers that may be catching up to replace this voter, either at its address or at a new address. */
+    static List<Participant> rejoining(long voter, ClusterHealth health) {
+        MemberTable table = new MemberTable(health.cluster());
+        List<Participant> all = health.configuration().current();
+        return all.stream()
+                .filter(joiner -> isUnfinishedReplacement(joiner, table))
+                .filter(joiner -> all.stream()
+                        .noneMatch(other -> other.id() != joiner.id()
+                                && other.id() != voter
+                                && other.address().equals(joiner.address())))
+                .toList();
     }
 
     private static boolean hasName(Participant p, InitialMember joiner, MemberTable table) {

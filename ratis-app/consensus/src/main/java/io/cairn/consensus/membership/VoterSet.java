@@ -2,6 +2,7 @@ package io.cairn.consensus.membership;
 
 import io.cairn.common.Majority;
 import io.cairn.consensus.MemberControl.Quorum;
+import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.util.HashMap;
@@ -16,9 +17,21 @@ import java.util.stream.Stream;
  * @param unavailable a sentence with the name and the cause for each member that is not in sync, by member id
  */
 record VoterSet(List<Long> ids, Map<Long, String> unavailable) {
+    static VoterSet of(ClusterHealth health) {
+        return new VoterSet(idsOf(health.configuration()), MemberTable.problems(health));
+    }
+
     static List<Long> idsOf(Configuration configuration) {
         return configuration.current().stream()
                 .filter(Participant::voter)
+                .map(Participant::id)
+                .toList();
+    }
+
+    /** Returns the members that a change depends on, which are the voters and the learner that it promotes, if any. */
+    static List<Long> idsWith(Configuration configuration, long promoted) {
+        return configuration.current().stream()
+                .filter(p -> p.voter() || p.id() == promoted)
                 .map(Participant::id)
                 .toList();
     }

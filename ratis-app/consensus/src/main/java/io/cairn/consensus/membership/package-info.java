@@ -20,6 +20,11 @@
  * <p>The vacancy and an operator's maintenance mark are both commands, and whichever comes second in the Raft log is
  * rejected. A successful {@code cairn member maintenance} therefore guarantees that no spare replaces the member.
  *
+ * <h2>The plan that was checked is the plan that runs</h2>
+ *
+ * <p>A takeover is planned once, from one test of the members, like an operator's change. Its first step is irreversible,
+ * so no later step has a check of its own that could reject it. A plan stops only if the voters change under it.
+ *
  * <h2>A dry run uses the real planner</h2>
  *
  * <p>{@code ChangePlanner} turns each change into steps, and checks the quorum after each step. The leader then

@@ -15,8 +15,10 @@ public interface Application {
      */
     boolean awaitsOperator();
 
-    /**
-     * Opens the client port. Blocks.
+    /** Returns whether the store exceeds this peer's quota. Called on any thread; must not block. */
+    boolean exceedsQuota();
+
+    /** Opens the client port. Blocks.
      *
      * @param caughtUp false if no majority is reachable or {@link #awaitsOperator} is true, so that the state may be stale
      * @return the client URLs to publish in the member list

@@ -1,6 +1,5 @@
 package io.cairn.consensus.node;
 
-import io.cairn.common.Majority;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.DiskSpace.Level;
@@ -11,16 +10,14 @@ import io.cairn.consensus.Role;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.health.ClusterHealth;
+import io.cairn.consensus.health.HealthMonitor;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.raft.AppliedIndex;
-import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.ratis.RatisLog;
-import io.cairn.consensus.read.ReadIndex;
-import io.cairn.consensus.snapshot.SnapshotFetcher;
-import io.cairn.consensus.time.ClusterClock;
+import io.cairn.consensus.ratis.storage.SegmentReader;
+import io.cairn.consensus.transfer.SnapshotFetcher;
 import io.cairn.store.command.Versions;
-import io.cairn.store.model.Configuration;
-import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -39,13 +36,10 @@ import java.util.function.Supplier;
 record LocalReplica(
         NodeContext context,
         StorageComponents storage,
-        ReadIndex readIndex,
-        ReplicaLag lag,
-        StallWatch stallWatch,
-        ClusterClock clock,
+        RequestPath requests,
+        HealthMonitor monitor,
         Versions supported,
-        Supplier<String> waitingFor,
-        AppliedRaftLog committed)
+        Supplier<String> waitingFor)
         implements Replica {
     /** Maximum number of committed but unapplied entries for a peer to count as ready. */
     private static final long READY_LAG_MAX = 1000;
@@ -82,7 +76,7 @@ record LocalReplica(
 
     @Override
     public CompletableFuture<Long> confirmLeadership() {
-        return readIndex.index().thenCompose(this::applied);
+        return requests.readIndex().index().thenCompose(this::applied);
     }
 
     /**
@@ -119,26 +113,33 @@ record LocalReplica(
     }
 
     @Override
+    public AppliedRaftLog committed() {
+        return new SegmentReader(
+                raft()::files, () -> context.progress().delivered().index());
+    }
+
+    @Override
     public Stalls stalls() {
-        return stallWatch.stalls();
+        return monitor.latest().local().stalls();
     }
 
     @Override
     public ReplicaStatus status() {
-        Stalls stalls = stalls();
-        SnapshotFetcher fetcher = storage.snapshots().fetcher();
+        ClusterHealth health = monitor.observe();
+        Stalls stalls = health.local().stalls();
+        SnapshotFetcher fetcher = storage.transfers().fetcher();
         String noSpace = stalls.isDiskStalled() ? "" : fetcher.noSpace();
         return new ReplicaStatus(
                 raftLog(stalls),
                 raft().clusterCommit(),
                 context.progress().delivered().index(),
                 storage.snapshots().control().list().stream().findFirst().orElse(null),
-                toleratedFailures(),
-                followers(),
+                health.toleratedFailures(),
+                followers(health),
                 notReady(stalls, noSpace),
                 storage.disk().space(),
                 stalls,
-                storage.snapshots().transfers(),
+                storage.transfers().inProgress(),
                 noSpace,
                 fetcher.lastingFailure(),
                 context.store().cluster().versions(),
@@ -160,7 +161,7 @@ record LocalReplica(
      * entry's time again.
      */
     private long clockSkewMillis() {
-        OptionalLong agreed = clock.millis();
+        OptionalLong agreed = requests.clock().millis();
         return agreed.isEmpty()
                 ? 0
                 : context.clock().currentTimeMillis()
@@ -169,7 +170,9 @@ record LocalReplica(
 
     private long clockStallMillis() {
         return Math.max(
-                0, context.store().cluster().timeMillis() - clock.millis().orElse(Long.MAX_VALUE));
+                0,
+                context.store().cluster().timeMillis()
+                        - requests.clock().millis().orElse(Long.MAX_VALUE));
     }
 
     private SnapshotControl.RaftLogExtent raftLog(Stalls stalls) {
@@ -200,12 +203,12 @@ record LocalReplica(
         if (raft().leads() && !raft().leadsReady()) {
             return "has just been elected";
         }
-        return lagReason(lag.entries());
+        return lagReason(requests.lag().entries());
     }
 
     /** Returns whether this peer rejects entries, so that its state no longer advances. */
     private boolean hasNoSpace() {
-        return storage.disk().space().level() == Level.FULL && lag.entries() == ReplicaLag.UNKNOWN;
+        return storage.disk().space().level() == Level.FULL && requests.lag().entries() == ReplicaLag.UNKNOWN;
     }
 
     /** Describes the lag as a reason for not being ready; empty if the lag is too small for clients to notice. */
@@ -216,39 +219,10 @@ record LocalReplica(
         return lag > READY_LAG_MAX ? "has " + lag + " entries to apply" : "";
     }
 
-    private int toleratedFailures() {
-        return raft().leads() ? toleratedFailures(raft()) : -1;
-    }
-
-    /**
-     * Returns the number of voters that may still fail. During joint consensus, returns the lower of the values for the
-     * old and the new configuration.
-     */
-    static int toleratedFailures(MemberChanges leader) {
-        Configuration configuration = leader.configuration();
-        int now = tolerated(leader, configuration.current());
-        return configuration.isStable() ? now : Math.min(now, tolerated(leader, configuration.previous()));
-    }
-
-    private static int tolerated(MemberChanges leader, List<Participant> participants) {
-        int voters = 0;
-        int inSync = 0;
-        for (Participant p : participants) {
-            if (p.voter()) {
-                voters++;
-                inSync += leader.replication(p.id()).isInSync() ? 1 : 0;
-            }
-        }
-        return Majority.toleratedFailures(inSync, voters);
-    }
-
-    private List<FollowerStatus> followers() {
-        if (!raft().leads()) {
-            return List.of();
-        }
-        return raft().configuration().memberIds().stream()
-                .filter(id -> id != memberId())
-                .map(id -> new FollowerStatus(id, name(id), raft().replication(id)))
+    private List<FollowerStatus> followers(ClusterHealth health) {
+        return health.configuration().memberIds().stream()
+                .filter(id -> health.leads() && id != memberId())
+                .map(id -> new FollowerStatus(id, name(id), health.member(id).replication()))
                 .toList();
     }
 

@@ -2,10 +2,10 @@ package io.cairn.consensus.node;
 
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.IdleBackoff;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.StepLoop;
+import io.cairn.common.concurrent.TimerScheduler;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.StartRefusedException;
@@ -14,6 +14,7 @@ import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.apply.ApplyMeter;
 import io.cairn.consensus.apply.ApplyProgress;
 import io.cairn.consensus.apply.ProposerIdentity;
+import io.cairn.consensus.control.PeriodicTasks;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.metrics.ConsensusMetrics;
@@ -28,6 +29,7 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.ReplicatedState;
 import java.io.IOException;
 import java.security.SecureRandom;
+import java.util.concurrent.Executor;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,7 +37,8 @@ import java.util.function.LongSupplier;
  *
  * @param openedNanos when this peer began to open its data directory
  * @param identity the identity that distinguishes this process from all others that ever ran as this member
- * @param proposerLoop the proposer's loop, which runs on the same event loop as the calls to other peers
+ * @param controlCalls the client for the calls about health and membership. It has a thread and connections of its own,
+ *     so that no request of a client can delay those calls
  */
 record NodeContext(
         ConsensusOptions options,
@@ -48,10 +51,20 @@ record NodeContext(
         ApplyProgress progress,
         RatisLog raft,
         PeerNetwork network,
-        StepLoop proposerLoop,
-        IdleBackoff backoff,
+        PeerCalls controlCalls,
+        Threads threads,
         ConsensusMetrics metrics,
         FailStop failStop) {
+
+    /**
+     * The threads that the parts share.
+     *
+     * @param timer runs the tasks that neither block nor log
+     * @param tasks runs the tasks that may log, but do not wait for the disk or for a lock of Ratis. It is never closed,
+     *     so that the requests in progress still reach their timeouts after the node has been closed
+     * @param eventLoop the event loop of the proposer and of the calls to other peers
+     */
+    record Threads(Scheduler timer, Scheduler tasks, PeriodicTasks periodic, Executor eventLoop, StepLoop proposer) {}
 
     static NodeContext open(ConsensusOptions options, RaftNode.Host host, CloseStack resources)
             throws IOException, StartRefusedException {
@@ -64,6 +77,13 @@ record NodeContext(
         resources.push(state.store());
         PeerTransport transport = resources.push(host.loops().transport(host.tls()));
 
+        PeerTransport control = resources.push(new PeerTransport("control-calls", host.tls()));
+        Threads threads = new Threads(
+                resources.push(new TimerScheduler()),
+                new PooledScheduler("consensus"),
+                new PeriodicTasks(),
+                transport.thread(),
+                transport.newStepLoop());
         Identity identity = directory.identity();
         RatisLog raft = new RatisLog();
         LongSupplier clusterId = () -> directory.identity().clusterId();
@@ -82,8 +102,8 @@ record NodeContext(
                 progress,
                 raft,
                 new PeerNetwork(identity.id(), raft::configuration, calls, new PeerService(identity.id(), clusterId)),
-                transport.newStepLoop(),
-                new IdleBackoff(),
+                new PeerCalls(control::call, identity.id(), clusterId, raft::address),
+                threads,
                 metrics,
                 host.failStop());
     }
@@ -110,6 +130,15 @@ record NodeContext(
 
     /** See {@link io.cairn.consensus.Consensus#backgroundScheduler}. */
     Scheduler backgroundScheduler(String name) {
-        return backoff.applyTo(new PooledScheduler(name));
+        return threads.periodic().on(new PooledScheduler(name));
+    }
+
+    /** Returns the scheduler for tasks that do not block, whose periodic tasks slow down while this peer is idle. */
+    Scheduler tasks() {
+        return threads.periodic().on(threads.tasks());
+    }
+
+    StepLoop proposerLoop() {
+        return threads.proposer();
     }
 }

@@ -1,18 +1,24 @@
 package io.cairn.consensus.node;
 
+import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.StartupPhase;
 import io.cairn.consensus.StartupTimer;
 import io.cairn.consensus.bootstrap.Bootstrap;
+import io.cairn.consensus.bootstrap.JoinProgress;
+import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.consensus.ratis.RatisServer;
 import io.cairn.consensus.read.QuorumProbe;
 import io.cairn.consensus.read.ReadIndex;
 import io.cairn.consensus.recovery.StartupBarrier;
+import io.cairn.consensus.restore.RestoredBootstrap;
+import io.cairn.consensus.transfer.SnapshotFetcher;
 import io.cairn.consensus.version.InitialVersion;
+import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.command.Command.PublishEntryLimit;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +68,35 @@ final class StartupSequence implements AutoCloseable {
                             MetricFamily.STARTUP_PHASE_SECONDS.series(phase.label()),
                             () -> context.timer().phases().getOrDefault(phase, Duration.ZERO));
         }
+    }
+
+    /** Assembles the components with which a peer bootstraps or joins its cluster. */
+    static Bootstrap bootstrap(NodeContext context, StorageComponents storage, RatisServer ratis, CloseStack resources)
+            throws IOException {
+        DataDirectory directory = context.directory();
+        SnapshotFetcher fetcher = storage.transfers().fetcher();
+        JoinProgress catchUp = new JoinProgress(
+                context.progress().appliedIndex(),
+                fetcher::fetchedBytes,
+                () -> !fetcher.noSpace().isEmpty(),
+                context.clock());
+        RestoredBootstrap restored = resources.push(new RestoredBootstrap(
+                directory,
+                context.state().snapshots(),
+                snapshot -> context.progress().startFrom(context.install().of(snapshot)),
+                context.clock()));
+        Bootstrap created = new Bootstrap(
+                context.options(),
+                directory,
+                ratis,
+                context.calls(),
+                context.store(),
+                catchUp,
+                restored,
+                context.failStop(),
+                context.clock());
+        context.serve(CallCase.HELLO, created.hello());
+        return created;
     }
 
     /** Opens the peer port and, if this peer has a cluster, the Raft log. Blocks. */

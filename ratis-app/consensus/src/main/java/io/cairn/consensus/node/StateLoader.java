@@ -10,7 +10,7 @@ import io.cairn.consensus.disk.TransferSpace;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.recovery.OpenedState;
-import io.cairn.consensus.snapshot.SnapshotDownload;
+import io.cairn.consensus.transfer.SnapshotDownload;
 import io.cairn.consensus.transport.PeerTransport;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;

@@ -11,13 +11,18 @@ import io.cairn.consensus.disk.EarlyPurge;
 import io.cairn.consensus.disk.FreeSpace.DirectoryDisk;
 import io.cairn.consensus.snapshot.LocalState;
 import io.cairn.consensus.snapshot.SnapshotComponents;
+import io.cairn.consensus.transfer.OutgoingTransfers;
+import io.cairn.consensus.transfer.TransferComponents;
 import io.cairn.protocol.PeerRequest.CallCase;
 import java.io.IOException;
+import java.util.function.LongPredicate;
 
 /** The components that keep a peer's disk from filling up: its snapshots, and its reactions to low free space. */
-record StorageComponents(SnapshotComponents snapshots, DiskWatch disk, DiskPressure pressure) {
+record StorageComponents(
+        SnapshotComponents snapshots, TransferComponents transfers, DiskWatch disk, DiskPressure pressure) {
 
-    static StorageComponents open(NodeContext context, Proposals proposals, CloseStack resources) throws IOException {
+    static StorageComponents open(NodeContext context, Proposals proposals, LongPredicate inSync, CloseStack resources)
+            throws IOException {
         ConsensusOptions options = context.options();
         Clock clock = context.clock();
         LocalState state = new LocalState(
@@ -27,18 +32,30 @@ record StorageComponents(SnapshotComponents snapshots, DiskWatch disk, DiskPress
                 context.calls()::clusterId,
                 context.directory().copySources(),
                 context.install()::ofReceived);
+        OutgoingTransfers outgoing = TransferComponents.outgoing(state, context.raft(), clock);
         SnapshotComponents snapshots = resources.push(new SnapshotComponents(
                 options,
                 state,
-                context.directory().incoming(),
+                outgoing,
                 context.raft(),
-                context.network(),
+                context.id(),
                 proposals,
                 context.metrics(),
                 context.failStop(),
                 clock,
                 context.backgroundScheduler("snapshotter")));
-        DiskPressure pressure = new DiskPressure(context.id(), context.raft(), context.calls(), clock);
+        TransferComponents transfers = resources.push(new TransferComponents(
+                options,
+                state,
+                context.directory().incoming(),
+                context.raft(),
+                context.network(),
+                outgoing,
+                snapshots.snapshotter(),
+                context.metrics(),
+                context.failStop(),
+                clock));
+        DiskPressure pressure = new DiskPressure(context.id(), context.raft(), inSync, context.controlCalls(), clock);
         DiskWatch disk = resources.push(new DiskWatch(
                 options.disk(),
                 options.dataDir(),
@@ -52,17 +69,18 @@ record StorageComponents(SnapshotComponents snapshots, DiskWatch disk, DiskPress
                 clock,
                 new PooledScheduler("disk-watch")));
         context.serve(CallCase.DISK, pressure);
-        return new StorageComponents(snapshots, disk, pressure);
+        return new StorageComponents(snapshots, transfers, disk, pressure);
     }
 
     /** Starts taking snapshots and monitoring the disk. Call once the Raft log exists. */
     void start() {
         snapshots.start();
+        transfers.fetcher().start();
         disk.start();
     }
 
     /** Returns whether replication to this peer is suspended, for a snapshot transfer or for lack of disk space. */
     boolean isCutOff() {
-        return snapshots.fetcher().inProgress() || pressure.rejectsEntries();
+        return transfers.fetcher().inProgress() || pressure.rejectsEntries();
     }
 }

@@ -41,7 +41,10 @@ final class BatchPolicy {
     private boolean overlaps;
 
     private int inFlight;
-    private long bytesInFlight;
+
+    /** Written under the lock, which an append that waits for the disk can hold indefinitely. Any thread may read it. */
+    private volatile long bytesInFlight;
+
     private long sentNanos;
     private long latencyNanos;
 
@@ -116,7 +119,7 @@ final class BatchPolicy {
         return Math.max(0, sentNanos + interval - nowNanos);
     }
 
-    synchronized long bytesInFlight() {
+    long bytesInFlight() {
         return bytesInFlight;
     }
 

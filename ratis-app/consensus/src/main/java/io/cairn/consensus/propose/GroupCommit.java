@@ -94,7 +94,7 @@ public final class GroupCommit implements ProposalTarget {
     }
 
     /** Returns the size of the entries that are appended and not applied yet. */
-    public synchronized long bytesInFlight() {
+    public long bytesInFlight() {
         return policy.bytesInFlight();
     }
 

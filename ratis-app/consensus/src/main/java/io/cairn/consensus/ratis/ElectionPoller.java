@@ -1,7 +1,6 @@
 package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.common.concurrent.TimerScheduler;
 import io.cairn.consensus.ratis.workaround.ElectionTimer;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -10,13 +9,15 @@ import java.util.concurrent.Future;
 final class ElectionPoller implements AutoCloseable {
     private final ElectionTimer timer;
     private final Runnable poll;
-    private final Scheduler scheduler = new TimerScheduler();
+    private final Scheduler scheduler;
+    private volatile boolean closed;
 
     /** Confined to the scheduler. */
     private Future<?> next = CompletableFuture.completedFuture(null);
 
     /** @param poll polls the timer, and queues a campaign if it has expired; must not block */
-    ElectionPoller(ElectionTimer timer, Runnable poll) {
+    ElectionPoller(ElectionTimer timer, Runnable poll, Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.timer = timer;
         this.poll = poll;
     }
@@ -28,6 +29,9 @@ final class ElectionPoller implements AutoCloseable {
 
     private void run() {
         next.cancel(false);
+        if (closed) {
+            return;
+        }
         try {
             poll.run();
         } finally {
@@ -37,6 +41,6 @@ final class ElectionPoller implements AutoCloseable {
 
     @Override
     public void close() {
-        scheduler.close();
+        closed = true;
     }
 }

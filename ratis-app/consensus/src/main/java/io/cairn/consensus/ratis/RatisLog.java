@@ -2,6 +2,7 @@ package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.Role;
+import io.cairn.consensus.raft.HeartbeatPermit;
 import io.cairn.consensus.raft.LeaderRaftLog;
 import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.raft.RefusedException;
@@ -25,6 +26,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.CommitInfoProto;
@@ -47,6 +49,8 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.JavaUtils;
+import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -74,11 +78,16 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     private final AtomicLong callId = new AtomicLong();
     private final HighWaterMark clusterCommit = new HighWaterMark(this::clusterCommitNow);
     private volatile @Nullable Running running;
+
+    /** The last result of {@link #recordLastIndex}. */
+    private volatile long recordedIndex;
+
     private volatile @Nullable Converted converted;
     private volatile @Nullable Participant announcedLeader;
 
     void open(Running parts) {
         running = parts;
+        recordLastIndex();
     }
 
     private Running running() {
@@ -186,12 +195,39 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         return last == null ? commit() : last.getIndex() + 1;
     }
 
-    /**
-     * Returns the last index that is on this peer's disk. It trails {@link #lastIndex} while entries are being written.
-     */
+    @Override
     public long flushIndex() {
         Division current = division();
         return current == null ? 0 : current.getRaftLog().getFlushIndex() + 1;
+    }
+
+    /** Call after each change to the Raft log. Ratis reads its last index under a lock that can wait for the disk. */
+    long recordLastIndex() {
+        long index = lastIndex();
+        recordedIndex = index;
+        return index;
+    }
+
+    @Override
+    public long appendedIndex() {
+        Division current = division();
+        // Ratis itself appends a leader's first entry and its configuration changes.
+        long configured = current != null && leads() ? current.getRaftConf().getLogEntryIndex() + 1 : 0;
+        return Math.max(Math.max(recordedIndex, configured), flushIndex());
+    }
+
+    @Override
+    public long matchIndex(long member) {
+        Running current = running;
+        return current == null ? 0 : current.replicators().matchIndex(RaftIds.peerId(member)) + 1;
+    }
+
+    @Override
+    public void permitHeartbeats(HeartbeatPermit permit) {
+        Running current = running;
+        if (current != null) {
+            current.replicators().permit(permit);
+        }
     }
 
     private static @Nullable TermIndex lastEntry(RaftLog entries) {
@@ -202,7 +238,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         }
     }
 
-    /** Returns whether this peer follows a leader that it has heard from within the election timeout. */
+    @Override
     public boolean hearsLeader() {
         Running current = running;
         return current != null && current.timer().hearsLeader();
@@ -268,7 +304,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
             if (reply.isDone()) {
                 throwRejection(reply.join().getException());
             }
-            running().replicators().appended(entry, lastIndex());
+            running().replicators().appended(entry, recordLastIndex());
             return reply;
         } catch (IOException | CompletionException e) {
             throwRejection(e instanceof CompletionException ? e.getCause() : e);
@@ -344,12 +380,29 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     @Override
     public CompletableFuture<?> transfer(@Nullable Long target, Duration timeout) {
         RaftPeerId newLeader = target == null ? null : RaftIds.peerId(target);
-        try {
-            return succeeded(server().transferLeadershipAsync(new TransferLeadershipRequest(
-                    clientId, server().getId(), groupId(), callId.incrementAndGet(), newLeader, timeout.toMillis())));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return submit(
+                "leader-transfer",
+                () -> server().transferLeadershipAsync(new TransferLeadershipRequest(
+                        clientId,
+                        server().getId(),
+                        groupId(),
+                        callId.incrementAndGet(),
+                        newLeader,
+                        timeout.toMillis())));
+    }
+
+    /**
+     * Submits a request and handles its reply on threads of their own. Ratis accepts the request under its monitor, which a
+     * hung disk can hold indefinitely. It also replies under that monitor, so a caller that began the next change on that
+     * thread would deadlock.
+     */
+    private static CompletableFuture<?> submit(
+            String name, CheckedSupplier<CompletableFuture<RaftClientReply>, IOException> request) {
+        Executor newThread = task -> DaemonThreads.start(name, task);
+        return CompletableFuture.supplyAsync(
+                        () -> JavaUtils.callAsUnchecked(request, CompletionException::new), newThread)
+                .thenCompose(RatisLog::succeeded)
+                .whenCompleteAsync((done, failure) -> {}, newThread);
     }
 
     @Override
@@ -357,16 +410,11 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
         requireOneVoterAtMost(from.current(), to);
         SetConfigurationRequest.Arguments arguments =
                 RaftGroups.change(running().division().getRaftConf(), from, to);
-        try {
-            return succeeded(server().setConfigurationAsync(new SetConfigurationRequest(
-                            clientId, server().getId(), groupId(), callId.incrementAndGet(), arguments)))
-                    .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)))
-                    // Ratis replies while holding its monitor, so a caller that began the next change on that thread
-                    // would deadlock.
-                    .whenCompleteAsync((done, failure) -> {}, task -> DaemonThreads.start("reconfigured", task));
-        } catch (IOException e) {
-            return CompletableFuture.failedFuture(e);
-        }
+        return submit(
+                        "reconfigure",
+                        () -> server().setConfigurationAsync(new SetConfigurationRequest(
+                                clientId, server().getId(), groupId(), callId.incrementAndGet(), arguments)))
+                .exceptionallyCompose(failure -> CompletableFuture.failedFuture(ChangeFailures.classify(failure)));
     }
 
     /**

@@ -1,11 +1,13 @@
 package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.raft.SnapshotInstaller;
 import io.cairn.consensus.ratis.convert.RaftGroups;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.rpc.PeerTraffic;
@@ -38,6 +40,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.LongPredicate;
@@ -81,9 +86,16 @@ public final class RatisServer implements AutoCloseable {
      * @param handler the handler of non-Raft calls on the peer port
      * @param paused whether a peer, this one included, accepts no entries for lack of disk space; called for every
      *     message
+     * @param timer runs the election timer, whose tasks never block
      */
     public record Connections(
-            RatisLog raft, CommitListener consumer, PeerHandler handler, LongPredicate paused, CatchUpCosts costs) {}
+            RatisLog raft,
+            CommitListener consumer,
+            SnapshotInstaller installer,
+            PeerHandler handler,
+            LongPredicate paused,
+            CatchUpCosts costs,
+            Scheduler timer) {}
 
     private final Options options;
     private final RatisLog raft;
@@ -93,7 +105,14 @@ public final class RatisServer implements AutoCloseable {
     private final AppendSuspension pause;
     private final ElectionTimer timer;
     private final ApplySignal applySignal = new ApplySignal();
-    private final Scheduler callScheduler = new PooledScheduler("raft-calls");
+    private final Connections connections;
+
+    /** Runs the calls of the {@link RaftCallGuard}, which submits one at a time. */
+    private final ThreadPoolExecutor callThread = DaemonThreads.pool("raft-calls", 1, new LinkedBlockingQueue<>());
+
+    /** Syncs the stored indexes, and watches Ratis' threads while a division closes. */
+    private final Scheduler scheduler = new PooledScheduler("raft-upkeep");
+
     private final RaftCallGuard guard;
     private final Replicators replicators;
     private final RaftRpc rpc;
@@ -117,19 +136,22 @@ public final class RatisServer implements AutoCloseable {
             Options options, Connections connections, long clusterId, Configuration members, TermDurability durability)
             throws IOException {
         this.options = options;
+        this.connections = connections;
+        callThread.setRejectedExecutionHandler(new ThreadPoolExecutor.DiscardPolicy());
         this.raft = connections.raft();
         this.durability = durability;
         this.pause = new AppendSuspension(connections.paused());
         this.consumer = connections.consumer();
-        InstallRequests install = new InstallRequests(consumer, this::install);
+        InstallRequests install =
+                new InstallRequests(consumer.purgeLimit(), connections.installer(), this::reopenFromSnapshot);
         ElectionState elections = new ElectionState(options.electionTimeout(), raft::term, Clock.SYSTEM);
         timer = elections.timer();
         traffic = new PeerTraffic(options.id());
         guard = new RaftCallGuard(
-                new RatisFollower(raft::division, durability, install, applySignal),
+                new RatisFollower(raft::division, durability, install, applySignal, raft::recordLastIndex),
                 elections,
                 () -> pause.isPaused(options.id()),
-                callScheduler);
+                callThread);
         replicators = new Replicators(pause, connections.costs(), options.electionTimeout(), Clock.SYSTEM);
         rpc = new RaftRpc(
                 options.listen(),
@@ -148,8 +170,8 @@ public final class RatisServer implements AutoCloseable {
                 .setProperties(RaftSettings.properties(options))
                 .setParameters(RaftRpcType.parameters(rpc))
                 .setOption(RaftStorage.StartupOption.RECOVER)
-                .setStateMachineRegistry(
-                        gid -> new RatisStateMachine(consumer, raft, durability, elections.granted(), install));
+                .setStateMachineRegistry(gid ->
+                        new RatisStateMachine(consumer, raft, durability, elections.granted(), install, scheduler));
         if (clusterId != 0) {
             durability.watch(RatisLog.directory(options.directory(), clusterId));
             builder.setGroup(RaftGroups.group(clusterId, members));
@@ -233,10 +255,12 @@ public final class RatisServer implements AutoCloseable {
         applySignal.install(division);
 
         VoterRole.start(division);
+        DivisionThreads.watch(division, machine(division)::failedUnlessClosing);
         RatisLog.Running running = new RatisLog.Running(division, replicators, timer, new CompletableFuture<>());
         raft.open(running);
         division.getRaftLog().updateCommitIndex(machine(division).storedCommit() - 1, raft.term(), false);
-        ElectionPoller poller = new ElectionPoller(timer, () -> guard.pollElectionTimer(raft.role()));
+        ElectionPoller poller =
+                new ElectionPoller(timer, () -> guard.pollElectionTimer(raft.role()), connections.timer());
         timer.start();
         opened = new Opened(running, poller);
         poller.wake();
@@ -255,7 +279,7 @@ public final class RatisServer implements AutoCloseable {
      * Raft log and the configuration again. The peer port stays open, but no Raft messages are sent or accepted in the
      * meantime.
      */
-    private synchronized void install() throws IOException {
+    private synchronized void reopenFromSnapshot() throws IOException {
         if (closed) {
             throw new IOException("this peer is stopping");
         }
@@ -264,7 +288,8 @@ public final class RatisServer implements AutoCloseable {
         durability.close();
         try {
             removeGroup(division);
-            consumer.install();
+            connections.installer().install();
+            consumer.installed();
             // The store has a configuration by now, which takes the place of the initial configuration.
             addGroup(RaftGroup.valueOf(division.getMemberId().getGroupId()));
         } catch (IOException | RuntimeException | Error e) {
@@ -291,12 +316,14 @@ public final class RatisServer implements AutoCloseable {
         last.poller().close();
         last.running().closed().complete(null);
         CacheEviction.stop(last.running().division());
-        Scheduler watch = FailedApplyThread.watch(last.running().division());
-        DivisionThreads.stopLogWriter(last.running().division(), watch);
-        try (watch) {
+        Future<?> applyThread = FailedApplyThread.watch(last.running().division(), scheduler);
+        Future<?> logWriter = DivisionThreads.stopLogWriter(last.running().division(), scheduler);
+        try {
             ratis.close();
             FailedApplyThread.awaitEnd(last.running().division());
         } finally {
+            applyThread.cancel(false);
+            logWriter.cancel(false);
             DivisionThreads.stopLeader(last.running().division());
         }
     }
@@ -343,7 +370,8 @@ public final class RatisServer implements AutoCloseable {
             RaftServer server = started;
             closeLog(server == null ? rpc : server);
         } finally {
-            callScheduler.close();
+            callThread.shutdownNow();
+            scheduler.close();
             traffic.close();
         }
     }

@@ -1,6 +1,5 @@
 package io.cairn.consensus.ratis;
 
-import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.raft.CommitListener;
 import io.cairn.consensus.raft.RaftState;
@@ -12,6 +11,7 @@ import io.cairn.consensus.ratis.storage.Preallocation;
 import io.cairn.consensus.ratis.storage.RaftLogDurability;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.TermDurability;
+import io.cairn.consensus.ratis.workaround.DivisionThreads;
 import io.cairn.consensus.ratis.workaround.GrantedVotes;
 import io.cairn.consensus.ratis.workaround.InstallRequests;
 import io.cairn.store.command.AuthCommand;
@@ -27,6 +27,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftConfigurationProto;
 import org.apache.ratis.proto.RaftProtos.RoleInfoProto;
@@ -82,7 +83,8 @@ final class RatisStateMachine extends BaseStateMachine {
     private final TermDurability durability;
     private final GrantedVotes votes;
     private final InstallRequests install;
-    private final Scheduler commitSync = new PooledScheduler("commit-sync");
+    private final Scheduler scheduler;
+    private volatile Future<?> commitSync = DONE;
     private volatile @Nullable CommitIndexFile commitIndex;
     private volatile @Nullable RaftLogDurability raftLogFiles;
     private volatile @Nullable Preallocation preallocation;
@@ -93,7 +95,9 @@ final class RatisStateMachine extends BaseStateMachine {
             RaftState raft,
             TermDurability durability,
             GrantedVotes votes,
-            InstallRequests install) {
+            InstallRequests install,
+            Scheduler scheduler) {
+        this.scheduler = scheduler;
         this.consumer = consumer;
         this.raft = raft;
         this.durability = durability;
@@ -120,7 +124,7 @@ final class RatisStateMachine extends BaseStateMachine {
         Path current = storage.getStorageDir().getCurrentDir().toPath();
         commitIndex = CommitIndexFile.open(current);
         raftLogFiles = new RaftLogDurability(current, durability.sync());
-        commitSync.every(COMMIT_SYNC_INTERVAL, this::syncIndexes);
+        commitSync = scheduler.every(COMMIT_SYNC_INTERVAL, this::syncIndexes);
         preallocation = new Preallocation(
                 new RaftLogFiles(current),
                 Log.segmentSizeMax(server.getProperties()).getSize());
@@ -145,10 +149,8 @@ final class RatisStateMachine extends BaseStateMachine {
             commitIndex().sync();
             raftLogFiles().syncIndex();
         } catch (IOException e) {
-            // Closing interrupts a sync in progress, which is not a failure.
-            if (!closing) {
-                consumer.failed("write of the commit index", e);
-            }
+            // A sync in progress fails when its file is closed, which is not a fault.
+            failedUnlessClosing("write of the commit index", e);
         }
     }
 
@@ -212,7 +214,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public @Nullable SnapshotInfo getLatestSnapshot() {
-        EntryId reported = consumer.reported();
+        EntryId reported = consumer.purgeLimit().reported();
         return reported.index() == 0 ? null : new LastIncluded(RaftIds.termIndex(reported));
     }
 
@@ -222,7 +224,7 @@ final class RatisStateMachine extends BaseStateMachine {
      */
     @Override
     public long takeSnapshot() {
-        return consumer.report().index() - 1;
+        return consumer.purgeLimit().report().index() - 1;
     }
 
     @Override
@@ -328,6 +330,7 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void notifyLeaderReady() {
+        DivisionThreads.watch(division(), this::failedUnlessClosing);
         consumer.leadershipChanged();
     }
 
@@ -345,6 +348,12 @@ final class RatisStateMachine extends BaseStateMachine {
         consumer.failed("the Raft server was shut down", new IOException(all ? "server closed" : "election failed"));
     }
 
+    void failedUnlessClosing(String what, Throwable cause) {
+        if (!closing) {
+            consumer.failed(what, cause);
+        }
+    }
+
     /** Announces that the division is about to be closed on purpose. */
     void closing() {
         closing = true;
@@ -352,10 +361,8 @@ final class RatisStateMachine extends BaseStateMachine {
 
     @Override
     public void close() throws IOException {
-        if (!closing) {
-            consumer.failed("the Raft server closed", new IOException("division closed"));
-        }
-        commitSync.close();
+        failedUnlessClosing("the Raft server closed", new IOException("division closed"));
+        commitSync.cancel(false);
         CommitIndexFile file = commitIndex;
         if (file != null) {
             file.close();

@@ -232,7 +232,7 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     @Override
     public void close() {
         closed = true;
-        timer.close();
+
         stop();
     }
 

@@ -1,6 +1,7 @@
 package io.cairn.consensus.read;
 
 import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.health.Condition;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.RaftState;
@@ -9,37 +10,21 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
-import io.cairn.protocol.TermResponse;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /** Serves other peers' read barriers: reports this peer's term and, on the leader, a read index. */
 public final class ReadIndexService {
     private final RaftState raft;
     private final ReadIndex readIndex;
-    private final BooleanSupplier stopping;
-    private final BooleanSupplier applyStalled;
-    private final Supplier<Duration> syncLatency;
+    private final Supplier<Condition> condition;
 
-    /**
-     * @param stopping whether this peer has begun to shut down
-     * @param applyStalled whether this peer has stopped applying entries
-     * @param syncLatency how long a sync takes on this peer's disk
-     */
-    public ReadIndexService(
-            RaftState raft,
-            ReadIndex readIndex,
-            BooleanSupplier stopping,
-            BooleanSupplier applyStalled,
-            Supplier<Duration> syncLatency) {
+    /** @param condition this peer's condition, which is reported together with its term */
+    public ReadIndexService(RaftState raft, ReadIndex readIndex, Supplier<Condition> condition) {
         this.raft = raft;
         this.readIndex = readIndex;
-        this.stopping = stopping;
-        this.applyStalled = applyStalled;
-        this.syncLatency = syncLatency;
+        this.condition = condition;
     }
 
     public void register(PeerService service) {
@@ -49,12 +34,11 @@ public final class ReadIndexService {
 
     private CompletableFuture<PeerResponse.Builder> term(PeerRequest request) {
         return CompletableFuture.completedFuture(PeerResponse.newBuilder()
-                .setTerm(TermResponse.newBuilder()
+                .setTerm(condition
+                        .get()
+                        .toResponse()
                         .setRound(request.getTerm().getRound())
-                        .setTerm(raft.term())
-                        .setStopping(stopping.getAsBoolean())
-                        .setApplyStalled(applyStalled.getAsBoolean())
-                        .setSyncMillis(syncLatency.get().toMillis())));
+                        .setTerm(raft.term())));
     }
 
     private CompletableFuture<PeerResponse.Builder> barrier(PeerRequest request) {

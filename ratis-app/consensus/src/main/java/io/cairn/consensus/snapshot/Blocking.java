@@ -15,14 +15,14 @@ import java.util.concurrent.TimeoutException;
 /**
  * Runs and waits for work that blocks. In a wait, a failure, a timeout or an interrupt becomes an {@link IOException}.
  */
-final class Blocking {
-    interface Call<T> {
+public final class Blocking {
+    public interface Call<T> {
         T run() throws IOException;
     }
 
     private Blocking() {}
 
-    static <T> CompletableFuture<T> submit(Executor executor, Call<T> call) {
+    public static <T> CompletableFuture<T> submit(Executor executor, Call<T> call) {
         return CompletableFuture.supplyAsync(
                 () -> {
                     try {
@@ -38,7 +38,7 @@ final class Blocking {
      * @param failure the prefix of the exception's message
      * @throws PeerRefusalException if the future failed with that exception
      */
-    static <T> T get(Future<T> future, Duration timeout, String failure) throws IOException {
+    public static <T> T get(Future<T> future, Duration timeout, String failure) throws IOException {
         try {
             return future.get(timeout.toNanos(), TimeUnit.NANOSECONDS);
         } catch (ExecutionException e) {
@@ -53,7 +53,7 @@ final class Blocking {
         }
     }
 
-    static void sleep(Clock clock, Duration time) throws IOException {
+    public static void sleep(Clock clock, Duration time) throws IOException {
         try {
             clock.sleep(time);
         } catch (InterruptedException e) {

@@ -33,7 +33,7 @@ public record LocalState(
     @FunctionalInterface
     public interface Received {
         /** Returns the ID of the entry that the Raft log continues from. The Raft log must be closed. */
-        EntryId install() throws IOException;
+        EntryId publish() throws IOException;
     }
 
     @Override

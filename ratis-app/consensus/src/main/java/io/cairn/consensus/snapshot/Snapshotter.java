@@ -31,11 +31,17 @@ import org.slf4j.LoggerFactory;
  * Carries out the {@link SnapshotSchedule}: takes snapshots while entries are being applied, and purges the Raft log.
  * All changes to the snapshot directory run on its scheduler. Thread-safe, except where stated.
  */
-final class Snapshotter implements SnapshotService.Listener {
+public final class Snapshotter implements SnapshotRequests {
     private static final Logger LOG = LoggerFactory.getLogger(Snapshotter.class);
 
     /** Time for Ratis to process a purge and delete the files. */
     static final Duration PURGE_TIMEOUT = Duration.ofSeconds(20);
+
+    /**
+     * Timeout for a snapshot install, which may wait for a snapshot in progress and take a snapshot itself. Beyond this
+     * time, the disk is assumed to hang.
+     */
+    private static final Duration INSTALL_TIMEOUT = Duration.ofMinutes(10);
 
     /** Time to finish a snapshot in progress and take a final snapshot. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -221,7 +227,7 @@ final class Snapshotter implements SnapshotService.Listener {
 
     /** Lets Ratis delete the Raft log segments up to a durable snapshot. Call only on the scheduler. */
     void purge(EntryId target) throws IOException {
-        state.progress().allowPurge(target);
+        state.progress().purgeLimit().raise(target);
         CrashPoint.PURGE_ALLOWED.reached();
         Blocking.get(raftLog.purge(PURGE_TIMEOUT), PURGE_TIMEOUT, "Raft log purge failed for snapshot " + target);
         CrashPoint.PURGED.reached();
@@ -276,13 +282,13 @@ final class Snapshotter implements SnapshotService.Listener {
     }
 
     /** Installs the snapshot that was received from another peer. The Raft log must be closed. Blocks. */
-    void install() throws IOException {
+    public void replaceStore() throws IOException {
         abandon();
-        Blocking.get(submit(this::installReceived), TransferLimits.INSTALL_TIMEOUT, "cannot install the snapshot");
+        Blocking.get(submit(this::continueFromReceived), INSTALL_TIMEOUT, "cannot install the snapshot");
     }
 
-    private EntryId installReceived() throws IOException {
-        EntryId from = state.received().install();
+    private EntryId continueFromReceived() throws IOException {
+        EntryId from = state.received().publish();
         state.progress().installed(from);
         schedule.installed(new ApplyPoint(from, state.applied().bytes()));
         run("could not delete old snapshots", state.snapshots()::retire);

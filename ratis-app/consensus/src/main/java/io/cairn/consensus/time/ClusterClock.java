@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
  * the time when it becomes the leader. Between samples, and for a voter that has stopped responding, the time advances
  * with this peer's monotonic clock. Thread-safe.
  */
-public final class ClusterClock implements PeerService.Call, AutoCloseable {
+public final class ClusterClock implements PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(ClusterClock.class);
 
     /**
@@ -156,10 +156,5 @@ public final class ClusterClock implements PeerService.Call, AutoCloseable {
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
         return CompletableFuture.completedFuture(
                 PeerResponse.newBuilder().setClock(ClockResponse.newBuilder().setMillis(clock.currentTimeMillis())));
-    }
-
-    @Override
-    public void close() {
-        scheduler.close();
     }
 }

@@ -38,6 +38,8 @@ public final class Ticker implements Consensus.Listener, AutoCloseable {
     private final Scheduler scheduler;
     private final AtomicBoolean checkScheduled = new AtomicBoolean();
 
+    private volatile boolean closed;
+
     // Used by the scheduler's tasks only.
     private Future<?> wakeup = CompletableFuture.completedFuture(null);
     private boolean ticking;
@@ -82,7 +84,7 @@ public final class Ticker implements Consensus.Listener, AutoCloseable {
 
     private void check() {
         wakeup.cancel(false);
-        long due = ticking || !leads.getAsBoolean() ? Long.MAX_VALUE : nextDueMillis.getAsLong();
+        long due = closed || ticking || !leads.getAsBoolean() ? Long.MAX_VALUE : nextDueMillis.getAsLong();
         if (due == Long.MAX_VALUE) {
             return;
         }
@@ -112,6 +114,6 @@ public final class Ticker implements Consensus.Listener, AutoCloseable {
 
     @Override
     public void close() {
-        scheduler.close();
+        closed = true;
     }
 }

@@ -10,7 +10,8 @@
  * other peers, so a write on that loop reaches Ratis or the leader without a thread switch.
  *
  * <p>The cost is that a lookup that waits for the disk delays the other clients of its loop. On the proposer's loop it
- * delays all of this peer's writes, and on the leader it can delay the next entry.
+ * delays all of this peer's writes, and on the leader it can delay the next entry. The calls
+ * about health and membership therefore have a loop of their own.
  */
 @NullMarked
 package io.cairn.consensus.transport;

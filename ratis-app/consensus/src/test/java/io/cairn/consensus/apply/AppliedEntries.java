@@ -3,7 +3,6 @@ package io.cairn.consensus.apply;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Consensus;
-import io.cairn.consensus.apply.Applier.Installs;
 import io.cairn.consensus.apply.Applier.OwnBatches;
 import io.cairn.store.Store;
 import io.cairn.store.command.Batch;
@@ -21,11 +20,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
-import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** A real applier over a real store, fed by a test instead of a log. All entries are in term 1. */
-public final class AppliedEntries implements OwnBatches, Installs, Consensus.Listener, AutoCloseable {
+public final class AppliedEntries implements OwnBatches, Consensus.Listener, AutoCloseable {
     public static final ProposerIdentity ME = new ProposerIdentity(1, 7, 99);
     private static final int BATCH_BYTES = 100;
 
@@ -62,7 +60,7 @@ public final class AppliedEntries implements OwnBatches, Installs, Consensus.Lis
     public AppliedEntries(Store store, EntryId from) {
         this.store = store;
         this.progress = new ApplyProgress(store, from, new ApplyMeter(UNTOLD, time));
-        Applier.Listeners listeners = new Applier.Listeners(this, this, this, () -> committed);
+        Applier.Listeners listeners = new Applier.Listeners(this, this, () -> committed);
         this.applier = new Applier(store, ME, progress, listeners, (what, cause) -> stops.add(what));
         this.last = from.index();
         DedupEntry row = store.status().dedupEntry(2);
@@ -132,16 +130,10 @@ public final class AppliedEntries implements OwnBatches, Installs, Consensus.Lis
         told.add("installed");
     }
 
-    @Override
-    public CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members) {
-        told.add("fetch from " + leader + " for " + first);
-        return CompletableFuture.completedFuture(null);
-    }
-
-    @Override
     public void install() throws IOException {
         store.install(Objects.requireNonNull(fetchedFiles));
         progress.installed(fetchedPosition);
+        applier.installed();
     }
 
     @Override

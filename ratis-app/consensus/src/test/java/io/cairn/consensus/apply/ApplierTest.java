@@ -147,7 +147,7 @@ class ApplierTest {
             other.store().apply(at(2), own(8, 99, 1));
             other.store().writeCheckpoint(entries.fetchedFiles);
         }
-        assertThrows(FaultException.class, applier::install);
+        assertThrows(FaultException.class, entries::install);
         assertTrue(entries.stops.get(0).contains("cairn member reset"), entries.stops::toString);
     }
 
@@ -181,15 +181,15 @@ class ApplierTest {
 
     @Test
     void shouldReportASnapshotOnlyWhenAskedAndNeverLess() {
-        assertEquals(EntryId.START, applier.report());
-        entries.progress().allowPurge(at(5));
-        assertEquals(EntryId.START, applier.reported(), "not before the log asks");
-        assertEquals(at(5), applier.report());
-        entries.progress().allowPurge(at(4));
-        assertEquals(at(5), applier.report());
-        assertEquals(at(5), applier.reported());
-        entries.progress().allowPurge(at(6));
-        assertEquals(at(6), applier.report());
+        assertEquals(EntryId.START, applier.purgeLimit().report());
+        entries.progress().purgeLimit().raise(at(5));
+        assertEquals(EntryId.START, applier.purgeLimit().reported(), "not before the log asks");
+        assertEquals(at(5), applier.purgeLimit().report());
+        entries.progress().purgeLimit().raise(at(4));
+        assertEquals(at(5), applier.purgeLimit().report());
+        assertEquals(at(5), applier.purgeLimit().reported());
+        entries.progress().purgeLimit().raise(at(6));
+        assertEquals(at(6), applier.purgeLimit().report());
     }
 
     @Test
@@ -197,9 +197,9 @@ class ApplierTest {
         entries.fetchedFiles = install(9);
         entries.fetchedPosition = at(8);
         entries.told.clear();
-        applier.install();
+        entries.install();
         assertEquals(at(8), applier.delivered(), "the log goes on after the claim");
-        assertEquals(at(8), applier.reported());
+        assertEquals(at(8), applier.purgeLimit().reported());
         assertEquals(at(8), entries.progress().lastIncluded());
         assertEquals(9, entries.progress().appliedIndex().get(), "the files hold more");
         assertEquals(9, entries.progress().lastChange());
@@ -216,7 +216,7 @@ class ApplierTest {
         }
         entries.fetchedFiles = install(9);
         entries.fetchedPosition = at(8);
-        applier.install();
+        entries.install();
         assertEquals(at(10), entries.store().lastEntry());
         assertEquals(10, entries.progress().appliedIndex().get());
         assertEquals(at(8), applier.delivered());

@@ -44,7 +44,8 @@ class DiskPressureTest {
                     id,
                     () -> CLUSTER,
                     Long::toString);
-            pressure = new DiskPressure(id, raft, calls, clock);
+            pressure = new DiskPressure(
+                    id, raft, member -> raft.replication(member).isInSync(), calls, clock);
             service = new PeerService(id, () -> CLUSTER);
             service.serve(CallCase.DISK, pressure);
         }
@@ -123,25 +124,6 @@ class DiskPressureTest {
         assertEquals(List.of(), rejectingWrites());
     }
 
-    @Test
-    void shouldTransferLeadershipToTheMostUpToDateVoterWithSpace() {
-        cluster(5, 1);
-        disk(5, Level.REFUSING);
-        for (long peer = 2; peer <= 6; peer++) {
-            member(1).raft.commits.put(peer, peer);
-        }
-        member(1).raft.replication.put(4L, ReplicationState.UNREACHABLE);
-        pass(Duration.ofSeconds(2));
-        disk(1, Level.REFUSING);
-        pass(Duration.ofSeconds(1));
-        assertEquals(List.of(3L), member(1).raft.transferred, "2 has less, 4 is away, 5 is as full, 6 is a learner");
-        assertEquals(List.of(), rejectingWrites());
-        pass(Duration.ofSeconds(8));
-        assertEquals(1, member(1).raft.transferred.size(), "clients wait while it is tried");
-        pass(Duration.ofSeconds(2));
-        assertEquals(List.of(3L, 3L), member(1).raft.transferred);
-    }
-
     /** A new leader does not yet know which other peers are low on space. */
     @Test
     void shouldWaitForReportsBeforeTransferringLeadership() {
@@ -154,9 +136,9 @@ class DiskPressureTest {
         pass(Duration.ofSeconds(5));
         led(1);
         pass(Duration.ofSeconds(2));
-        assertEquals(List.of(), member(1).raft.transferred);
+        assertFalse(member(1).pressure.shouldYield());
         pass(Duration.ofSeconds(2));
-        assertEquals(1, member(1).raft.transferred.size());
+        assertTrue(member(1).pressure.shouldYield());
     }
 
     @Test
@@ -170,7 +152,7 @@ class DiskPressureTest {
         disk(1, Level.REFUSING);
         pass(Duration.ofSeconds(2));
         assertEquals(List.of(1L, 2L, 3L), rejectingWrites());
-        assertEquals(List.of(), member(1).raft.transferred, "no peer has more space");
+        assertFalse(member(1).pressure.shouldYield(), "no peer has more space");
         disk(1, Level.OK);
         disk(2, Level.PURGING);
         pass(Duration.ofSeconds(5));

@@ -2,12 +2,13 @@ package io.cairn.consensus.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
-import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.health.ScriptedHealth;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -16,6 +17,7 @@ import io.cairn.protocol.JoinRequest;
 import io.cairn.protocol.JoinRequest.Step;
 import io.cairn.protocol.JoinResponse;
 import io.cairn.protocol.PeerRequest;
+import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
@@ -33,7 +35,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -58,6 +59,7 @@ class JoinServiceTest {
     private final ScriptedRaft raft = new ScriptedRaft();
     private long sequence = 1;
     private AppliedEntries entries;
+    private ScriptedHealth health;
     private JoinService service;
 
     @BeforeEach
@@ -72,7 +74,9 @@ class JoinServiceTest {
             raft.replication.put(id, ReplicationState.IN_SYNC);
         }
         raft.configuration = new Configuration(List.of(N1, N2, N3), List.of());
-        service = new JoinService(raft, entries.store(), this::apply, Duration.ofSeconds(1));
+        health = new ScriptedHealth(
+                raft, ScriptedHealth.respondingMembers(), entries.store()::cluster, new SimulatedTime());
+        service = new JoinService(raft, health.check, entries.store(), this::apply, Duration.ofSeconds(1));
     }
 
     /** Applies the command as the leader's proposer would, but immediately. */
@@ -108,13 +112,17 @@ class JoinServiceTest {
                 .build();
     }
 
+    private PeerResponse.Builder handle(PeerRequest request) {
+        return health.await(service.handle(request));
+    }
+
     private void join(Step step) {
-        service.handle(request("n3", NEW, "h:3", step)).join();
+        handle(request("n3", NEW, "h:3", step));
     }
 
     private Refusal.Reason refusal(PeerRequest request) {
-        Refusal.Reason reason = assertThrows(PeerRefusalException.class, () -> service.handle(request))
-                .reason();
+        Refusal.Reason reason =
+                assertThrows(PeerRefusalException.class, () -> handle(request)).reason();
         assertEquals(List.of(), raft.reconfigured);
         return reason;
     }
@@ -152,21 +160,21 @@ class JoinServiceTest {
     void shouldGiveAnInvitedPeerItsPlaceAndAVote() {
         invite(false);
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n4", Step.LISTEN)), "not claimed yet");
-        service.handle(invited(7, "n4", Step.CLAIM)).join();
-        service.handle(invited(7, "n4", Step.LISTEN)).join();
+        handle(invited(7, "n4", Step.CLAIM));
+        handle(invited(7, "n4", Step.LISTEN));
         changedTo(N1, N2, N3, new Participant(PLACE, "h:4", false));
         raft.reconfigured.clear();
         raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
-        assertFalse(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
+        assertFalse(handle(invited(7, "n4", Step.VOTE)).getJoin().getLearner());
         changedTo(N1, N2, N3, new Participant(PLACE, "h:4", true));
     }
 
     @Test
     void shouldKeepALearnerALearner() {
         invite(true);
-        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        handle(invited(7, "n4", Step.CLAIM));
         raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
-        assertTrue(service.handle(invited(7, "n4", Step.VOTE)).join().getJoin().getLearner());
+        assertTrue(handle(invited(7, "n4", Step.VOTE)).getJoin().getLearner());
         assertEquals(List.of(), raft.reconfigured);
     }
 
@@ -183,8 +191,8 @@ class JoinServiceTest {
     /** Runs the steps of a peer with an empty directory, and returns the response to the last. */
     private JoinResponse rejoin(String name, long id, String address) {
         raft.reconfigures = true;
-        service.handle(request(name, id, address, Step.LISTEN)).join();
-        return service.handle(request(name, id, address, Step.VOTE)).join().getJoin();
+        handle(request(name, id, address, Step.LISTEN));
+        return handle(request(name, id, address, Step.VOTE)).getJoin();
     }
 
     private void assertConfigured(Participant... members) {
@@ -219,7 +227,7 @@ class JoinServiceTest {
         invite(false);
         have(N1, N2, N3, LEARNER);
         raft.reconfigures = true;
-        service.handle(request("n4", 32, "h:4", Step.LISTEN)).join();
+        handle(request("n4", 32, "h:4", Step.LISTEN));
         assertFalse(rejoin("n4", NEW, "h:4").getLearner());
         assertConfigured(N1, N2, N3, new Participant(NEW, "h:4", true));
     }
@@ -228,7 +236,7 @@ class JoinServiceTest {
     @EnumSource(names = {"LISTEN", "VOTE"})
     void shouldRefuseAJoinerWithOneMembersNameAndAnothersAddress(Step step) {
         PeerRefusalException refusal =
-                assertThrows(PeerRefusalException.class, () -> service.handle(request("n3", NEW, "h:2", step)));
+                assertThrows(PeerRefusalException.class, () -> handle(request("n3", NEW, "h:2", step)));
         assertEquals(Refusal.Reason.TAKEN, refusal.reason());
         assertTrue(refusal.getMessage().contains("its name is n3, but its address h:2 belongs to n2"));
         assertEquals(List.of(), raft.reconfigured);
@@ -258,7 +266,7 @@ class JoinServiceTest {
     @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
     void shouldChangeNoVoterForAJoinerThatCannotTakeTheNextEntry(ReplicationState state) {
         invite(false);
-        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        handle(invited(7, "n4", Step.CLAIM));
         have(N1, N2, N3, joiner(false), LEARNER);
         raft.replication.put(NEW, state);
         raft.replication.put(PLACE, state);
@@ -278,17 +286,16 @@ class JoinServiceTest {
     @Test
     void shouldRejectASecondDirectoryForOneInvitation() {
         invite(false);
-        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        handle(invited(7, "n4", Step.CLAIM));
         entries.store()
                 .applyConfiguration(
                         entries.next(),
                         new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of()));
-        CompletionException refused = assertThrows(
-                CompletionException.class,
-                () -> service.handle(invited(8, "n4", Step.CLAIM)).join());
-        assertEquals(Refusal.Reason.TAKEN, ((PeerRefusalException) refused.getCause()).reason());
+        PeerRefusalException refused =
+                assertThrows(PeerRefusalException.class, () -> handle(invited(8, "n4", Step.CLAIM)));
+        assertEquals(Refusal.Reason.TAKEN, refused.reason());
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(8, "n4", Step.LISTEN)));
-        service.handle(invited(7, "n4", Step.CLAIM)).join();
+        handle(invited(7, "n4", Step.CLAIM));
     }
 
     @Test
@@ -302,10 +309,9 @@ class JoinServiceTest {
     @Test
     void shouldRemoveAListenerWhoseInvitationWasWithdrawn() {
         raft.configuration = new Configuration(List.of(N1, N2, N3, new Participant(PLACE, "h:4", false)), List.of());
-        CompletionException refused = assertThrows(
-                CompletionException.class,
-                () -> service.handle(invited(7, "n4", Step.VOTE)).join());
-        assertEquals(Refusal.Reason.NOT_FOUND, ((PeerRefusalException) refused.getCause()).reason());
+        PeerRefusalException refused =
+                assertThrows(PeerRefusalException.class, () -> handle(invited(7, "n4", Step.VOTE)));
+        assertEquals(Refusal.Reason.NOT_FOUND, refused.reason());
         changedTo(N1, N2, N3);
     }
 
@@ -330,15 +336,12 @@ class JoinServiceTest {
     /** The leader failed after it had added the joiner as a learner, but before it promoted the joiner. */
     @Test
     void shouldPromoteAJoinerThatWasToldThatItReplacesAVoter() {
-        boolean told = service.handle(request("n3", NEW, "h:3", Step.LISTEN))
-                .join()
-                .getJoin()
-                .getReplacesVoter();
+        boolean told = handle(request("n3", NEW, "h:3", Step.LISTEN)).getJoin().getReplacesVoter();
         raft.reconfigured.clear();
         raft.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
         PeerRequest.Builder vote = request("n3", NEW, "h:3", Step.VOTE).toBuilder();
         vote.getJoinBuilder().setReplacesVoter(told);
-        service.handle(vote.build()).join();
+        handle(vote.build());
         changedTo(N1, N2, joiner(true));
     }
 
@@ -386,7 +389,7 @@ class JoinServiceTest {
         raft.replication.put(3L, ReplicationState.UNREACHABLE);
         raft.reconfigures = true;
 
-        service.handle(request("n3", NEW, "h:9", Step.LISTEN)).join();
+        handle(request("n3", NEW, "h:9", Step.LISTEN));
         assertConfigured(N1, N2, N3, new Participant(NEW, "h:9", false));
         raft.reconfigured.clear();
 
@@ -422,7 +425,7 @@ class JoinServiceTest {
 
     @Test
     void shouldIdentifyALostMemberByAddressIfItPublishedNoName() {
-        service.handle(request("n3-renamed", NEW, "h:3", Step.LISTEN)).join();
+        handle(request("n3-renamed", NEW, "h:3", Step.LISTEN));
         changedTo(N1, N2, N3, joiner(false));
     }
 
@@ -467,8 +470,7 @@ class JoinServiceTest {
     @Test
     void shouldReportAFailedChangeToTheJoiner() {
         raft.reconfiguration = CompletableFuture.failedFuture(new IOException("already in progress"));
-        CompletionException failure = assertThrows(CompletionException.class, () -> join(Step.LISTEN));
-        PeerRefusalException refusal = assertInstanceOf(PeerRefusalException.class, failure.getCause());
+        PeerRefusalException refusal = assertThrows(PeerRefusalException.class, () -> join(Step.LISTEN));
         assertEquals(Refusal.Reason.TOO_BUSY, refusal.reason());
         assertTrue(refusal.getMessage().contains("already in progress"), refusal::getMessage);
     }

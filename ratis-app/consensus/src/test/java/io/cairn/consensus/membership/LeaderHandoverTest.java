@@ -2,8 +2,11 @@ package io.cairn.consensus.membership;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.health.ScriptedHealth;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
+import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
@@ -17,8 +20,14 @@ class LeaderHandoverTest {
     private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
 
     private final ScriptedRaft raft = new ScriptedRaft();
-    private long full;
-    private final LeaderHandover handOver = new LeaderHandover(1, raft, peer -> peer != full, ELECTION_TIMEOUT);
+    private final SimulatedTime time = new SimulatedTime();
+    private final ScriptedHealth health =
+            new ScriptedHealth(raft, ScriptedHealth.respondingMembers(), () -> StoreMetadata.EMPTY, time);
+
+    private void handOver() {
+        new LeaderTransfers(1, raft, health.check, ScriptedHealth.LIMITS, time, time.newScheduler())
+                .handOver(health.monitor.observe());
+    }
 
     @BeforeEach
     void lead() {
@@ -36,14 +45,14 @@ class LeaderHandoverTest {
 
     @Test
     void shouldChooseTheMostUpToDateVoter() {
-        handOver.run();
+        handOver();
         assertEquals(List.of(3L), raft.transferred);
     }
 
     @Test
     void shouldPreferAVoterThatCanTakeTheNextEntry() {
         raft.replication.put(3L, ReplicationState.STALLED);
-        handOver.run();
+        handOver();
         assertEquals(List.of(2L), raft.transferred);
     }
 
@@ -51,30 +60,30 @@ class LeaderHandoverTest {
     @Test
     void shouldSkipSilentFollowers() {
         raft.silentMillis.put(3L, ELECTION_TIMEOUT.toMillis());
-        handOver.run();
+        handOver();
         assertEquals(List.of(2L), raft.transferred);
     }
 
     @Test
     void shouldTryTheNextVoterWhenATransferFails() {
         raft.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
-        handOver.run();
+        handOver();
         assertEquals(List.of(3L, 2L), raft.transferred);
     }
 
     /** A peer with a nearly full disk would soon have to transfer leadership again. */
     @Test
     void shouldTryPeersWithNearlyFullDisksLast() {
-        full = 3;
+        health.fullDisk = 3;
         raft.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
-        handOver.run();
+        handOver();
         assertEquals(List.of(2L, 3L), raft.transferred);
     }
 
     @Test
     void shouldNotTransferWhenNotTheLeader() {
         raft.leader = 2;
-        handOver.run();
+        handOver();
         assertEquals(List.of(), raft.transferred);
     }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.LeaderTransfer.Result;
 import io.cairn.consensus.MemberControl.MemberChangeException;
-import io.cairn.consensus.leadership.LeadershipLimits;
+import io.cairn.consensus.health.ScriptedHealth;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -36,19 +36,11 @@ class LeaderTransfersTest {
     private final SimulatedTime time = new SimulatedTime();
     private final ScriptedRaft raft = new ScriptedRaft();
     private final PeerCalls calls =
-            new PeerCalls((address, request, timeout, quick) -> respond(), 1, () -> 0, id -> null);
+            new PeerCalls((address, request, timeout, quick) -> respond(), 1, () -> 0, Long::toString);
     private ClusterState cluster = StoreMetadata.EMPTY;
-    private Duration leaderSync = Duration.ofMillis(2);
-    private final LeaderTransfers moves = new LeaderTransfers(
-            1,
-            raft,
-            calls,
-            () -> cluster,
-            new LeadershipLimits(Duration.ofSeconds(1)),
-            () -> leaderSync,
-            time,
-            time.newScheduler(),
-            Runnable::run);
+    private final ScriptedHealth health = new ScriptedHealth(raft, calls, () -> cluster, time);
+    private final LeaderTransfers moves =
+            new LeaderTransfers(1, raft, health.check, ScriptedHealth.LIMITS, time, time.newScheduler());
     private boolean stopped;
     private boolean applyStalled;
     private long syncMillis;
@@ -101,18 +93,20 @@ class LeaderTransfersTest {
     @ParameterizedTest
     @CsvSource({"2, 200", "700, 700", "700, 1400", "700, 2"})
     void shouldTransferToAVoterWhoseDiskIsFastOrNotMuchSlower(long leaderMillis, long voterMillis) {
-        leaderSync = Duration.ofMillis(leaderMillis);
+        health.sync = Duration.ofMillis(leaderMillis);
         syncMillis = voterMillis;
         moves.transfer(2);
+        time.advance(Duration.ZERO);
         assertEquals(List.of(2L), raft.transferred);
     }
 
     /** A leader that has just started may have an equally slow disk. */
     @Test
     void shouldNotCompareDisksBeforeItHasMeasuredItsOwn() {
-        leaderSync = Duration.ZERO;
+        health.sync = Duration.ZERO;
         syncMillis = 700;
         moves.transfer(2);
+        time.advance(Duration.ZERO);
         assertEquals(List.of(2L), raft.transferred);
     }
 
@@ -130,6 +124,7 @@ class LeaderTransfersTest {
         cluster = StoreMetadata.EMPTY.with(disputed, DedupTable.NONE);
         syncMillis = 700;
         moves.transfer(2);
+        time.advance(Duration.ZERO);
         assertEquals(List.of(2L), raft.transferred);
     }
 
@@ -145,7 +140,7 @@ class LeaderTransfersTest {
     @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
     void shouldNotTransferToAVoterThatCannotTakeTheNextEntry(ReplicationState state) {
         raft.replication.put(2L, state);
-        assertEquals("2 " + MemberProbe.cause(state).orElseThrow(), refusal());
+        assertEquals("2 " + ScriptedHealth.problem(state), refusal());
     }
 
     @Test
@@ -156,7 +151,7 @@ class LeaderTransfersTest {
 
     private String refusal() {
         CompletableFuture<Result> moved = moves.transfer(2);
-        time.advance(Duration.ofSeconds(3));
+        time.advance(Duration.ofSeconds(4));
         assertEquals(List.of(), raft.transferred);
         Throwable failure = assertThrows(CompletionException.class, () -> moved.getNow(null))
                 .getCause();
@@ -195,6 +190,6 @@ class LeaderTransfersTest {
     @Test
     void shouldReportATimeoutWhenTheTransferFails() {
         raft.transfer = CompletableFuture.failedFuture(new IllegalStateException("no"));
-        assertEquals(Result.TIMED_OUT, moves.transfer(2).join());
+        assertEquals(Result.TIMED_OUT, health.await(moves.transfer(2)));
     }
 }

@@ -6,14 +6,18 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.MemberControl.MemberProgress;
 import io.cairn.consensus.MemberControl.Plan;
 import io.cairn.consensus.MemberControl.Quorum;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.health.ScriptedHealth;
 import io.cairn.consensus.peer.PeerCalls;
+import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.MemberChangeRequest;
 import io.cairn.protocol.MemberChangeResponse;
@@ -21,6 +25,7 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -50,7 +55,7 @@ class MemberCallsTest {
     private final Queue<MemberChange> requests = new ConcurrentLinkedQueue<>();
     private final Queue<MemberChangeRequest> sent = new ConcurrentLinkedQueue<>();
     private AppliedEntries entries;
-    private MemberService own;
+    private ScriptedHealth health;
     private MemberCalls members;
 
     @BeforeEach
@@ -59,22 +64,31 @@ class MemberCallsTest {
         entries.configuration(List.of(new Participant(1, "h:1", true), new Participant(2, "h:2", true)));
         raft.leader = 2;
         PeerCalls calls = new PeerCalls(this::transport, 1, () -> 0, id -> id == 0 ? null : "h:" + id);
-        own = new MemberService(
+        health = new ScriptedHealth(raft, calls, entries.store()::cluster, time);
+        Scheduler scheduler = time.newScheduler();
+        var own = new MemberService(new MemberChangeExecutor(
                 raft,
-                entries.store(),
+                health.check,
+                entries.store()::cluster,
                 (command, requester) -> new CompletableFuture<>(),
                 calls,
                 1,
-                Duration.ofSeconds(1),
-                () -> false,
-                time);
+                scheduler));
         members = new MemberCalls(
-                1, raft, own, calls, entries.progress().appliedIndex(), entries.store(), time, time.newScheduler());
+                1,
+                raft,
+                health.monitor::observe,
+                own,
+                calls,
+                entries.progress().appliedIndex(),
+                entries.store()::cluster,
+                time,
+                scheduler);
     }
 
     @AfterEach
     void close() {
-        own.close();
+
         entries.close();
     }
 
@@ -219,5 +233,29 @@ class MemberCallsTest {
         assertEquals(
                 UnavailableException.Reason.NO_LEADER,
                 ((UnavailableException) failure(members.change(REMOVE))).reason());
+    }
+
+    @Test
+    void shouldReportMemberProgressOnlyAsLeader() {
+        assertEquals(List.of(), members.progress());
+
+        raft.ready = true;
+        raft.leader = 1;
+        raft.commit = 100;
+        raft.commits.put(3L, 7L);
+        raft.replication.put(3L, ReplicationState.LAGGING);
+        raft.configuration = new Configuration(
+                List.of(
+                        new Participant(1, "h:1", true),
+                        new Participant(2, "h:2", true),
+                        new Participant(3, "h:3", false)),
+                List.of());
+
+        assertEquals(
+                List.of(
+                        new MemberProgress(1, true, true, 100),
+                        new MemberProgress(2, true, false, 0),
+                        new MemberProgress(3, false, true, 7)),
+                members.progress());
     }
 }

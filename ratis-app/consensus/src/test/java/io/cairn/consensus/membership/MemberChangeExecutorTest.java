@@ -10,10 +10,11 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.MemberChangeException.Reason;
-import io.cairn.consensus.MemberControl.MemberProgress;
+import io.cairn.consensus.MemberControl.Plan;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.health.ScriptedHealth;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.RefusedException;
@@ -68,6 +69,7 @@ class MemberChangeExecutorTest {
     private final Set<String> closedAddresses = new HashSet<>();
     private final Set<String> stoppingAddresses = new HashSet<>();
     private AppliedEntries entries;
+    private ScriptedHealth health;
     private MemberChangeExecutor leader;
     private long sequence;
     private Runnable whenNotified = () -> {};
@@ -83,16 +85,22 @@ class MemberChangeExecutorTest {
         for (long id = 1; id <= 3; id++) {
             publish(id);
         }
-        PeerCalls calls = new PeerCalls(this::transport, 1, () -> 0, id -> null);
-        leader = new MemberChangeExecutor(
-                raft,
-                entries.store(),
-                this::apply,
-                calls,
+        PeerCalls calls = new PeerCalls(
+                this::transport,
                 1,
-                Duration.ofSeconds(1),
-                () -> stoppingAddresses.contains("h:1"),
-                time);
+                () -> 0,
+                id -> raft.configuration.address(id).orElse(null));
+        health = new ScriptedHealth(raft, calls, entries.store()::cluster, time);
+        leader = new MemberChangeExecutor(
+                raft, health.check, entries.store()::cluster, this::apply, calls, 1, time.newScheduler());
+    }
+
+    private long execute(MemberChange change) {
+        return health.await(leader.execute(change));
+    }
+
+    private Plan dryRun(MemberChange change) {
+        return health.await(leader.dryRun(change));
     }
 
     @AfterEach
@@ -151,9 +159,9 @@ class MemberChangeExecutorTest {
     /** Also checks that a dry run predicts the rejection. Returns the detail message of the rejection. */
     private String assertRejected(Reason reason, MemberChange change) {
         MemberChangeException predicted = reason == Reason.NOT_FOUND
-                ? assertThrows(MemberChangeException.class, () -> leader.dryRun(change))
-                : leader.dryRun(change).refusal();
-        MemberChangeException refusal = assertThrows(MemberChangeException.class, () -> leader.execute(change));
+                ? assertThrows(MemberChangeException.class, () -> dryRun(change))
+                : dryRun(change).refusal();
+        MemberChangeException refusal = assertThrows(MemberChangeException.class, () -> execute(change));
         assertEquals(reason, refusal.reason());
         assertNotNull(predicted, "the dry run allows what the leader refuses");
         assertEquals(reason, predicted.reason());
@@ -164,7 +172,7 @@ class MemberChangeExecutorTest {
     }
 
     private void haveLearner() {
-        leader.execute(add(NEW, true));
+        execute(add(NEW, true));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
     }
@@ -186,7 +194,7 @@ class MemberChangeExecutorTest {
 
     @Test
     void shouldAddAMemberWithoutChangingTheConfiguration() {
-        assertEquals(100, leader.execute(add(NEW, false)));
+        assertEquals(100, execute(add(NEW, false)));
         assertEquals(List.of(), raft.reconfigured);
         assertTrue(members().contains(new Member(NEW, "", List.of("http://h:44"), List.of(), true)));
         assertRejected(Reason.ID_EXISTS, new MemberChange.Add(NEW, "", List.of("http://x:1"), false));
@@ -196,36 +204,36 @@ class MemberChangeExecutorTest {
 
     @Test
     void shouldAllowOneLearner() {
-        leader.execute(add(NEW, true));
+        execute(add(NEW, true));
         assertRejected(Reason.TOO_MANY_LEARNERS, add(45, true));
     }
 
     @Test
     void shouldAddNoMoreVotersThanHaveStarted() {
-        leader.execute(add(44, false));
-        leader.execute(add(45, false));
+        execute(add(44, false));
+        execute(add(45, false));
         assertRejected(Reason.NOT_ENOUGH_STARTED, add(46, false));
-        leader.execute(add(46, true));
+        execute(add(46, true));
     }
 
     @Test
     void shouldAddOnlyLearnersWhileAVoterIsDown() {
         raft.replication.put(3L, ReplicationState.UNREACHABLE);
         assertRejected(Reason.UNHEALTHY, add(NEW, false));
-        leader.execute(add(NEW, true));
+        execute(add(NEW, true));
     }
 
     @Test
     void shouldAddASecondMemberToASingleMemberCluster() {
         have(N1);
-        leader.execute(add(NEW, false));
+        execute(add(NEW, false));
         assertRejected(Reason.NOT_ENOUGH_STARTED, add(45, false));
         assertRejected(Reason.NOT_ENOUGH_STARTED, new MemberChange.Remove(1));
     }
 
     @Test
     void shouldRemoveAndNotifyAMember() {
-        leader.execute(new MemberChange.Remove(2));
+        execute(new MemberChange.Remove(2));
         configured(N1, N3);
         assertEquals(List.of("h:2 2 REMOVED"), notified);
     }
@@ -235,11 +243,11 @@ class MemberChangeExecutorTest {
     void shouldReportATimeoutWhenTheOutcomeIsUnknown() {
         raft.reconfiguration = CompletableFuture.failedFuture(new IOException("not leader any more"));
         UnavailableException unknown =
-                assertThrows(UnavailableException.class, () -> leader.execute(new MemberChange.Remove(2)));
+                assertThrows(UnavailableException.class, () -> execute(new MemberChange.Remove(2)));
         assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
         raft.reconfiguration = CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
         PeerRefusalException refused =
-                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(2)));
+                assertThrows(PeerRefusalException.class, () -> execute(new MemberChange.Remove(2)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         assertEquals(List.of(), notified, "removed is nobody");
     }
@@ -247,10 +255,10 @@ class MemberChangeExecutorTest {
     @Test
     void shouldDistinguishUnsentProposalsFromUnknownOutcomes() {
         proposalsFail = UnavailableException.Reason.TOO_MANY_REQUESTS;
-        PeerRefusalException refused = assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, false)));
+        PeerRefusalException refused = assertThrows(PeerRefusalException.class, () -> execute(add(NEW, false)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
         proposalsFail = UnavailableException.Reason.TIMED_OUT;
-        UnavailableException unknown = assertThrows(UnavailableException.class, () -> leader.execute(add(NEW, false)));
+        UnavailableException unknown = assertThrows(UnavailableException.class, () -> execute(add(NEW, false)));
         assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
     }
 
@@ -258,18 +266,18 @@ class MemberChangeExecutorTest {
     void shouldReportNoEffectWhenTheLeadershipTransferFails() {
         raft.transfer = CompletableFuture.failedFuture(new IOException("no"));
         PeerRefusalException refused =
-                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
+                assertThrows(PeerRefusalException.class, () -> execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.TOO_BUSY, refused.reason());
     }
 
     @Test
     void shouldNotWaitForALearnerThatIsJoining() {
-        leader.execute(add(NEW, false));
+        execute(add(NEW, false));
         have(N1, N2, N3, LEARNER);
         raft.replication.put(NEW, ReplicationState.LAGGING);
         long start = time.nanoTime();
-        leader.execute(new MemberChange.Remove(3));
-        leader.execute(new MemberChange.Remove(NEW));
+        execute(new MemberChange.Remove(3));
+        execute(new MemberChange.Remove(NEW));
         assertEquals(List.of(List.of(N1, N2, LEARNER), List.of(N1, N2, N3)), raft.reconfigured);
         assertEquals(start, time.nanoTime());
     }
@@ -278,7 +286,7 @@ class MemberChangeExecutorTest {
     @EnumSource(mode = Mode.EXCLUDE, names = "IN_SYNC")
     void shouldNotCountOnAVoterThatCannotTakeTheNextEntry(ReplicationState state) {
         raft.replication.put(3L, state);
-        String cause = "n3 " + MemberProbe.cause(state).orElseThrow();
+        String cause = "n3 " + ScriptedHealth.problem(state);
         for (MemberChange change : List.of(
                 new MemberChange.Remove(1),
                 new MemberChange.Remove(2),
@@ -287,7 +295,7 @@ class MemberChangeExecutorTest {
             String detail = assertRejected(Reason.UNHEALTHY, change);
             assertTrue(detail.contains(cause), detail);
         }
-        leader.execute(new MemberChange.Remove(3));
+        execute(new MemberChange.Remove(3));
         configured(N1, N2);
     }
 
@@ -296,7 +304,7 @@ class MemberChangeExecutorTest {
     void shouldNotPromoteALearnerThatCannotTakeTheNextEntry(ReplicationState state) {
         haveLearner();
         raft.replication.put(NEW, state);
-        String cause = "n44 " + MemberProbe.cause(state).orElseThrow();
+        String cause = "n44 " + ScriptedHealth.problem(state);
         assertEquals(cause, assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW)));
         assertEquals(cause, assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW)));
     }
@@ -321,7 +329,7 @@ class MemberChangeExecutorTest {
     void shouldWaitBrieflyForAVoterThatIsCatchingUp(ReplicationState state) {
         raft.replication.put(3L, state);
         time.newScheduler().schedule(Duration.ofSeconds(1), () -> raft.replication.remove(3L));
-        leader.execute(new MemberChange.Remove(2));
+        execute(new MemberChange.Remove(2));
         configured(N1, N3);
     }
 
@@ -331,7 +339,7 @@ class MemberChangeExecutorTest {
         publish(4);
         raft.replication.put(2L, ReplicationState.STALLED);
         raft.commits.put(3L, 99L);
-        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
+        assertThrows(PeerRefusalException.class, () -> execute(new MemberChange.Remove(1)));
         assertEquals(List.of(4L), raft.transferred);
     }
 
@@ -340,7 +348,7 @@ class MemberChangeExecutorTest {
         haveLearner();
         raft.replication.put(3L, ReplicationState.NEEDS_SNAPSHOT);
         raft.reconfigures = true;
-        leader.execute(new MemberChange.Replace(3, NEW));
+        execute(new MemberChange.Replace(3, NEW));
         assertEquals(List.of(N1, N2, LEARNER), raft.reconfigured.get(0));
     }
 
@@ -352,14 +360,14 @@ class MemberChangeExecutorTest {
                 CompletableFuture.failedFuture(new RefusedException(RefusedException.Reason.TOO_BUSY));
         raft.replication.put(3L, ReplicationState.UNREACHABLE);
         UnavailableException unknown =
-                assertThrows(UnavailableException.class, () -> leader.execute(new MemberChange.Replace(3, NEW)));
+                assertThrows(UnavailableException.class, () -> execute(new MemberChange.Replace(3, NEW)));
         assertEquals(UnavailableException.Reason.TIMED_OUT, unknown.reason());
     }
 
     @Test
     void shouldAddOneReplacementAlongsideAsManyReadReplicasAsAreAllowed() {
         haveLearner();
-        leader.execute(replacement(45, 3));
+        execute(replacement(45, 3));
         assertEquals(5, members().size());
         assertRejected(Reason.TOO_MANY_LEARNERS, replacement(46, 2));
     }
@@ -391,7 +399,7 @@ class MemberChangeExecutorTest {
                 new MemberChange.Promote(NEW),
                 new MemberChange.Replace(3, NEW),
                 new MemberChange.Update(2, List.of("http://x:1")))) {
-            assertNull(leader.dryRun(change).refusal(), change::toString);
+            assertNull(dryRun(change).refusal(), change::toString);
         }
         assertEquals(last, entries.store().lastEntry());
         assertEquals(List.of(), raft.reconfigured);
@@ -412,7 +420,7 @@ class MemberChangeExecutorTest {
     }
 
     private String quorums(MemberChange change) {
-        return leader.dryRun(change).quorums().stream()
+        return dryRun(change).quorums().stream()
                 .map(quorum -> quorum.inSync() + "/" + quorum.voters())
                 .collect(Collectors.joining(" "));
     }
@@ -427,13 +435,13 @@ class MemberChangeExecutorTest {
                         "n1 is the leader, so it first transfers leadership to another voter",
                         "n44 is promoted to a voter once it has caught up",
                         "n1 is removed, and its peer exits with code 4 when it learns of that"),
-                leader.dryRun(replacement(NEW, 1)).steps());
+                dryRun(replacement(NEW, 1)).steps());
     }
 
     @Test
     void shouldRemoveAMemberThatNeverJoined() {
-        leader.execute(add(NEW, false));
-        leader.execute(new MemberChange.Remove(NEW));
+        execute(add(NEW, false));
+        execute(new MemberChange.Remove(NEW));
         assertEquals(3, members().size());
         assertRejected(Reason.NOT_FOUND, new MemberChange.Remove(NEW));
         assertEquals(List.of(), notified);
@@ -443,7 +451,7 @@ class MemberChangeExecutorTest {
     void shouldRemoveAFailedMemberButNotOneNeededForQuorum() {
         raft.replication.put(3L, ReplicationState.UNREACHABLE);
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
-        leader.execute(new MemberChange.Remove(3));
+        execute(new MemberChange.Remove(3));
         configured(N1, N2);
     }
 
@@ -454,7 +462,7 @@ class MemberChangeExecutorTest {
         assertRejected(Reason.UNHEALTHY, new MemberChange.Remove(2));
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
         assertRejected(Reason.UNHEALTHY, add(NEW, false));
-        leader.execute(new MemberChange.Remove(3));
+        execute(new MemberChange.Remove(3));
         configured(N1, N2);
     }
 
@@ -466,8 +474,8 @@ class MemberChangeExecutorTest {
 
     @Test
     void shouldLeaveAChangeToItsSuccessorWhileItIsShuttingDown() {
-        stoppingAddresses.add("h:1");
-        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(2)));
+        health.stopping = true;
+        assertThrows(PeerRefusalException.class, () -> execute(new MemberChange.Remove(2)));
         assertEquals(List.of(), raft.reconfigured);
     }
 
@@ -484,11 +492,11 @@ class MemberChangeExecutorTest {
     void shouldNotMoveASecondVoterBeforeTheFirstRunsAtItsNewAddress() {
         raft.reconfigures = true;
         closedAddresses.add("x:2");
-        leader.execute(new MemberChange.Update(2, List.of("http://x:2")));
+        execute(new MemberChange.Update(2, List.of("http://x:2")));
         raft.reconfigured.clear();
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(3, List.of("http://x:3")));
         closedAddresses.clear();
-        leader.execute(new MemberChange.Update(3, List.of("http://x:3")));
+        execute(new MemberChange.Update(3, List.of("http://x:3")));
         configured(N1, new Participant(2, "x:2", true), new Participant(3, "x:3", true));
     }
 
@@ -505,14 +513,14 @@ class MemberChangeExecutorTest {
         have(N1, N2, N3, new Participant(4, "h:4", true));
         publish(4);
         closedAddresses.add("h:2");
-        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
+        assertThrows(PeerRefusalException.class, () -> execute(new MemberChange.Remove(1)));
         assertEquals(List.of(3L), raft.transferred);
     }
 
     @Test
     void shouldTransferLeadershipBeforeRemovingTheLeader() {
         PeerRefusalException refusal =
-                assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Remove(1)));
+                assertThrows(PeerRefusalException.class, () -> execute(new MemberChange.Remove(1)));
         assertEquals(Refusal.Reason.NOT_LEADER, refusal.reason());
         assertEquals(List.of(2L), raft.transferred);
         assertEquals(List.of(), raft.reconfigured);
@@ -520,7 +528,7 @@ class MemberChangeExecutorTest {
 
     @Test
     void shouldPromoteOnlyALearnerThatIsInSync() {
-        leader.execute(add(NEW, true));
+        execute(add(NEW, true));
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         have(N1, N2, N3, LEARNER);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
@@ -528,7 +536,7 @@ class MemberChangeExecutorTest {
         raft.replication.put(NEW, ReplicationState.LAGGING);
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Promote(NEW));
         raft.replication.remove(NEW);
-        leader.execute(new MemberChange.Promote(NEW));
+        execute(new MemberChange.Promote(NEW));
         configured(N1, N2, N3, new Participant(NEW, "h:4", true));
     }
 
@@ -536,13 +544,13 @@ class MemberChangeExecutorTest {
     void shouldPromoteLearnersOnly() {
         assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Promote(2));
         assertRejected(Reason.NOT_FOUND, new MemberChange.Promote(NEW));
-        leader.execute(add(NEW, false));
+        execute(add(NEW, false));
         assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Promote(NEW));
     }
 
     @Test
     void shouldRemoveAFailedVoterBeforeItPromotesItsReplacement() {
-        leader.execute(add(NEW, true));
+        execute(add(NEW, true));
         assertRejected(Reason.NOT_IN_SYNC, new MemberChange.Replace(3, NEW));
         have(N1, N2, N3, LEARNER);
         publish(NEW);
@@ -553,7 +561,7 @@ class MemberChangeExecutorTest {
         assertRejected(Reason.NOT_FOUND, new MemberChange.Replace(7, NEW));
         assertRejected(Reason.NOT_A_LEARNER, new MemberChange.Replace(3, 2));
         raft.reconfigures = true;
-        leader.execute(new MemberChange.Replace(3, NEW));
+        execute(new MemberChange.Replace(3, NEW));
         assertEquals(
                 List.of(List.of(N1, N2, LEARNER), List.of(N1, N2, new Participant(NEW, "h:4", true))),
                 raft.reconfigured);
@@ -565,7 +573,7 @@ class MemberChangeExecutorTest {
         haveLearner();
         raft.commits.put(NEW, 100L);
         raft.reconfigures = true;
-        leader.execute(new MemberChange.Replace(3, NEW));
+        execute(new MemberChange.Replace(3, NEW));
         Participant promoted = new Participant(NEW, "h:4", true);
         assertEquals(List.of(List.of(N1, N2, N3, promoted), List.of(N1, N2, promoted)), raft.reconfigured);
     }
@@ -573,32 +581,29 @@ class MemberChangeExecutorTest {
     @Test
     void shouldTreatARepeatedReplacementAsDone() {
         have(N1, N2, new Participant(NEW, "h:4", true));
-        leader.execute(new MemberChange.Replace(3, NEW));
+        execute(new MemberChange.Replace(3, NEW));
         assertEquals(List.of(), raft.reconfigured);
     }
 
     @Test
     void shouldTransferLeadershipBeforeReplacingTheLeader() {
         haveLearner();
-        assertThrows(PeerRefusalException.class, () -> leader.execute(new MemberChange.Replace(1, NEW)));
+        assertThrows(PeerRefusalException.class, () -> execute(new MemberChange.Replace(1, NEW)));
         assertEquals(List.of(2L), raft.transferred);
         assertEquals(List.of(), raft.reconfigured);
     }
 
+    /** A joiner was promoted between the two changes of a replacement. */
     @Test
-    void shouldReportMemberProgressOnlyAsLeader() {
-        have(N1, N2, N3, LEARNER);
-        raft.silentMillis.put(2L, 2001L);
-        raft.commits.put(NEW, 7L);
-        assertEquals(
-                List.of(
-                        new MemberProgress(1, true, true, 100),
-                        new MemberProgress(2, true, false, 100),
-                        new MemberProgress(3, true, true, 100),
-                        new MemberProgress(NEW, false, true, 7)),
-                leader.progress());
-        raft.ready = false;
-        assertEquals(List.of(), leader.progress());
+    void shouldNotContinueAPlanAfterTheVotersHaveChanged() {
+        haveLearner();
+        raft.reconfigures = true;
+        raft.replication.put(3L, ReplicationState.UNREACHABLE);
+        whenNotified = () -> have(N1, N2, LEARNER, new Participant(5, "h:5", true));
+
+        assertThrows(UnavailableException.class, () -> execute(new MemberChange.Replace(3, NEW)));
+
+        assertEquals(List.of(List.of(N1, N2, LEARNER)), raft.reconfigured);
     }
 
     @Test
@@ -609,14 +614,14 @@ class MemberChangeExecutorTest {
 
     @Test
     void shouldNotReconfigureForAnUpdateWithoutANewAddress() {
-        leader.execute(new MemberChange.Update(2, List.of("garbage")));
-        leader.execute(new MemberChange.Update(2, List.of("http://h:2", "http://y:2")));
+        execute(new MemberChange.Update(2, List.of("garbage")));
+        execute(new MemberChange.Update(2, List.of("http://h:2", "http://y:2")));
         assertEquals(List.of(), raft.reconfigured, "an address that is none, and the one it has");
     }
 
     @Test
     void shouldUpdateTheMemberTableAndTheRaftAddress() {
-        leader.execute(new MemberChange.Update(2, List.of("http://x:1")));
+        execute(new MemberChange.Update(2, List.of("http://x:1")));
         assertEquals(List.of("http://x:1"), members().get(1).peerUrls());
         assertEquals(List.of(List.of(N1, new Participant(2, "x:1", true), N3)), raft.reconfigured);
     }
@@ -627,14 +632,14 @@ class MemberChangeExecutorTest {
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(2, List.of("http://x:1")));
         assertRejected(Reason.UNHEALTHY, new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of("http://h:2"), members().get(1).peerUrls(), "not half done");
-        leader.execute(new MemberChange.Update(3, List.of("http://x:1")));
+        execute(new MemberChange.Update(3, List.of("http://x:1")));
         assertEquals(1, raft.reconfigured.size(), "one that is down anyway may be moved");
     }
 
     @Test
     void shouldTransferLeadershipBeforeMovingTheLeader() {
         PeerRefusalException refused = assertThrows(
-                PeerRefusalException.class, () -> leader.execute(new MemberChange.Update(1, List.of("http://x:1"))));
+                PeerRefusalException.class, () -> execute(new MemberChange.Update(1, List.of("http://x:1"))));
         assertEquals(Refusal.Reason.NOT_LEADER, refused.reason(), "the next leader does it");
         assertEquals(List.of(2L), raft.transferred);
         assertEquals(List.of(), raft.reconfigured);
@@ -643,7 +648,7 @@ class MemberChangeExecutorTest {
     @Test
     void shouldMoveTheOnlyVoter() {
         have(N1);
-        leader.execute(new MemberChange.Update(1, List.of("http://x:1")));
+        execute(new MemberChange.Update(1, List.of("http://x:1")));
         assertEquals(List.of(List.of(new Participant(1, "x:1", true))), raft.reconfigured);
     }
 
@@ -652,12 +657,12 @@ class MemberChangeExecutorTest {
         raft.configuration = new Configuration(List.of(N1, N2), List.of(N1, N2, N3));
         assertEquals(
                 Refusal.Reason.TOO_BUSY,
-                assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, true)))
+                assertThrows(PeerRefusalException.class, () -> execute(add(NEW, true)))
                         .reason());
         raft.ready = false;
         assertEquals(
                 Refusal.Reason.NOT_LEADER,
-                assertThrows(PeerRefusalException.class, () -> leader.execute(add(NEW, true)))
+                assertThrows(PeerRefusalException.class, () -> execute(add(NEW, true)))
                         .reason());
     }
 

@@ -3,11 +3,12 @@ package io.cairn.consensus.membership;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.Proposals;
 import io.cairn.consensus.apply.AppliedEntries;
+import io.cairn.consensus.health.ScriptedHealth;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
-import io.cairn.protocol.PeerResponse;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.ClusterCommand.SetMaintenance;
@@ -38,16 +39,16 @@ class SpareTakeoverTest {
     private static final Participant N3 = new Participant(3, "h:3", true);
     private static final Participant SPARE = new Participant(4, "h:4", false);
     private static final Participant PROMOTED = new Participant(4, "h:4", true);
-    private static final Duration ELECTION_TIMEOUT = Duration.ofSeconds(1);
     private static final long AFTER_MILLIS = 60_000;
-    private static final long LONG_ENOUGH = AFTER_MILLIS + 2 * ELECTION_TIMEOUT.toMillis();
+    private static final Duration TICK = Duration.ofMillis(100);
 
     @TempDir
     Path directory;
 
     private final ScriptedRaft raft = new ScriptedRaft();
     private AppliedEntries entries;
-    private SpareTakeover takeover;
+    private final SimulatedTime time = new SimulatedTime();
+    private ScriptedHealth health;
     private long sequence;
     private Runnable beforeProposal = () -> {};
 
@@ -63,30 +64,22 @@ class SpareTakeoverTest {
             apply(new PublishMember(id, "n" + id, List.of("http://h:" + id), List.of()));
         }
         apply(new SetSpare(4, AFTER_MILLIS));
-        PeerCalls calls = new PeerCalls((address, request, timeout, quick) -> respond(address), 1, () -> 0, id -> null);
-        takeover = new SpareTakeover(new MemberChangeExecutor(
-                raft,
-                entries.store(),
-                (command, requester) -> {
-                    beforeProposal.run();
-                    return apply(command);
-                },
-                calls,
-                1,
-                ELECTION_TIMEOUT,
-                () -> false,
-                new SimulatedTime()));
+        PeerCalls calls = ScriptedHealth.respondingMembers();
+        health = new ScriptedHealth(raft, calls, entries.store()::cluster, time);
+        Proposals proposals = (command, requester) -> {
+            beforeProposal.run();
+            return apply(command);
+        };
+        var service = new MemberService(new MemberChangeExecutor(
+                raft, health.check, entries.store()::cluster, proposals, calls, 1, time.newScheduler()));
+        var policy = new TakeoverPolicy();
+        time.newScheduler()
+                .every(TICK, () -> policy.decide(health.monitor.observe()).ifPresent(service::start));
     }
 
     @AfterEach
     void close() {
         entries.close();
-    }
-
-    private static CompletableFuture<byte[]> respond(String address) {
-        PeerResponse.Builder response = PeerResponse.newBuilder().setResponder(Long.parseLong(address.substring(2)));
-        response.getTermBuilder();
-        return CompletableFuture.completedFuture(response.build().toByteArray());
     }
 
     private void have(Participant... participants) {
@@ -100,44 +93,48 @@ class SpareTakeoverTest {
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }
 
-    private void down(long id, long silentMillis) {
+    private void down(long id) {
         raft.replication.put(id, ReplicationState.UNREACHABLE);
-        raft.silentMillis.put(id, silentMillis);
+    }
+
+    private void pass(long millis) {
+        time.advance(Duration.ofMillis(millis));
     }
 
     private void assertNoTakeover() {
-        takeover.poll();
+        pass(2 * AFTER_MILLIS);
         assertEquals(List.of(), raft.reconfigured);
         assertEquals(0, entries.store().cluster().spareTable().vacancy());
     }
 
     @Test
     void shouldRemoveTheVoterAndThenPromoteTheSpare() {
-        down(3, LONG_ENOUGH - 1);
-        assertNoTakeover();
-        down(3, LONG_ENOUGH);
-        takeover.poll();
+        down(3);
+        pass(AFTER_MILLIS);
+        assertEquals(List.of(), raft.reconfigured);
+
+        pass(200);
         assertEquals(List.of(List.of(N1, N2, SPARE), List.of(N1, N2, PROMOTED)), raft.reconfigured);
     }
 
     @Test
     void shouldLeaveAVoterUnderMaintenanceAlone() {
         apply(new SetMaintenance(3, true));
-        down(3, LONG_ENOUGH);
+        down(3);
         assertNoTakeover();
     }
 
     @Test
     void shouldNotUseASpareUnderMaintenance() {
         apply(new SetMaintenance(4, true));
-        down(3, LONG_ENOUGH);
+        down(3);
         assertNoTakeover();
     }
 
     @ParameterizedTest
     @EnumSource(value = ReplicationState.class, names = "IN_SYNC", mode = EnumSource.Mode.EXCLUDE)
     void shouldRequireAHealthyMajorityAndAHealthySpare(ReplicationState state) {
-        down(3, LONG_ENOUGH);
+        down(3);
         raft.replication.put(2L, state);
         assertNoTakeover();
         raft.replication.remove(2L);
@@ -149,17 +146,20 @@ class SpareTakeoverTest {
     @ValueSource(strings = {"h:3", "g:3"})
     void shouldWaitForAVoterThatRejoinsWithANewDiskUntilThatPeerIsDownToo(String address) {
         have(N1, N2, N3, SPARE, new Participant(33, address, false));
-        down(3, LONG_ENOUGH);
-        down(33, LONG_ENOUGH - 1);
+        down(3);
+        raft.replication.put(33L, ReplicationState.NEEDS_SNAPSHOT);
         assertNoTakeover();
-        down(33, LONG_ENOUGH);
-        takeover.poll();
+
+        down(33);
+        pass(AFTER_MILLIS);
+        assertEquals(List.of(), raft.reconfigured);
+        pass(200);
         assertEquals(List.of(N1, N2, PROMOTED), raft.configuration.current());
     }
 
     @Test
     void shouldHonorAMarkThatIsCommittedJustBeforeTheVacancy() {
-        down(3, LONG_ENOUGH);
+        down(3);
         beforeProposal = () -> apply(new SetMaintenance(4, true));
         assertNoTakeover();
     }
@@ -168,7 +168,7 @@ class SpareTakeoverTest {
     void shouldFinishTheTakeoverOfAnEarlierLeader() {
         apply(new SetVacancy(3));
         have(N1, N2, SPARE);
-        takeover.poll();
+        pass(1000);
         assertEquals(List.of(List.of(N1, N2, PROMOTED)), raft.reconfigured);
     }
 
@@ -186,8 +186,8 @@ class SpareTakeoverTest {
         raft.silentMillis.put(5L, 0L);
         apply(new PublishMember(5, "n5", List.of("http://h:5"), List.of()));
         apply(new SetSpare(5, AFTER_MILLIS));
-        takeover.poll();
-        takeover.poll();
+        pass(1000);
+        pass(1000);
         assertEquals(List.of(List.of(N1, N2, PROMOTED, second)), raft.reconfigured);
     }
 }

@@ -134,4 +134,30 @@ public final class ScriptedRaft implements MemberChanges, ProposalTarget {
     public long silentMillis(long peer) {
         return silentMillis.getOrDefault(peer, Long.MAX_VALUE);
     }
+
+    /** The log is empty, and every member that is in sync acknowledges any new entry immediately. */
+    @Override
+    public long appendedIndex() {
+        return 0;
+    }
+
+    @Override
+    public long flushIndex() {
+        return 1;
+    }
+
+    @Override
+    public long matchIndex(long member) {
+        return replication(member).isInSync() ? 1 + commitOf(member) : 0;
+    }
+
+    @Override
+    public boolean hearsLeader() {
+        return !leads;
+    }
+
+    @Override
+    public void permitHeartbeats(HeartbeatPermit permit) {
+        asked.add("permit");
+    }
 }

@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -114,6 +115,25 @@ class CandidateIT {
         assertEquals(RaftIds.peerId(CANDIDATE).toString(), first.voteOnDisk(), "its own vote");
         assertTrue(first.syncs() > 0, "the directory that holds them was not synced");
         assertEquals(RatisLog.directory(directory, CLUSTER), syncs.peek());
+    }
+
+    /** The error ends Ratis' election thread, and the peer stays a candidate. */
+    @Test
+    void shouldCampaignAgainAfterAFailedWriteOfItsTerm() throws Exception {
+        disk.countDown();
+        server.start(CLUSTER);
+        Path obstacle =
+                Files.createDirectory(RatisLog.directory(directory, CLUSTER).resolve("raft-meta.tmp"));
+        Path contents = Files.createFile(obstacle.resolve("file"));
+        server.acceptRaftCalls();
+        Await.until("it has raised its term in memory", () -> server.raft().term() > 0);
+        assertNull(asked.poll(SILENCE_MILLIS, TimeUnit.MILLISECONDS), "asked although its own vote was not written");
+
+        Files.delete(contents);
+        Files.deleteIfExists(obstacle);
+
+        assertNotNull(asked.poll(20, TimeUnit.SECONDS), "it never campaigned again");
+        assertEquals(List.of(), List.copyOf(delivered.failures));
     }
 
     @Test

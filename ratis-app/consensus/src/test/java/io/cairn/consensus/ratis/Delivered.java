@@ -1,7 +1,10 @@
 package io.cairn.consensus.ratis;
 
+import io.cairn.common.concurrent.TimerScheduler;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.raft.PurgeLimit;
+import io.cairn.consensus.raft.SnapshotInstaller;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.Entry;
@@ -11,15 +14,13 @@ import java.io.IOException;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /** Records what a Raft log delivers, so that a test can inspect it. */
-public class Delivered implements CommitListener {
+public class Delivered implements CommitListener, SnapshotInstaller {
     final BlockingQueue<Batch> batches = new LinkedBlockingQueue<>();
     public final BlockingQueue<String> failures = new LinkedBlockingQueue<>();
-    final AtomicInteger reports = new AtomicInteger();
-    private volatile EntryId snapshot = EntryId.START;
+    final PurgeLimit purgeLimit = new PurgeLimit(EntryId.START);
 
     /** Whether the Raft log may purge all delivered entries at its next check. */
     volatile boolean purgeable;
@@ -39,9 +40,11 @@ public class Delivered implements CommitListener {
         return new RatisServer.Connections(
                 new RatisLog(),
                 this,
+                this,
                 CompletableFuture::completedFuture,
                 peer -> peer == paused,
-                CatchUpCosts.PREFER_LOG);
+                CatchUpCosts.PREFER_LOG,
+                new TimerScheduler());
     }
 
     @Override
@@ -50,17 +53,16 @@ public class Delivered implements CommitListener {
     }
 
     @Override
-    public EntryId reported() {
-        return snapshot;
+    public PurgeLimit purgeLimit() {
+        if (purgeable) {
+            purgeLimit.raise(last);
+        }
+        return purgeLimit;
     }
 
     @Override
-    public EntryId report() {
-        reports.incrementAndGet();
-        if (purgeable) {
-            snapshot = last;
-        }
-        return snapshot;
+    public void installed() {
+        // No test waits for this event.
     }
 
     @Override

@@ -53,12 +53,8 @@ class InstallIT {
         @Override
         public void install() {
             last = CLAIM;
+            purgeLimit.reset(CLAIM);
             installed.add(CLAIM);
-        }
-
-        @Override
-        public EntryId reported() {
-            return last;
         }
     }
 

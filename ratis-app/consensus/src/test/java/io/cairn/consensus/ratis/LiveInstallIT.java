@@ -57,7 +57,6 @@ class LiveInstallIT {
     private RatisServer server;
 
     private final Delivered consumer = new Delivered() {
-        private volatile EntryId installed = EntryId.START;
 
         @Override
         public CompletableFuture<@Nullable EntryId> fetch(long leader, EntryId first, Configuration members) {
@@ -66,13 +65,8 @@ class LiveInstallIT {
 
         @Override
         public void install() throws IOException {
-            installed = new SnapshotInstall(directory, store, snapshots).of(snapshotOfFive());
-            last = installed;
-        }
-
-        @Override
-        public EntryId reported() {
-            return installed;
+            last = new SnapshotInstall(directory, store, snapshots).of(snapshotOfFive());
+            purgeLimit.reset(last);
         }
     };
 

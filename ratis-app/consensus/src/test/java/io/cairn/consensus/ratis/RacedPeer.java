@@ -162,7 +162,6 @@ final class RacedPeer {
 
     private final class Consumer extends Delivered {
         private final EntryId snapshot = RaftIds.entryId(FIRST.getTerm(), SNAPSHOT_INDEX);
-        private volatile EntryId installed = EntryId.START;
 
         @Override
         public CompletableFuture<EntryId> fetch(long leader, EntryId first, Configuration members) {
@@ -174,13 +173,8 @@ final class RacedPeer {
             RaftLogFiles files = RatisLog.files(directory, CLUSTER);
             files.discard(snapshot.index());
             files.startFrom(new Configuration(VOTERS, List.of()), snapshot.index());
-            installed = snapshot;
+            purgeLimit.reset(snapshot);
             last = snapshot;
-        }
-
-        @Override
-        public EntryId reported() {
-            return installed;
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.cairn.consensus.ratis;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.common.concurrent.TimerScheduler;
 import io.cairn.consensus.raft.CommitListener;
 import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.consensus.ratis.workaround.GrantedVotes;
@@ -30,7 +31,8 @@ class RatisStateMachineTest {
                 new RatisLog(),
                 new TermDurability((what, cause) -> {}),
                 new GrantedVotes(),
-                new InstallRequests(consumer, () -> {}));
+                new InstallRequests(consumer.purgeLimit(), delivered, () -> {}),
+                new TimerScheduler());
     }
 
     @Test

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.consensus.raft.HeartbeatPermit;
 import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.RefusedException;
 import io.cairn.consensus.raft.ReplicationState;
@@ -123,6 +124,20 @@ class ReplicatorIT {
                         server.raft().term(),
                         new Entry(0, List.of(batch)),
                         EntryCodec.encode(0, List.of(BatchCodec.encode(batch))));
+    }
+
+    @Test
+    void shouldSendNothingWithoutAPermit() throws Exception {
+        long hour = System.nanoTime() + TimeUnit.HOURS.toNanos(1);
+        long term = server.raft().term();
+        server.raft().permitHeartbeats(new HeartbeatPermit(term + 1, hour));
+        append(1);
+
+        Await.until("the follower is silent", () -> server.raft().silentMillis(FOLLOWER) > 2500);
+        assertEquals(List.of(), List.copyOf(appends));
+
+        server.raft().permitHeartbeats(new HeartbeatPermit(term, hour));
+        Await.until("the entry is sent", () -> !appends.isEmpty());
     }
 
     private void awaitFollowerCommit() {

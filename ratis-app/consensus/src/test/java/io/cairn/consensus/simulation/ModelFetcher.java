@@ -1,6 +1,6 @@
 package io.cairn.consensus.simulation;
 
-import io.cairn.consensus.apply.Applier;
+import io.cairn.consensus.raft.SnapshotInstaller;
 import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.HoldRequest;
 import io.cairn.protocol.PeerRequest;
@@ -15,7 +15,7 @@ import java.util.concurrent.Future;
  * Models the receiver of a snapshot. It requests an offer, places a retention hold on the leader if the sender is
  * another peer, and then fetches the chunks.
  */
-final class ModelFetcher implements Applier.Installs {
+final class ModelFetcher implements SnapshotInstaller {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
     private final SimulatedPeer peer;

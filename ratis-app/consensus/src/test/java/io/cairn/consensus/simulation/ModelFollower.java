@@ -51,7 +51,7 @@ final class ModelFollower implements LeaderRequests.Follower {
         this.raftLog = peer.disk.raftLog;
         this.queue = new RaftCallQueue(task -> peer.later(THREAD_SWITCH_MICROS, task));
         this.requests = new LeaderRequests(queue, this);
-        this.installs = new InstallRequests(peer.applier, raft::install);
+        this.installs = new InstallRequests(peer.progress.purgeLimit(), peer.snapshots.fetcher, raft::install);
     }
 
     void leaderChanged(long term) {
@@ -146,7 +146,8 @@ final class ModelFollower implements LeaderRequests.Follower {
 
     private boolean contains(TermIndex entry) {
         EntryId entryId = RaftIds.entryId(entry);
-        return entry.equals(raftLog.termIndex(entry.getIndex())) || entryId.equals(peer.applier.reported());
+        return entry.equals(raftLog.termIndex(entry.getIndex()))
+                || entryId.equals(peer.applier.purgeLimit().reported());
     }
 
     /**

@@ -185,7 +185,7 @@ final class ModelLeader implements LeaderState {
             default -> Stub.unknown(method);
         });
         StateMachine latestSnapshot = Stub.of(StateMachine.class, (method, arguments) -> {
-            EntryId reported = peer.applier.reported();
+            EntryId reported = peer.applier.purgeLimit().reported();
             return reported.index() == 0
                     ? null
                     : new FileListSnapshotInfo(List.of(), reported.term(), reported.index() - 1);

@@ -189,7 +189,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
 
     private EntryId last() {
         LogEntryProto last = raftLog.get(raftLog.next() - 1);
-        return last == null ? peer.applier.reported() : Checker.entryId(last);
+        return last == null ? peer.applier.purgeLimit().reported() : Checker.entryId(last);
     }
 
     private Vote vote(VoteRequest request) {
@@ -282,9 +282,10 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
 
     /** Closes the Raft log, installs the fetched snapshot, and reopens the Raft log. */
     void install() throws IOException {
-        peer.applier.install();
+        peer.snapshots.fetcher.install();
+        peer.applier.installed();
         nextToApply = 0;
-        peer.record(Event.INSTALL, peer.applier.reported()::toString);
+        peer.record(Event.INSTALL, peer.applier.purgeLimit().reported()::toString);
         commit = Math.max(commit, peer.state.lastEntry().index() - 1);
         peer.checker.reached(peer.id, commit);
         wakeApplyThread();
@@ -293,7 +294,7 @@ final class ModelRaft implements RaftState, LeaderRaftLog {
     /** Purges on the apply thread, up to what the applier reports by then. */
     void purge(Runnable then) {
         peer.later(APPLY_MICROS, () -> {
-            raftLog.purge(peer.applier.report().index() - 1);
+            raftLog.purge(peer.applier.purgeLimit().report().index() - 1);
             then.run();
         });
     }

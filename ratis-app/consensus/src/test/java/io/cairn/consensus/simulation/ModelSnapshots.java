@@ -2,10 +2,10 @@ package io.cairn.consensus.simulation;
 
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.snapshot.OutgoingTransfers;
-import io.cairn.consensus.snapshot.SimulatedLogHolds;
 import io.cairn.consensus.snapshot.SnapshotPolicy;
 import io.cairn.consensus.snapshot.SnapshotSchedule;
+import io.cairn.consensus.transfer.OutgoingTransfers;
+import io.cairn.consensus.transfer.SimulatedLogHolds;
 import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.model.EntryId;
@@ -145,7 +145,7 @@ final class ModelSnapshots {
         }
         promises.forEach((receiver, promise) -> checkHold(target, receiver, promise));
         peer.record(Event.PURGE, () -> "up to " + target);
-        peer.progress.allowPurge(target);
+        peer.progress.purgeLimit().raise(target);
         peer.raft.purge(() -> {
             schedule.purged(target);
             start();

@@ -14,7 +14,7 @@ import java.util.stream.Collectors;
 import javax.tools.ToolProvider;
 
 /** Reloads Cairn's classes, and compiles one of them from a modified copy of its source. */
-final class MutantLoader extends ClassLoader {
+public final class MutantLoader extends ClassLoader {
     /** Relative to this module, in which its tests run. */
     private static final List<Path> SOURCES =
             List.of(Path.of("src/main/java"), Path.of("../../statemachine/store/src/main/java"));
@@ -45,7 +45,8 @@ final class MutantLoader extends ClassLoader {
         return around;
     }
 
-    static MutantLoader replacing(String type, String original, String replacement, Path scratch) throws IOException {
+    public static MutantLoader replacing(String type, String original, String replacement, Path scratch)
+            throws IOException {
         Path changed = scratch.resolve(type.substring(type.lastIndexOf('.') + 1) + ".java");
         Files.writeString(changed, String.join(replacement, split(type, original)));
         ByteArrayOutputStream errors = new ByteArrayOutputStream();

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.extension.ExtensionContext;
 import org.slf4j.LoggerFactory;
 
 /** Disables Cairn's logging during a test class. Thousands of runs would write gigabytes. */
-final class QuietLog implements BeforeAllCallback, AfterAllCallback {
+public final class QuietLog implements BeforeAllCallback, AfterAllCallback {
     private final Logger cairn = (Logger) LoggerFactory.getLogger("io.cairn");
     private Level before;
 

@@ -10,6 +10,7 @@ import io.cairn.consensus.apply.ApplyMeter;
 import io.cairn.consensus.apply.ApplyProgress;
 import io.cairn.consensus.apply.ApplyTimes;
 import io.cairn.consensus.apply.ProposerIdentity;
+import io.cairn.consensus.health.Condition;
 import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.consensus.node.SimulatedAdmission;
 import io.cairn.consensus.peer.PeerCalls;
@@ -93,15 +94,11 @@ final class SimulatedPeer {
         StepLoop loop = SimulatedTime.loopOn(thread);
         proposer = proposer(identity, slow, loop);
         ReadIndex readIndex = new ReadIndex(id, raft, progress, calls);
-        new ReadIndexService(raft, readIndex, () -> false, () -> false, () -> Duration.ZERO).register(service);
+        new ReadIndexService(raft, readIndex, () -> Condition.UNKNOWN).register(service);
         reads = new LinearizableReads(
                 progress.appliedIndex(), readIndex, () -> false, slow, world.time, thread, Runnable::run);
         applier = new Applier(
-                state,
-                identity,
-                progress,
-                new Applier.Listeners(proposer, snapshots.fetcher, waking(loop), raft::commit),
-                this::fail);
+                state, identity, progress, new Applier.Listeners(proposer, waking(loop), raft::commit), this::fail);
         follower = new ModelFollower(this);
     }
 

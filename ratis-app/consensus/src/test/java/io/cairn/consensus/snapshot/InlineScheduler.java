@@ -9,8 +9,8 @@ import java.util.concurrent.Future;
  * Runs immediate tasks on the caller's thread, so that the caller can wait for them. Runs delayed tasks in simulated
  * time.
  */
-record InlineScheduler(Scheduler later) implements Scheduler {
-    InlineScheduler(SimulatedTime time) {
+public record InlineScheduler(Scheduler later) implements Scheduler {
+    public InlineScheduler(SimulatedTime time) {
         this(time.newScheduler());
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.transfer.OutgoingTransfers;
 import io.cairn.protocol.ChunkRequest;
 import io.cairn.store.model.EntryId;
 import java.time.Duration;

@@ -77,7 +77,7 @@ final class RaftLogOnDisk implements PurgeableRaftLog {
 
     @Override
     public long unreadableIndex() {
-        return unreadable > progress.reported().index() ? unreadable : 0;
+        return unreadable > progress.purgeLimit().reported().index() ? unreadable : 0;
     }
 
     @Override
@@ -88,7 +88,7 @@ final class RaftLogOnDisk implements PurgeableRaftLog {
         if (failingPurges.getAndDecrement() > 0) {
             return CompletableFuture.failedFuture(new IOException("no space left on device"));
         }
-        long upTo = progress.report().index();
+        long upTo = progress.purgeLimit().report().index();
         try {
             for (Segment segment : files().segments(lastIndex)) {
                 RaftLogExtent extent = segment.extent();

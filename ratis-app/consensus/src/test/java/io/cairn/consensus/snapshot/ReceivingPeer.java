@@ -1,13 +1,11 @@
 package io.cairn.consensus.snapshot;
 
-import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.common.snapshot.Manifest;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.directory.CopySources;
-import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
@@ -16,17 +14,17 @@ import java.time.Duration;
 import java.util.List;
 
 /** Peer 1 of cluster 9, which fetches snapshots and takes its own only on request. */
-final class ReceivingPeer implements AutoCloseable {
-    final SnapshotStore snapshots;
-    final SnapshotControl control;
-    final Path incoming;
-    final CopySources copySources;
-    private final LocalState state;
-    private final Snapshotter snapshotter;
-    private final SimulatedTime time;
+public final class ReceivingPeer implements AutoCloseable {
+    public final SnapshotStore snapshots;
+    public final SnapshotControl control;
+    public final Path incoming;
+    public final CopySources copySources;
+    public final LocalState state;
+    public final Snapshotter snapshotter;
 
-    ReceivingPeer(Path directory, AppliedEntries entries, FailStop failStop, SimulatedTime time) throws IOException {
-        this.time = time;
+    public ReceivingPeer(Path directory, AppliedEntries entries, FailStop failStop, SimulatedTime time)
+            throws IOException {
+
         snapshots = SnapshotStore.open(directory.resolve("snapshots"), 2);
         incoming = directory.resolve("incoming");
         copySources = new CopySources(directory.resolve("provenance"), 1);
@@ -47,12 +45,7 @@ final class ReceivingPeer implements AutoCloseable {
         control = new SnapshotAdmin(state, raftLog, schedule, snapshotter, null, null, time);
     }
 
-    SnapshotFetcher fetcher(SnapshotFetcher.Receiver self, PeerCalls.Transport transport, Scheduler scheduler) {
-        return new SnapshotFetcher(
-                self, state, new PeerCalls(transport, 1, () -> 9, Long::toString), snapshotter, time, scheduler);
-    }
-
-    Path fetchedFiles() {
+    public Path fetchedFiles() {
         return incoming.resolve(Manifest.FILES);
     }
 

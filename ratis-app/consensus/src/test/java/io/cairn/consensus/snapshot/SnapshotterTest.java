@@ -377,7 +377,8 @@ class SnapshotterTest {
         duringSnapshot = () -> {};
         holds = List.of();
         assertAfterAWhile(
-                "purged without the hold", () -> entries.progress().reported().index() > held);
+                "purged without the hold",
+                () -> entries.progress().purgeLimit().reported().index() > held);
     }
 
     @Test
@@ -487,7 +488,7 @@ class SnapshotterTest {
                 UnavailableException.Reason.NOT_READY,
                 assertInstanceOf(UnavailableException.class, refused.getCause()).reason());
         assertEquals(List.of(), snapshots.list());
-        assertEquals(0, entries.progress().report().index(), "the log must not be purged behind it");
+        assertEquals(0, entries.progress().purgeLimit().report().index(), "the log must not be purged behind it");
         duringSnapshot = () -> {};
         admin.create().get(60, TimeUnit.SECONDS);
         assertEquals(entries.last(), newest());

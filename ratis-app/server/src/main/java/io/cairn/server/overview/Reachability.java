@@ -24,11 +24,8 @@ import java.util.regex.Pattern;
  */
 public record Reachability(PeerNetwork network, String advertisedUrl)
         implements Supplier<CompletableFuture<ProbePeersResponse>> {
-    /**
-     * The timeout of a probe. It is longer than a connection attempt, so that a failure to connect is reported, and
-     * shorter than the CLI's default timeout.
-     */
-    private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+    /** The timeout of a probe. It allows one retransmission, and is short enough that a frozen peer does not delay a diagnosis. */
+    private static final Duration REQUEST_TIMEOUT = Duration.ofMillis(1500);
 
     /**
      * Matches the details that Netty adds to an error message: the system call before the reason, and the socket

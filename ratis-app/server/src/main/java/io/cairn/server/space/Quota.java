@@ -182,6 +182,10 @@ final class Quota implements Proposals, AutoCloseable {
         return !rule.isFull(used, admitted.get() + growth);
     }
 
+    boolean isExceeded() {
+        return rule.isFull(used, 0);
+    }
+
     private void measure() {
         admitted.set(inFlight.get());
         used = inputs.size().bytes();

@@ -100,6 +100,11 @@ public final class SpaceMaintenance implements AutoCloseable {
         return replica.raft().leadsReady() && replica.silentMillis(member) >= DOWN_AFTER.toMillis();
     }
 
+    /** Returns whether the store exceeded its quota at the last measurement. Never blocks. */
+    public boolean exceedsQuota() {
+        return quota.isExceeded();
+    }
+
     public StoreSize size() {
         return size;
     }

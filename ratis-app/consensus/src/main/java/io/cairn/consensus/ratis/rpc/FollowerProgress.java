@@ -114,6 +114,10 @@ final class FollowerProgress {
         return Math.min(raftLog.getLastCommittedIndex(), commitLimit.getAsLong());
     }
 
+    long term() {
+        return template.getLeaderTerm();
+    }
+
     /** Lets the follower commit as much as is safe before the leader does. */
     void offer(EarlyCommit early) throws IOException {
         offered = Math.max(offered, early.offer(appender.getServer(), template.getLeaderTerm(), follower.getId()));

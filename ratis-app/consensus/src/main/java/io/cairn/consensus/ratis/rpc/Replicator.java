@@ -17,6 +17,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
+import java.util.function.LongPredicate;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -68,13 +69,17 @@ public final class Replicator extends LogAppenderBase {
     /** The value that stands for the round-trip time of a follower that does not respond. */
     static final long UNKNOWN = -1;
 
-    /** @param unreadable the index of the last entry that could not be read from the Raft log */
+    /**
+     * @param unreadable the index of the last entry that could not be read from the Raft log
+     * @param permitted whether the leader of a term has a valid {@link io.cairn.consensus.raft.HeartbeatPermit}
+     */
     record Shared(
             AppendSuspension pause,
             EarlyCommit earlyCommit,
             LeavingVoters leaving,
             Hedging hedging,
             AtomicLong unreadable,
+            LongPredicate permitted,
             CatchUpChoice choice,
             Duration electionTimeout,
             Clock clock) {}
@@ -258,7 +263,13 @@ public final class Replicator extends LogAppenderBase {
      */
     private void tick() {
         long period = shared.electionTimeout().toMillis() / 2;
-        link.schedule(Duration.ofMillis(reachable ? period : Math.min(period, RETRY_AFTER.toMillis())), this::tick);
+        boolean permitted = isPermitted();
+        link.schedule(
+                Duration.ofMillis(reachable && permitted ? period : Math.min(period, RETRY_AFTER.toMillis())),
+                this::tick);
+        if (!permitted) {
+            return;
+        }
         getLeaderState().checkHealth(getFollower());
         lag.sample(getRaftLog().getFlushIndex(), getFollower().getMatchIndex());
         timing.expedite(getRaftLog().getLastCommittedIndex());
@@ -283,13 +294,17 @@ public final class Replicator extends LogAppenderBase {
         });
     }
 
+    private boolean isPermitted() {
+        return shared.permitted().test(progress.term());
+    }
+
     private void resume() {
         sendingPaused = false;
         advance();
     }
 
     private void advance() {
-        if (!reachable || !isRunning()) {
+        if (!reachable || !isRunning() || !isPermitted()) {
             return;
         }
         try {

@@ -3,6 +3,7 @@ package io.cairn.consensus.ratis.rpc;
 import io.cairn.common.Majority;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.raft.CatchUpCosts;
+import io.cairn.consensus.raft.HeartbeatPermit;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.workaround.AppendSuspension;
@@ -22,6 +23,7 @@ import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.jspecify.annotations.Nullable;
 
 /** The {@link Replicator}s of this peer while it leads, and what they share. Thread-safe. */
 public final class Replicators {
@@ -30,6 +32,7 @@ public final class Replicators {
     private final Duration electionTimeout;
     private final Clock clock;
     private final EarlyCommit earlyCommit = new EarlyCommit();
+    private volatile @Nullable HeartbeatPermit permit;
     private final AtomicLong unreadable = new AtomicLong(RaftLog.INVALID_LOG_INDEX);
     private final Map<Long, Replicator> byFollower = new ConcurrentHashMap<>();
 
@@ -48,6 +51,7 @@ public final class Replicators {
                 new LeavingVoters(this::matchIndex),
                 new Hedging(this::matchIndex),
                 unreadable,
+                this::isPermitted,
                 new CatchUpChoice(costs, () -> hasQuorumWithout(follower.getId(), division), clock),
                 electionTimeout,
                 clock);
@@ -66,11 +70,22 @@ public final class Replicators {
         return Majority.isReached(inSync, voters.size());
     }
 
-    private long matchIndex(RaftPeerId follower) {
+    /** Returns a follower's match index in Ratis' numbering, or -1 if there is none. */
+    public long matchIndex(RaftPeerId follower) {
         Replicator replicator = byFollower.get(RaftIds.id(follower));
         return replicator == null
                 ? RaftLog.INVALID_LOG_INDEX
                 : replicator.getFollower().getMatchIndex();
+    }
+
+    /** See {@link io.cairn.consensus.raft.MemberChanges#permitHeartbeats}. */
+    public void permit(HeartbeatPermit next) {
+        permit = next;
+    }
+
+    private boolean isPermitted(long term) {
+        HeartbeatPermit current = permit;
+        return current == null || current.covers(term, clock.nanoTime());
     }
 
     void clear() {

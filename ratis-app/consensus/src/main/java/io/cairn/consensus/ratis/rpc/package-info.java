@@ -45,8 +45,8 @@
  *
  * <p>A member that responds to heartbeats may still add nothing to a quorum. As in Kafka, a follower is therefore in
  * sync only if it has acknowledged the entries that were on the leader's disk four election timeouts ago
- * ({@code FollowerLag}). A limit in entries would be too strict during a burst and too lax for an idle cluster. The
- * resulting {@code ReplicationState} is the only definition of whether a member is in sync.
+ * ({@code FollowerLag}). A limit in entries would be too strict during a burst and too lax for an idle cluster. {@code HealthMonitor} combines the
+ * resulting {@code ReplicationState} with the member's own report.
  *
  * <h2>Measurements of the write path</h2>
  *

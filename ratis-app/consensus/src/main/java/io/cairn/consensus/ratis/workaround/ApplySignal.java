@@ -1,6 +1,6 @@
 package io.cairn.consensus.ratis.workaround;
 
-import io.cairn.common.concurrent.IdleBackoff;
+import io.cairn.consensus.Consensus;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.apache.ratis.server.RaftServer.Division;
@@ -51,7 +51,8 @@ public final class ApplySignal extends AwaitForSignal {
 
     @Override
     public boolean await(long time, TimeUnit unit) throws InterruptedException {
-        boolean signalled = signals.tryAcquire(timeouts < IDLE_AFTER_TIMEOUTS ? time : time * IdleBackoff.FACTOR, unit);
+        boolean signalled =
+                signals.tryAcquire(timeouts < IDLE_AFTER_TIMEOUTS ? time : time * Consensus.IDLE_FACTOR, unit);
         timeouts = signalled ? 0 : Math.min(timeouts + 1, IDLE_AFTER_TIMEOUTS);
         signals.drainPermits();
         return signalled;

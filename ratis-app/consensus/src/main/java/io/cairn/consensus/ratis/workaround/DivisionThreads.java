@@ -4,10 +4,13 @@ import io.cairn.common.concurrent.Scheduler;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.concurrent.Future;
+import java.util.function.BiConsumer;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLogBase;
+import org.apache.ratis.util.Daemon;
 
-/** Terminates the threads of a Ratis 3.3.0 division that do not notice that it is closing. */
+/** Watches the threads of a Ratis 3.3.0 division, and terminates those that do not notice that it is closing. */
 public final class DivisionThreads {
     private static final String LEADER = "-LeaderStateImpl";
     private static final String APPLY = "-StateMachineUpdater";
@@ -21,6 +24,20 @@ public final class DivisionThreads {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(5);
 
     private DivisionThreads() {}
+
+    /**
+     * Reports any running thread of the division that later dies of an exception, such as the thread that commits entries
+     * on a leader. Ratis would carry on without it. Threads of other classes are skipped, because a thread that one of
+     * Ratis' threads happens to start inherits its group.
+     */
+    public static void watch(Division division, BiConsumer<String, Throwable> failed) {
+        ThreadGroup group = division.getThreadGroup();
+        Thread[] threads = new Thread[2 * group.activeCount() + 1];
+        Arrays.stream(threads, 0, group.enumerate(threads))
+                .filter(Daemon.class::isInstance)
+                .forEach(thread -> thread.setUncaughtExceptionHandler(
+                        (dead, cause) -> failed.accept("Ratis' thread " + dead.getName(), cause)));
+    }
 
     /**
      * Interrupts the thread that commits entries on a leader. That thread notices the end of its term only after Ratis'
@@ -37,12 +54,12 @@ public final class DivisionThreads {
      * write would close the segment's channel. The thread is therefore interrupted only while it waits for a task, and
      * only once the Raft log accepts no more tasks. Call just before the division is closed.
      *
-     * @param timer a scheduler that the caller closes after the division
+     * @return the polls, which the caller cancels after the close
      */
-    public static void stopLogWriter(Division division, Scheduler timer) {
+    public static Future<?> stopLogWriter(Division division, Scheduler timer) {
         RaftLogBase raftLog = (RaftLogBase) division.getRaftLog();
         List<Thread> writers = named(division, LOG_WRITER);
-        timer.every(POLL_INTERVAL, () -> {
+        return timer.every(POLL_INTERVAL, () -> {
             if (!raftLog.isOpened()) {
                 writers.stream().filter(DivisionThreads::waitsForTask).forEach(Thread::interrupt);
             }

@@ -3,7 +3,7 @@ package io.cairn.consensus.ratis.workaround;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.Role;
 import java.time.Duration;
-import java.util.concurrent.ThreadLocalRandom;
+import java.util.Random;
 import java.util.function.LongSupplier;
 
 /**
@@ -35,10 +35,16 @@ public final class ElectionTimer {
     private final long timeoutNanos;
     private final LongSupplier term;
     private final Clock clock;
+    private final Random random;
 
     private long deadlineNanos;
     private long polledNanos;
     private boolean leading;
+
+    /** The term in which this peer was a candidate at the last poll, or {@link #NO_TERM}, and since when. */
+    private long candidateTerm = NO_TERM;
+
+    private long candidateNanos;
 
     /** The last term in which this peer knew a leader, or the term in which it started. */
     private long leaderTerm = NO_TERM;
@@ -52,7 +58,8 @@ public final class ElectionTimer {
     private boolean starting;
 
     /** @param term the current term; does not block */
-    public ElectionTimer(Duration electionTimeout, LongSupplier term, Clock clock) {
+    public ElectionTimer(Duration electionTimeout, LongSupplier term, Clock clock, Random random) {
+        this.random = random;
         this.timeoutNanos = electionTimeout.toNanos();
         this.term = term;
         this.clock = clock;
@@ -155,8 +162,8 @@ public final class ElectionTimer {
         return (int) Math.max(0, Math.min(DOUBLINGS_MAX, term.getAsLong() - leaderTerm));
     }
 
-    private static long random(long from, long to) {
-        return ThreadLocalRandom.current().nextLong(from, to);
+    private long random(long from, long to) {
+        return random.nextLong(from, to);
     }
 
     /** Returns how long a candidate waits for votes or pre-votes in the current term: 2 to 16 election timeouts. */
@@ -164,7 +171,7 @@ public final class ElectionTimer {
         return Duration.ofNanos(timeoutNanos << Math.max(1, doublings()));
     }
 
-    /** Returns whether it is time to campaign. */
+    /** Returns whether it is time to campaign, which for a candidate means to campaign again. */
     synchronized boolean poll(Role role) {
         long now = clock.nanoTime();
         // After a pause of this process, the leader's requests may still be unread, so restart the timer instead of
@@ -172,6 +179,7 @@ public final class ElectionTimer {
         boolean paused = heard && now - polledNanos > timeoutNanos / 2;
         polledNanos = now;
         leading = role == Role.LEADER;
+        boolean overdue = isCampaignOverdue(role, now);
         if (leading) {
             // Double the wait, so that the other peers campaign first if this leader steps down. Whatever made it step
             // down may still apply.
@@ -179,10 +187,26 @@ public final class ElectionTimer {
             starting = false;
             heard = false;
             deadlineNanos = now + 2 * randomWait();
+        } else if (overdue) {
+            deadlineNanos = now;
         } else if (role != Role.FOLLOWER || paused) {
             restart();
         }
         return now - deadlineNanos >= 0;
+    }
+
+    /**
+     * Returns whether this peer has been a candidate in one term for twice as long as it waits for votes. Ratis' election
+     * thread ends at its first error, such as a failed write of the term, and leaves the peer a candidate.
+     */
+    private boolean isCampaignOverdue(Role role, long nowNanos) {
+        long current = role == Role.CANDIDATE ? term.getAsLong() : NO_TERM;
+        if (current != candidateTerm) {
+            candidateTerm = current;
+            candidateNanos = nowNanos;
+        }
+        return current != NO_TERM
+                && nowNanos - candidateNanos >= 2 * voteTimeout().toNanos();
     }
 
     /** Restarts the timer if it is still expired, and returns whether it was. */
@@ -190,6 +214,7 @@ public final class ElectionTimer {
         boolean expired = clock.nanoTime() - deadlineNanos >= 0;
         if (expired) {
             heard = false;
+            candidateTerm = NO_TERM;
             restart();
         }
         return expired;

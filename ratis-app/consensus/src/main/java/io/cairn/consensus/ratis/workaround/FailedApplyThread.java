@@ -1,10 +1,10 @@
 package io.cairn.consensus.ratis.workaround;
 
-import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.time.Duration;
+import java.util.concurrent.Future;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.ratis.server.RaftServer.Division;
@@ -23,14 +23,15 @@ public final class FailedApplyThread {
     private FailedApplyThread() {}
 
     /**
-     * Starts watching for a failed apply thread. Call just before the division is closed, and close the result
+     * Starts watching for a failed apply thread. Call just before the division is closed, and cancel the result
      * afterwards.
      */
-    public static Scheduler watch(Division division) {
+    public static Future<?> watch(Division division, Scheduler timer) {
         RatisInternals ratis = RatisInternals.get();
         return watch(
                 () -> ratis.hasApplyFailed(division) && isClosedByAnotherThread(division),
-                () -> ratis.stopFailedApply(division));
+                () -> ratis.stopFailedApply(division),
+                timer);
     }
 
     /**
@@ -61,13 +62,11 @@ public final class FailedApplyThread {
         }
     }
 
-    static Scheduler watch(BooleanSupplier failed, Runnable stop) {
-        Scheduler timer = new PooledScheduler("raft-close");
-        timer.every(POLL_INTERVAL, () -> {
+    static Future<?> watch(BooleanSupplier failed, Runnable stop, Scheduler timer) {
+        return timer.every(POLL_INTERVAL, () -> {
             if (failed.getAsBoolean()) {
                 stop.run();
             }
         });
-        return timer;
     }
 }

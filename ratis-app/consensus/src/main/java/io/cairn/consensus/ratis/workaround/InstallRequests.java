@@ -1,6 +1,8 @@
 package io.cairn.consensus.ratis.workaround;
 
 import io.cairn.consensus.raft.CommitListener;
+import io.cairn.consensus.raft.PurgeLimit;
+import io.cairn.consensus.raft.SnapshotInstaller;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
@@ -24,13 +26,15 @@ import org.jspecify.annotations.Nullable;
 public final class InstallRequests {
     private record Fetch(long term, CompletableFuture<@Nullable EntryId> result) {}
 
-    private final CommitListener consumer;
+    private final PurgeLimit purgeLimit;
+    private final SnapshotInstaller installer;
     private final CheckedRunnable<IOException> install;
     private final AtomicReference<@Nullable Fetch> pending = new AtomicReference<>();
 
     /** @param install closes the log, calls {@link CommitListener#install}, and opens the log again */
-    public InstallRequests(CommitListener consumer, CheckedRunnable<IOException> install) {
-        this.consumer = consumer;
+    public InstallRequests(PurgeLimit purgeLimit, SnapshotInstaller installer, CheckedRunnable<IOException> install) {
+        this.purgeLimit = purgeLimit;
+        this.installer = installer;
         this.install = install;
     }
 
@@ -42,14 +46,14 @@ public final class InstallRequests {
         return InstallSnapshotReplyProto.newBuilder()
                 .setResult(advance(request))
                 .setTerm(request.getLeaderTerm())
-                .setSnapshotIndex(consumer.reported().index() - 1)
+                .setSnapshotIndex(purgeLimit.reported().index() - 1)
                 .build();
     }
 
     private InstallSnapshotResult advance(InstallSnapshotRequestProto request) throws IOException {
         EntryId first =
                 RaftIds.entryId(TermIndex.valueOf(request.getNotification().getFirstAvailableTermIndex()));
-        long own = consumer.reported().index();
+        long own = purgeLimit.reported().index();
         if (own > 0 && own + 1 >= first.index()) {
             abandon(pending.get());
             return InstallSnapshotResult.ALREADY_INSTALLED;
@@ -75,7 +79,7 @@ public final class InstallRequests {
         long leader = RaftIds.id(RaftPeerId.valueOf(request.getServerRequest().getRequestorId()));
         Configuration members = RaftIds.configuration(
                 request.getLastRaftConfigurationLogEntryProto().getConfigurationEntry());
-        Fetch begun = new Fetch(request.getLeaderTerm(), consumer.fetch(leader, first, members));
+        Fetch begun = new Fetch(request.getLeaderTerm(), installer.fetch(leader, first, members));
         pending.set(begun);
         return begun;
     }

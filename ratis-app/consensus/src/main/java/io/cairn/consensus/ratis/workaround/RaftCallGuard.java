@@ -187,7 +187,7 @@ public final class RaftCallGuard {
     /** Begins a campaign if the election timer has expired. Call at each {@link ElectionTimer#pollInterval}. */
     public void pollElectionTimer(Role role) {
         if (elections.timer().poll(role) && durability.isOpen() && !queue.isBusy()) {
-            queue.submit(this::campaign).exceptionally(failure -> {
+            queue.submit(() -> campaign(role)).exceptionally(failure -> {
                 LOG.warn("could not start an election", failure);
                 return false;
             });
@@ -195,8 +195,13 @@ public final class RaftCallGuard {
     }
 
     /** Starts with a pre-vote, so nothing changes if the other peers still hear from the leader. */
-    private boolean campaign() {
+    private boolean campaign(Role role) throws IOException {
         Division current = division();
+        if (role == Role.CANDIDATE) {
+            LOG.warn("the election in term {} has not ended in time", follower.term());
+            RatisFollower.endCampaign(current, follower.term());
+            follower.writeTerm(follower.term());
+        }
         // Ratis changes roles under this monitor.
         synchronized (current) {
             boolean due = current.getInfo().isAlive()

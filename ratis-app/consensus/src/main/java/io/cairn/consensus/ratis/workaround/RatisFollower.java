@@ -14,6 +14,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.DivisionInfo;
 import org.apache.ratis.server.RaftServer.Division;
 import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.server.storage.RaftStorageMetadata;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,9 +22,14 @@ import org.jspecify.annotations.Nullable;
  *
  * @param divisions supplies the division, which is Ratis' server for one Raft group. The division is not null once a
  *     request has been admitted, and a snapshot installation replaces it
+ * @param appended called after the Raft log may have changed
  */
 public record RatisFollower(
-        Supplier<@Nullable Division> divisions, TermDurability durability, InstallRequests installs, ApplySignal apply)
+        Supplier<@Nullable Division> divisions,
+        TermDurability durability,
+        InstallRequests installs,
+        ApplySignal apply,
+        Runnable appended)
         implements LeaderRequests.Follower {
     /**
      * The maximum number of entries in a {@linkplain #isRoutine routine} request. The queue of Ratis' log writer holds
@@ -88,6 +94,8 @@ public record RatisFollower(
         CompletableFuture<AppendEntriesReplyProto> reply = request.getEntriesCount() == 0
                 ? current.getRaftServer().appendEntriesAsync(request)
                 : VoterRole.append(current, request);
+        appended.run();
+        writeTerm(request.getLeaderTerm());
         return reply.thenApply(sent -> {
             // Ratis' reply to the first request of a new term still carries this peer's previous term.
             durability.ensure(Math.max(request.getLeaderTerm(), sent.getTerm()));
@@ -96,10 +104,29 @@ public record RatisFollower(
     }
 
     /**
-     * Stops this peer's campaign before a leader's request is handled. Ratis' election thread raises and writes the
+     * Writes the current term if an earlier write of it has failed. Ratis raises the term in memory first, and does not
+     * repeat the write. No vote of that term is lost, because a vote is sent only after it has been written.
+     *
+     * @param needed the term that is about to be used
+     */
+    void writeTerm(long needed) throws IOException {
+        if (durability.isDurable(needed)) {
+            return;
+        }
+        Division current = division();
+        synchronized (current) {
+            // A candidate's election thread writes the term and the vote itself.
+            if (!current.getInfo().isCandidate()
+                    && current.getRaftLog().loadMetadata().getTerm() < term()) {
+                current.getRaftLog().persistMetadata(RaftStorageMetadata.valueOf(term(), null));
+            }
+        }
+    }
+
+    /** Stops this peer's campaign before a leader's request is handled. Ratis' election thread raises and writes the
      * term without a lock, so it must have terminated before the request changes the term.
      */
-    private static void endCampaign(Division division, long leaderTerm) {
+    static void endCampaign(Division division, long leaderTerm) {
         long term = division.getInfo().getCurrentTerm();
         if (division.getInfo().isCandidate() && leaderTerm >= term) {
             RatisInternals.get().follow(division, term).join();

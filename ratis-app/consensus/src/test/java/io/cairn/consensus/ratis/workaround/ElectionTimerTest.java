@@ -9,6 +9,7 @@ import io.cairn.consensus.Role;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Random;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -19,7 +20,7 @@ class ElectionTimerTest {
 
     private final SimulatedTime time = new SimulatedTime();
     private long term = 7;
-    private final ElectionTimer timer = new ElectionTimer(TIMEOUT, () -> term, time);
+    private final ElectionTimer timer = new ElectionTimer(TIMEOUT, () -> term, time, new Random());
 
     @BeforeEach
     void start() {
@@ -142,6 +143,16 @@ class ElectionTimerTest {
     void shouldLetTheOthersGoFirstAfterItHasSteppedDown() {
         assertNoCampaignFor(TIMEOUT.multipliedBy(10), Role.LEADER);
         assertCampaignsBetween(2500, 3500);
+    }
+
+    @Test
+    void shouldCampaignAgainIfAnElectionNeverEnds() {
+        for (int attempt = 0; attempt < 2; attempt++) {
+            assertNoCampaignFor(TIMEOUT.multipliedBy(4), Role.CANDIDATE);
+            time.advance(TIMEOUT.dividedBy(10));
+            assertTrue(timer.poll(Role.CANDIDATE));
+            assertTrue(timer.restartIfExpired());
+        }
     }
 
     @Test

@@ -5,16 +5,20 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.common.concurrent.TimerScheduler;
 import io.cairn.consensus.ratis.IdleFollower;
 import io.cairn.testkit.Await;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.management.MBeanServer;
 import javax.management.MBeanServerDelegate;
 import javax.management.NotificationListener;
 import org.apache.ratis.server.RaftServer.Division;
+import org.apache.ratis.util.Daemon;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -23,9 +27,9 @@ class FailedApplyThreadIT {
     void shouldStopTheThreadOnlyOnceItHasFailed() {
         AtomicInteger polls = new AtomicInteger();
         AtomicInteger stoppedAt = new AtomicInteger();
-        Scheduler watch = FailedApplyThread.watch(
-                () -> polls.incrementAndGet() > 1, () -> stoppedAt.compareAndSet(0, polls.get()));
-        try (watch) {
+        try (Scheduler timer = new TimerScheduler()) {
+            FailedApplyThread.watch(
+                    () -> polls.incrementAndGet() > 1, () -> stoppedAt.compareAndSet(0, polls.get()), timer);
             Await.until("the thread is stopped", () -> stoppedAt.get() > 0);
         }
         assertEquals(2, stoppedAt.get());
@@ -73,5 +77,27 @@ class FailedApplyThreadIT {
 
         Await.termination(closer);
         assertFalse(apply.isAlive(), "it still holds the lock of the Raft log");
+    }
+
+    @Test
+    void shouldReportAThreadOfRatisThatDies(@TempDir Path directory) throws Exception {
+        try (IdleFollower follower = new IdleFollower(directory)) {
+            CompletableFuture<String> reported = new CompletableFuture<>();
+            CompletableFuture<?> watched = new CompletableFuture<>();
+            Daemon.newBuilder()
+                    .setName("doomed")
+                    .setThreadGroup(follower.division().getThreadGroup())
+                    .setRunnable(() -> {
+                        watched.join();
+                        throw new IllegalStateException("injected");
+                    })
+                    .build()
+                    .start();
+
+            DivisionThreads.watch(follower.division(), (what, cause) -> reported.complete(what));
+            watched.complete(null);
+
+            assertEquals("Ratis' thread doomed", reported.get(60, TimeUnit.SECONDS));
+        }
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.server.etcd.lease;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.common.concurrent.IdleBackoff;
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.Consensus;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
@@ -134,7 +134,7 @@ final class Lessor implements AutoCloseable {
         try {
             nextExpiry.cancel(false);
             long pause = poll();
-            if (pause <= LeaseLimits.POLL_INTERVAL.toMillis() * IdleBackoff.FACTOR) {
+            if (pause <= LeaseLimits.POLL_INTERVAL.toMillis() * Consensus.IDLE_FACTOR) {
                 // The next periodic poll may come too late.
                 nextExpiry = scheduler.schedule(Duration.ofMillis(pause), this::run);
             }

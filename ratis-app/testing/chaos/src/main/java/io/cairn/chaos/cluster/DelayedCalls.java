@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /** Delays some system calls of a running peer with {@code strace}, until this object is closed. */
 public final class DelayedCalls implements AutoCloseable {
@@ -43,6 +44,13 @@ public final class DelayedCalls implements AutoCloseable {
     /** Blocks every thread of the peer that writes to this file. */
     public static DelayedCalls blockWrites(PeerUnderTest peer, Path file) {
         return new DelayedCalls(peer, "write,pwrite64", INDEFINITELY, List.of("-P", file.toString()));
+    }
+
+    /** Blocks every thread of the peer that reads, writes or syncs one of these files or directories. */
+    public static DelayedCalls blockAccess(PeerUnderTest peer, List<Path> files) {
+        List<String> filter =
+                files.stream().flatMap(file -> Stream.of("-P", file.toString())).toList();
+        return new DelayedCalls(peer, "read,pread64,write,pwrite64,fsync,fdatasync", INDEFINITELY, filter);
     }
 
     /** Stops delaying calls. The calls that are waiting proceed immediately. */

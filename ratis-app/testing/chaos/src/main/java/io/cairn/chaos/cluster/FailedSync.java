@@ -24,8 +24,8 @@ public final class FailedSync {
 
     private FailedSync() {}
 
-    private static String command(long pid, String more) {
-        return "strace -f -qq -p " + pid + " -e trace=" + SYNCS + " -e inject=" + SYNCS + ":error=EIO:when=1 " + more;
+    private static String command(long pid, String calls, String more) {
+        return "strace -f -qq -p " + pid + " -e trace=" + calls + " -e inject=" + calls + ":error=EIO:when=1 " + more;
     }
 
     /**
@@ -51,10 +51,19 @@ public final class FailedSync {
      * @return whether an fsync failed. If none did, no later fsync fails because of this call.
      */
     public static boolean once(PeerUnderTest peer, Path file, Duration timeout) {
+        return once(peer, SYNCS, file, timeout);
+    }
+
+    /** Like {@link #once(PeerUnderTest, Path, Duration)}, but fails the next attempt to open the file. */
+    public static boolean failOpen(PeerUnderTest peer, Path file, Duration timeout) {
+        return once(peer, "openat", file, timeout);
+    }
+
+    private static boolean once(PeerUnderTest peer, String calls, Path file, Duration timeout) {
         try {
             Path output = Files.createTempFile("cairn-chaos", ".strace");
             try {
-                String command = command(peer.pid(), "-P '" + file + "' -o '" + output + "'");
+                String command = command(peer.pid(), calls, "-P '" + file + "' -o '" + output + "'");
                 Process tracer = new ProcessBuilder("sh", "-c", "exec " + command)
                         .redirectErrorStream(true)
                         .redirectOutput(ProcessBuilder.Redirect.DISCARD)
@@ -100,5 +109,10 @@ public final class FailedSync {
             tracer.destroyForcibly();
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Returns whether strace is attached to the peer. */
+    public static boolean isAttached(PeerUnderTest peer) throws IOException {
+        return !Files.readAllLines(Path.of("/proc/" + peer.pid() + "/status")).contains("TracerPid:\t0");
     }
 }

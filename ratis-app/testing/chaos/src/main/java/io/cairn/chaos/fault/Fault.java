@@ -9,6 +9,7 @@ import java.util.Set;
 public sealed interface Fault
         permits BitRot,
                 ChangeCode,
+                ControlFault,
                 CrashPoints,
                 Disaster,
                 DiskFault,

@@ -141,6 +141,13 @@ public final class Faults {
         KINDS.put("lasting-corrupt-segments", r -> lasting(r, new CorruptSegments(), List.of(LEADER, FOLLOWER)));
         KINDS.put("lasting-full-disk", r -> lasting(r, new FullDisk(), ONE_PEER));
         KINDS.put("lasting-small-frames", r -> lasting(r, new SmallFrames(600 + r.nextInt(800)), ONE_PEER));
+        KINDS.put("lasting-failed-disk", r -> lasting(r, new FailedDisk(), List.of(LEADER, LEADER, FOLLOWER)));
+        KINDS.put("lasting-hung-log", r -> lasting(r, new Impairment.HungLog(), List.of(LEADER, LEADER, FOLLOWER)));
+        KINDS.put("lasting-term-write", r -> new ControlFault.TermWriteError());
+        KINDS.put("lasting-idle-change", r -> new ControlFault.IdleChange());
+        KINDS.put(
+                "lasting-spare",
+                r -> new ControlFault.Spare(r.nextBoolean() ? Target.LEADER : Target.FOLLOWER, r.nextBoolean()));
         KINDS.put("lasting-slow-disks", r -> lasting(r, new SlowDisk(millis(r, 300, 500)), List.of(ALL)));
     }
 

@@ -17,7 +17,9 @@ import java.util.function.Consumer;
 sealed interface Impairment
         permits CorruptSegments,
                 EndlessTransfer,
+                FailedDisk,
                 Impairment.FullDisk,
+                Impairment.HungLog,
                 Impairment.HungDisk,
                 Impairment.SlowDisk,
                 Impairment.SmallFrames,
@@ -74,6 +76,25 @@ sealed interface Impairment
                 repairs.accept(disk::thaw);
                 disk.freeze();
             }
+        }
+    }
+
+    /** Every write and sync blocks, and the peer's log file is on the same disk. */
+    record HungLog() implements Impairment {
+        @Override
+        public Set<Need> needs() {
+            return Set.of(Need.DISKS, Need.STRACE);
+        }
+
+        @Override
+        public Set<String> findings() {
+            return Set.of("disk_stalled");
+        }
+
+        @Override
+        public void begin(FaultContext context, List<PeerUnderTest> victims, Consumer<Runnable> repairs) {
+            victims.forEach(victim -> repairs.accept(DelayedCalls.blockWrites(victim, victim.log())::close));
+            new HungDisk().begin(context, victims, repairs);
         }
     }
 

@@ -81,11 +81,7 @@ record LastingFault(Impairment impairment, Victim role, List<OperatorStep> chang
             repairs.forEach(Runnable::run);
         }
         context.log("the impairment has ended");
-        if (held) {
-            operator.restoreSize();
-        } else {
-            operator.allowRemovedPeersToExit();
-        }
+        operator.finish(held);
     }
 
     /** Returns whether the cluster kept serving. */

@@ -101,7 +101,7 @@ final class MemberOperations {
         });
     }
 
-    private static List<Member> members(PeerClient leader) {
+    static List<Member> members(PeerClient leader) {
         return leader.cluster(CALL_TIMEOUT)
                 .memberList(MemberListRequest.newBuilder().setLinearizable(true).build())
                 .getMembersList();

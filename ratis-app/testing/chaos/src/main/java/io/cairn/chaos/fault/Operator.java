@@ -90,8 +90,22 @@ final class Operator {
         return !leaving.contains(victim);
     }
 
-    /** Restores the original number of voters and removes all learners. Call it after the fault has ended. */
-    void restoreSize() {
+    /** Records that the cluster itself is going to remove this peer. */
+    void expectRemoval(PeerUnderTest peer) {
+        leaving.add(peer);
+    }
+
+    /** Cleans up after the fault has ended. A cluster that has stopped serving is left as it is. */
+    void finish(boolean served) {
+        if (served) {
+            restoreSize();
+        } else {
+            leaving.forEach(context::allowExit);
+        }
+    }
+
+    /** Restores the original number of voters and removes all learners. */
+    private void restoreSize() {
         cluster.peers().stream()
                 .filter(peer -> !peer.alive() && !leaving.contains(peer))
                 .forEach(PeerUnderTest::start);
@@ -107,11 +121,6 @@ final class Operator {
         spare.stream().filter(peer -> !peer.ready()).forEach(PeerUnderTest::kill);
         leaving.addAll(spare);
         leaving.forEach(peer -> MemberOperations.remove(context, peer));
-    }
-
-    /** Allows the removed peers to exit. Call it instead of {@link #restoreSize} if the cluster has failed. */
-    void allowRemovedPeersToExit() {
-        leaving.forEach(context::allowExit);
     }
 
     /** Returns the oldest added peer, which may have been promoted since. If there is none, adds a new learner. */

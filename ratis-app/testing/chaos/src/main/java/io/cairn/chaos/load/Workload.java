@@ -44,6 +44,7 @@ public final class Workload implements AutoCloseable {
     private static final int SOME_WRITES = 100;
 
     private static final Duration WRITES_TIMEOUT = Duration.ofSeconds(120);
+    private static final Duration PAUSE_POLL_INTERVAL = Duration.ofMillis(50);
     private static final Duration SECOND = Duration.ofSeconds(1);
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(20);
 
@@ -64,6 +65,7 @@ public final class Workload implements AutoCloseable {
     private volatile boolean cancelled;
     private volatile boolean wanted = true;
     private volatile boolean open = true;
+    private volatile boolean paused;
     private volatile boolean compacting = true;
 
     Workload(Supplier<List<PeerUnderTest>> peers, long seed, Recorder recorder) {
@@ -181,7 +183,7 @@ public final class Workload implements AutoCloseable {
     private void repeat(Actor actor, BooleanSupplier keepRunning) {
         try (actor) {
             while (keepRunning.getAsBoolean()) {
-                Duration rest = actor.act();
+                Duration rest = paused && writing.contains(actor) ? PAUSE_POLL_INTERVAL : actor.act();
                 if (!rest.isNegative()) {
                     Await.pause(rest);
                 }
@@ -285,5 +287,10 @@ public final class Workload implements AutoCloseable {
 
         @Override
         void close();
+    }
+
+    /** Sets whether the clients that write send no further requests. Watchers and subscribers continue. */
+    public void pause(boolean on) {
+        paused = on;
     }
 }

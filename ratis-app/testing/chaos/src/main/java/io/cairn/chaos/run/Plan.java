@@ -46,7 +46,7 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
     private static final String SNAPSHOT_RAFT_LOG_BYTES = "1MiB";
 
     /** One run in this many has a lasting fault, unless all or none of the faults to choose from are lasting faults. */
-    private static final int LASTING_ONE_IN = 3;
+    private static final int LASTING_ONE_IN = 2;
 
     /**
      * Creates the plan for a seed. Consecutive seeds cycle through the lasting faults and through the others. A fault
