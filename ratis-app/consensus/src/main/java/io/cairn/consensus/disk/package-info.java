@@ -14,7 +14,7 @@
  *
  * <p>The leader cannot distinguish a follower's hung disk from a link that drops large frames. Each peer therefore
  * times one small synchronous write per second ({@code DiskProbe}), and watches the progress of its Raft log and its
- * apply thread ({@code StallTimer}). {@code cairn doctor} blames the network only if the member reports no stall. The
+ * apply thread ({@code HealthMonitor}). {@code cairn doctor} blames the network only if the member reports no stall. The
  * cost is one fsync per second, even on an idle peer.
  */
 @NullMarked

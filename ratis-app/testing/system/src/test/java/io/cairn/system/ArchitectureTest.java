@@ -327,6 +327,9 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .doNotHaveSimpleName("GrpcLoggingFilter")
+                // SLF4J has no call that flushes the log before the process exits.
+                .and()
+                .doNotHaveSimpleName("PeerMain")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.logging..", "ch.qos.logback..", "org.apache.log4j..")
