@@ -82,6 +82,9 @@ final class Interpreter {
         try {
             perform(step);
         } catch (Refused refused) {
+            // Otherwise, the interruption that was planned for this change would withhold the entries of a later
+            // leader.
+            cluster.links().cancelInterruption();
             checkProgress(promised);
             throw refused;
         }
