@@ -13,7 +13,8 @@
 #   conformance   comparisons with etcd, and etcd's clients against both systems
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the examples in the docs, and the
 #                 status page in Chromium
-#   recovery      outage procedures, backups in S3, continuous backups, undo, a slow link, peers with 256 MiB
+#   recovery      outage procedures, backups in S3, continuous backups, undo, a slow link, peers with 256 MiB, and
+#                 the alerts under real faults
 #   migration     migration from and back to etcd (versions 3.4 to 3.7), and a rolling upgrade from the last release
 #   packages      the Debian package, the image, the class paths of real applications, the release artifacts
 #   kubernetes    the Helm chart on a real Kubernetes cluster
@@ -153,7 +154,7 @@ part_recovery() {
   slow_tests ratis-app/testing/system recovery
   await_background
   # These tests saturate the CPU, so the writes of a concurrent test would time out.
-  script_tests memory orders
+  script_tests memory orders alerts
 }
 
 part_migration() {

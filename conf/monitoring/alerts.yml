@@ -3,6 +3,8 @@
 # Rules that use etcd's metric names include "and cairn_ready", so that they do not fire for an etcd cluster that the
 # same Prometheus scrapes.
 #
+# A rule about a missing peer refers to its own alert, so that it keeps firing when the last scrape is a day old.
+#
 # Each peer evaluates its own health and exports the result as cairn_finding. `cairn doctor` and the status page show
 # the same findings. An alert about an overdue backup or check fires only if all peers report it, because a lagging peer
 # may not know of the latest one. A peer that abstains exports NaN.
@@ -10,7 +12,7 @@ groups:
   - name: cairn
     rules:
       - alert: CairnPeerDown
-        expr: up == 0 and on (job, instance) last_over_time(cairn_ready[1d])
+        expr: up == 0 and on (job, instance) (last_over_time(cairn_ready[1d]) or ALERTS{alertname="CairnPeerDown"})
         for: 5m
         labels: {severity: warning}
         annotations:
@@ -249,3 +251,79 @@ groups:
         annotations:
           summary: "{{ $labels.instance }} cannot reload a TLS file."
           runbook: docs/reference/alerts.md#cairntlsreloadfailed
+
+      - alert: CairnClusterDown
+        expr: >-
+          (count by (namespace, job) (last_over_time(cairn_ready[1d]))
+          or (count by (namespace, job) (up) and on (namespace, job) ALERTS{alertname="CairnClusterDown"}))
+          unless count by (namespace, job) (cairn_ready == 1)
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "No peer of {{ $labels.job }} serves clients."
+          runbook: docs/reference/alerts.md#cairnclusterdown
+
+      - alert: CairnPeerRestarting
+        expr: changes(process_start_time_seconds[30m]) >= 3 and on (job, instance) last_over_time(cairn_ready[30m])
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} keeps restarting."
+          runbook: docs/reference/alerts.md#cairnpeerrestarting
+
+      - alert: CairnFrequentLeaderChanges
+        expr: max by (namespace, job) (increase(etcd_server_leader_changes_seen_total[15m]) and cairn_ready) >= 6
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The leader of {{ $labels.job }} changes frequently."
+          runbook: docs/reference/alerts.md#cairnfrequentleaderchanges
+
+      - alert: CairnWritesRejected
+        expr: max by (namespace, job) (cairn_nospace_alarm) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.job }} is out of space, and rejects writes that add data."
+          runbook: docs/reference/alerts.md#cairnwritesrejected
+
+      - alert: CairnCertificateExpired
+        expr: min without (port) (cairn_certificate_days_left) < 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A certificate or a trusted CA of {{ $labels.instance }} has expired."
+          runbook: docs/reference/alerts.md#cairncertificateexpired
+
+      - alert: CairnSpareUsed
+        expr: max by (namespace, job) (cairn_finding{rule="spare_used"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last spare of {{ $labels.job }} has replaced a voter."
+          runbook: docs/reference/alerts.md#cairnspareused
+
+      - alert: CairnTakeoverStuck
+        expr: max by (namespace, job) (cairn_finding{rule="takeover_stuck"}) == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "A spare of {{ $labels.job }} cannot replace a voter that is down."
+          runbook: docs/reference/alerts.md#cairntakeoverstuck
+
+      - alert: CairnMaintenanceForgotten
+        expr: max by (namespace, job) (cairn_finding{rule="maintenance_forgotten"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A member of {{ $labels.job }} has been under maintenance for six hours."
+          runbook: docs/reference/alerts.md#cairnmaintenanceforgotten
+
+      - alert: CairnUpgradeNotFinalized
+        # A peer before version 1.2 has neither this finding nor the metric cairn_spares.
+        expr: min by (namespace, job) (cairn_finding{rule="upgrade_not_finalized"}) == 1 unless count by (namespace, job) (cairn_ready unless cairn_spares)
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: "All peers of {{ $labels.job }} have been upgraded, but the upgrade is not finalized."
+          runbook: docs/reference/alerts.md#cairnupgradenotfinalized

@@ -2,6 +2,10 @@
 # Before you lower this value, remove the members from the cluster as described in docs/guides/kubernetes.md.
 replicas: 3
 
+# Additional peers that have all data but do not vote. A spare replaces a voter that has been down for the given time.
+# See "Add spares" in docs/guides/kubernetes.md.
+spares: {count: 0, after: 10m}
+
 image:
   # The repository to which you pushed the image that scripts/dev/image.sh builds.
   repository: cairn

@@ -30,6 +30,11 @@ helm lint --strict "$CHART" >/dev/null
 expect "by default" 'valid: 5 objects' check StatefulSet
 expect "with a secret" 'valid: 5 objects' check StatefulSet tls.secret=mine replicas=5 antiAffinity=required storage.className=fast \
   'image.pullSecrets[0].name=mine' 'env[0].name=CAIRN_RAFT_LOG_MAX_BYTES' 'env[0].value=256MiB'
+expect "with spares" 'valid: 5 objects' check StatefulSet spares.count=1
+for rendered in 'replicas: 4$' '[-]-spares, "3", "5m", "3"'; do
+  expect "with spares" "$rendered" helm template shop "$CHART" --set=spares.count=1,spares.after=5m
+done
+expect "scaled to zero" 'replicas: 0$' helm template shop "$CHART" --set=spares.count=1,replicas=0
 expect "with a certificate" 'valid: 6 objects' check Certificate tls.issuer.name=ca tls.issuer.kind=ClusterIssuer
 expect "with metrics" 'valid: 6 objects' check ServiceMonitor metrics.serviceMonitor=true
 expect "with backups" 'valid: 6 objects' check StatefulSet backup.enabled=true backup.target=s3://backups/shop backup.secret=s3 \
@@ -40,7 +45,7 @@ for rendered in '- --continuous$' 'value: http://shop-0\.shop-peers\..*,http://s
 done
 expect "to restore" 'valid: 7 objects' check Job bootstrap.method=restore bootstrap.from=s3://backups/shop backup.secret=s3
 expect "to recover" 'valid: 7 objects' check Job bootstrap.method=recover 'bootstrap.from=data-old-3/old-3 data-old-4/old-4'
-expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet bootstrap=null storage.claimPrefix=null stateMachine=null
+expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet spares=null bootstrap=null storage.claimPrefix=null stateMachine=null
 expect "with a state machine" 'valid: 5 objects' check StatefulSet stateMachine.configMap=jobs-1
 expect "to recover with one" 'valid: 7 objects' check Job stateMachine.configMap=jobs-1 tls.secret=mine bootstrap.method=recover bootstrap.from=data-old-3/old-3
 expect_failure "nonsense" 'StatefulSet.*many' check StatefulSet resources.limits=many

@@ -93,7 +93,7 @@ stop() {
   ((SECONDS - since < STOP_SECONDS)) || die "$1 took $((SECONDS - since)) s to stop"
 }
 
-pod() { contain "cairn-$1" "${variables[@]}" -- /usr/bin/cairn-pod 3 "$DOMAIN"; }
+pod() { contain "cairn-$1" "${variables[@]}" -- /usr/bin/cairn-pod --spares 4 1h 3 "$DOMAIN"; }
 
 # serving NAME...: waits until all of them have joined the cluster and have caught up.
 serving() {
@@ -164,18 +164,19 @@ step "three pods bootstrap a cluster with TLS"
 "$CAIRN_HOME/scripts/cairn" cert peer tls --dir="$work/tls" --hosts="*.$DOMAIN,$DOMAIN,localhost,127.0.0.1" >/dev/null
 chown -R "$(<"$work/user")" "$work/tls"
 # These peers are too short-lived for the optimizing compiler to pay off.
-variables+=(CAIRN_JAVA_OPTS=-XX:TieredStopAtLevel=1 CAIRN_CERT_FILE=/tls/tls.pem CAIRN_KEY_FILE=/tls/tls.key CAIRN_PEER_CERT_FILE=/tls/tls.pem CAIRN_PEER_KEY_FILE=/tls/tls.key
+variables+=(CAIRN_MAX_LEARNERS=2 CAIRN_JAVA_OPTS=-XX:TieredStopAtLevel=1 CAIRN_CERT_FILE=/tls/tls.pem CAIRN_KEY_FILE=/tls/tls.key CAIRN_PEER_CERT_FILE=/tls/tls.pem CAIRN_PEER_KEY_FILE=/tls/tls.key
   CAIRN_PEER_TRUSTED_CA_FILE=/tls/ca.pem CAIRN_PEER_CERT_ALLOWED_HOSTNAME="$DOMAIN" CAIRN_CACERT=/tls/ca.pem CAIRN_CERT=/tls/tls.pem CAIRN_KEY=/tls/tls.key)
 for i in 0 1 2; do
   pod "$i"
 done
 serving cairn-0 cairn-1 cairn-2
 
-step "two more add themselves"
+step "two more add themselves, as a voter and as a spare"
 pod 3
 pod 4
 serving cairn-3 cairn-4
-expect_voters 5
+expect_voters 4
+expect "the spare" 'spare.*, cairn-4, .*, true$' cairn_in cairn-0 member list
 
 step "one that lost its volume rejoins automatically"
 kill -KILL "${pid[cairn-1]}"
@@ -184,7 +185,7 @@ rm -rf "$work/volumes/cairn-1"
 expect "put without it" '^OK$' cairn_in cairn-0 put greeting "hello again"
 pod 1
 serving cairn-1
-expect_voters 5
+expect_voters 4
 expect "what it missed" '^hello again$' cairn_in cairn-1 get greeting
 stop cairn-1
 

@@ -150,8 +150,19 @@ step "all peers run this build, at the release's cluster version"
 restart current n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
+expect "the finding" 'upgrade_not_finalized"} 1' curl -s 127.0.1.1:2381/metrics
 
+step "the check reports a missing backup, and a schedule of the release"
+expect_failure "no backup" 'no backup schedule has saved a backup' cairn upgrade check
+mkdir backups
+expect_failure "an empty location" 'has no good backup' cairn upgrade check --backups=backups
 cairn backup save backups >/dev/null
+expect "a backup" '^All members are ready' cairn upgrade check --backups=backups
+build=release cairn backup schedule scheduled --once >/dev/null
+expect_failure "an old schedule" 'has not reported that it runs' cairn upgrade check
+cairn backup schedule scheduled --once >/dev/null
+expect "a new schedule" '^All members are ready' cairn --endpoints=127.0.1.3:2379 upgrade check
+cairn backup unschedule >/dev/null
 
 step "back; the release joins a leader of this build, and runs on data directories of this build"
 replace release
@@ -164,7 +175,6 @@ restart current n1 n2 n3
 expect "finalize" "^Finalized the upgrade from cluster version $FROM to cluster version $TO" cairn upgrade finalize
 ! compgen -G "$root/n?/store/live-*/*.records" || die "a record file was not converted"
 expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
-
 
 step "the release is refused: after a crash, on its own data, and as a new member"
 signal=KILL stop n1

@@ -1,12 +1,13 @@
 {{- $name := include "cairn.name" . }}
 {{- $secret := include "cairn.secret" . }}
+{{- $spares := int (and .Values.replicas (.Values.spares).count) }}
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
   name: {{ $name }}
   labels: {{- include "cairn.labels" . | nindent 4 }}
 spec:
-  replicas: {{ .Values.replicas }}
+  replicas: {{ add .Values.replicas $spares }}
   serviceName: {{ $name }}-peers
   # The initial members wait for each other.
   podManagementPolicy: Parallel
@@ -38,7 +39,7 @@ spec:
         - name: cairn
           image: {{ include "cairn.image" . }}
           # At most three pods are initial members, so scaling beyond three does not restart the existing pods.
-          command: [/usr/bin/cairn-pod, {{ if (.Values.bootstrap).method }}--bootstrapped, {{ end }}{{ min 3 (int .Values.replicas) | quote }}, {{ include "cairn.domain" . }}]
+          command: [/usr/bin/cairn-pod, {{ if (.Values.bootstrap).method }}--bootstrapped, {{ end }}{{ if $spares }}--spares, "{{ .Values.replicas }}", {{ .Values.spares.after | default "10m" | quote }}, {{ end }}{{ min 3 (int .Values.replicas) | quote }}, {{ include "cairn.domain" . }}]
           securityContext: {{- include "cairn.confined" . | nindent 12 }}
           ports:
             - {name: client, containerPort: 2379}
@@ -60,6 +61,10 @@ spec:
             {{- end }}
             {{- with (.Values.stateMachine).configMap }}
             - {name: CAIRN_STATE_MACHINE, value: /machine/machine.jar}
+            {{- end }}
+            {{- if $spares }}
+            # One more learner is needed while a peer joins.
+            - {name: CAIRN_MAX_LEARNERS, value: "{{ add1 $spares }}"}
             {{- end }}
             {{- with .Values.env }}
             {{- toYaml . | nindent 12 }}

@@ -426,3 +426,142 @@ tests:
             exp_annotations:
               summary: The cursor billing of bad has missed records.
               runbook: docs/reference/alerts.md#cairncursorneedsreset
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1 stale}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_ready{job="good",instance="b"}', values: 1 stale}
+    alert_rule_test:
+      - {alertname: CairnClusterDown, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnClusterDown
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: critical}
+            exp_annotations:
+              summary: No peer of bad serves clients.
+              runbook: docs/reference/alerts.md#cairnclusterdown
+
+  - interval: 1m
+    input_series:
+      - {series: 'process_start_time_seconds{job="bad",instance="a"}', values: 1+1x60}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'process_start_time_seconds{job="good",instance="a"}', values: 1 2 3+0x60}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: CairnPeerRestarting, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnPeerRestarting
+        eval_time: 6m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: warning}
+            exp_annotations:
+              summary: a keeps restarting.
+              runbook: docs/reference/alerts.md#cairnpeerrestarting
+
+  - interval: 1m
+    input_series:
+      - {series: 'etcd_server_leader_changes_seen_total{job="bad",instance="a"}', values: 0+1x60}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'etcd_server_leader_changes_seen_total{job="good",instance="a"}', values: 0+1x3 3+0x60}
+      - {series: 'cairn_ready{job="good",instance="a"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: CairnFrequentLeaderChanges, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnFrequentLeaderChanges
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: The leader of bad changes frequently.
+              runbook: docs/reference/alerts.md#cairnfrequentleaderchanges
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_nospace_alarm{job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_nospace_alarm{job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnWritesRejected, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnWritesRejected
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: critical}
+            exp_annotations:
+              summary: bad is out of space, and rejects writes that add data.
+              runbook: docs/reference/alerts.md#cairnwritesrejected
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_certificate_days_left{port="peer",job="bad",instance="a"}', values: -1+0x60}
+      - {series: 'cairn_certificate_days_left{port="peer",job="good",instance="a"}', values: 1+0x60}
+    alert_rule_test:
+      - {alertname: CairnCertificateExpired, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnCertificateExpired
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, severity: critical}
+            exp_annotations:
+              summary: A certificate or a trusted CA of a has expired.
+              runbook: docs/reference/alerts.md#cairncertificateexpired
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="spare_used",job="bad",instance="a"}', values: 1+0x1500}
+      - {series: 'cairn_finding{rule="spare_used",job="good",instance="a"}', values: 0+0x1500}
+    alert_rule_test:
+      - {alertname: CairnSpareUsed, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnSpareUsed
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: The last spare of bad has replaced a voter.
+              runbook: docs/reference/alerts.md#cairnspareused
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="takeover_stuck",job="bad",instance="a"}', values: 1+0x1500}
+      - {series: 'cairn_finding{rule="takeover_stuck",job="good",instance="a"}', values: 0+0x1500}
+    alert_rule_test:
+      - {alertname: CairnTakeoverStuck, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnTakeoverStuck
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: critical}
+            exp_annotations:
+              summary: A spare of bad cannot replace a voter that is down.
+              runbook: docs/reference/alerts.md#cairntakeoverstuck
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="maintenance_forgotten",job="bad",instance="a"}', values: 1+0x1500}
+      - {series: 'cairn_finding{rule="maintenance_forgotten",job="good",instance="a"}', values: 0+0x1500}
+    alert_rule_test:
+      - {alertname: CairnMaintenanceForgotten, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnMaintenanceForgotten
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: A member of bad has been under maintenance for six hours.
+              runbook: docs/reference/alerts.md#cairnmaintenanceforgotten
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="upgrade_not_finalized",job="bad",instance="a"}', values: 1+0x1500}
+      - {series: 'cairn_finding{rule="upgrade_not_finalized",job="good",instance="a"}', values: 0+0x1500}
+    alert_rule_test:
+      - {alertname: CairnUpgradeNotFinalized, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnUpgradeNotFinalized
+        eval_time: 1445m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: All peers of bad have been upgraded, but the upgrade is not finalized.
+              runbook: docs/reference/alerts.md#cairnupgradenotfinalized
+
+  # An outage stays reported after the last scrape has left the window of one day.
+  - interval: 1m
+    input_series:
+      - {series: 'up{job="bad",instance="a"}', values: 1 0+0x1600}
+      - {series: 'cairn_ready{job="bad",instance="a"}', values: 1 stale}
+    promql_expr_test:
+      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 1550m, exp_samples: [{labels: '{}', value: 2}]}

@@ -1,6 +1,7 @@
 package io.cairn.client;
 
 import io.cairn.client.internal.RejectionDetail;
+import io.cairn.client.internal.ReportedReason;
 import io.cairn.common.Preview;
 import io.cairn.statemachine.Rejection;
 import java.util.Optional;
@@ -128,6 +129,10 @@ public final class CairnException extends RuntimeException {
         if (kind != Kind.TRIMMED && kind != Kind.WRONG_POSITION) {
             throw new IllegalStateException("a failure of kind " + kind + " has no position", this);
         }
+        if (firstCause() instanceof ReportedReason reason && reason.position().isPresent()) {
+            return reason.position().get();
+        }
+        // Peers before version 1.2 send only the message.
         String message = String.valueOf(getMessage());
         return Long.parseLong(message.substring(message.lastIndexOf(' ') + 1));
     }
@@ -140,11 +145,16 @@ public final class CairnException extends RuntimeException {
      * @return the reason, or an empty string for other failures
      */
     public String detail() {
+        return firstCause() instanceof RejectionDetail detail ? String.valueOf(detail.getMessage()) : "";
+    }
+
+    /** Returns the cause, skipping the copies of this exception that other threads have thrown. */
+    private @Nullable Throwable firstCause() {
         Throwable cause = getCause();
         while (cause instanceof CairnException) {
             cause = cause.getCause();
         }
-        return cause instanceof RejectionDetail ? String.valueOf(cause.getMessage()) : "";
+        return cause;
     }
 
     /**

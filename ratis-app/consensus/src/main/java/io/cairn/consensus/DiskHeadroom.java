@@ -14,9 +14,6 @@ public interface DiskHeadroom {
     /** Returns whether this peer's free disk space is at the warning level or worse. */
     boolean isLow();
 
-    /** Returns whether at least this many bytes are free. */
-    boolean hasFree(long bytes);
-
     /**
      * Returns whether a member's disk is full and the cluster does not need that member. The member is not needed if
      * the other members form a majority that responds and has disk space. Only the leader can return true.

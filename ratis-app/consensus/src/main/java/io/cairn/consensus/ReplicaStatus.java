@@ -31,6 +31,7 @@ public record ReplicaStatus(
         SnapshotControl.@Nullable SnapshotMetadata snapshot,
         int toleratedFailures,
         List<FollowerStatus> followers,
+        SpareStatus spares,
         String notReady,
         DiskSpace disk,
         Stalls stalls,

@@ -1,6 +1,8 @@
 package io.cairn.consensus;
 
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.snapshot.Snapshot;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -94,6 +96,12 @@ public interface SnapshotControl {
      * @throws IOException if a snapshot cannot be read or replaced
      */
     List<String> verify(LongConsumer throttle) throws IOException;
+
+    /**
+     * Sets aside a snapshot in which a reader has found corruption, and takes a new snapshot. Never blocks. Call this method
+     * only after verifying the live store, which shares files with the snapshot.
+     */
+    void replace(Snapshot snapshot, CorruptSnapshotException found);
 
     /** Returns the finished snapshots, newest first. */
     List<SnapshotMetadata> list();

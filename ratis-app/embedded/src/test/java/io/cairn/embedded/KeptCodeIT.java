@@ -134,11 +134,19 @@ class KeptCodeIT {
     }
 
     @Test
-    void shouldKeepTheCodeIfTheFileDoesNotCompile() throws IOException {
+    void shouldKeepTheCodeIfTheFileDoesNotCompile() throws Exception {
         write("nonsense");
         assertTrue(failure(Kind.FAILED_PRECONDITION, client.machineAdmin()::reload)
                 .contains("line 8: cannot find symbol"));
         assertEquals("1", submit("broken 1"));
+        assertTrue(client.maintenance().planUpgrade().warnings().get(0).contains("line 8: cannot find symbol"));
+
+        cluster.kill("n3");
+        cluster.wipe("n3");
+        restart("n3");
+        assertEquals(
+                "1",
+                Await.result(cluster.peer("n3").query(Bytes.utf8("broken"))).text());
     }
 
     @Test

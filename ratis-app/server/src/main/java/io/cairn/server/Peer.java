@@ -172,7 +172,13 @@ public final class Peer implements AutoCloseable {
         node = resources.push(RaftNode.open(options, nodeHost));
         replicated = new ReplicatedStore(node, node.network(), store.get());
         var machineOptions = new MachineHost.Options(
-                options.name(), options.dataDir(), config.api().limits().bytes(), restartsItself);
+                options.name(),
+                options.dataDir(),
+                config.api().limits().bytes(),
+                restartsItself,
+                options.cluster().joining()
+                        || options.cluster().members().size() > 1
+                        || directory.identity().initialMembers().size() > 1);
         machineHost = afterNode.push(new MachineHost(machineOptions, machine, replicated, node.features(), failStop));
         resources.push(machineHost::stop);
         IndependentMajority independentMajority = new IndependentMajority(node.copySources(), node.network());

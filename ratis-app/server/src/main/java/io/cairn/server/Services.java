@@ -17,6 +17,7 @@ import io.cairn.consensus.metrics.SlowRequests;
 import io.cairn.server.admin.AdminService;
 import io.cairn.server.admin.ArchiveProgress;
 import io.cairn.server.admin.EntrySender;
+import io.cairn.server.admin.UpgradeWarnings;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.SpoolDisk;
 import io.cairn.server.config.ApiOptions;
@@ -121,11 +122,13 @@ final class Services {
         backups = new SnapshotBackups(
                 replicated.consensus().replica().snapshotFiles(),
                 replicated.consensus().snapshots(),
-                replicated::local);
+                replicated::local,
+                replicated.store()::verify);
         EntrySender entries = new EntrySender(replicated.consensus().replica().committed(), peer::clusterId);
         ArchiveProgress archives = ArchiveProgress.sharedWith(replicated.network());
         PeerGauges.registerArchive(host.metrics(), peer, replicated, archives::worstAgeMillis);
         HealthRules health = new HealthRules(host.metrics());
+        var probes = new SharedProbe(reachability(host.consensus(), resources));
         admin = new AdminService(
                 context,
                 replicated.consensus().snapshots(),
@@ -135,7 +138,8 @@ final class Services {
                 backend.spaceMaintenance().size(),
                 members,
                 replicated.consensus().upgrades(),
-                new SharedProbe(reachability(host.consensus(), resources)),
+                probes,
+                new UpgradeWarnings(probes, machineHost::loadFailures),
                 backend.checks(),
                 machineHost::health,
                 health);

@@ -91,7 +91,7 @@ class ApiServerCloseIT {
                 new ApiServer.Host(
                         config.consensus(),
                         resources.push(new MachineHost(
-                                new MachineHost.Options("n1", directory, 1, false),
+                                new MachineHost.Options("n1", directory, 1, false, false),
                                 new ConfiguredMachine(null, null),
                                 replicated,
                                 node.features(),

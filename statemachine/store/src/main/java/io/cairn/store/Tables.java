@@ -2,10 +2,13 @@ package io.cairn.store;
 
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.HistoryCollector;
+import io.cairn.store.engine.Rewrite;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.row.Family;
+import java.io.File;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.function.LongConsumer;
@@ -88,6 +91,13 @@ public final class Tables {
         return blobFiles().isFragmented();
     }
 
+    /** Measures the free space on the disk of the tables. */
+    public long freeBytes() {
+        try (PinnedView view = store.pinned()) {
+            return new File(view.database().rocks().getName()).getUsableSpace();
+        }
+    }
+
     private long recordFileBytes() {
         try (PinnedView view = store.pinned()) {
             return view.database().recordFiles().bytes();
@@ -158,25 +168,39 @@ public final class Tables {
         }
     }
 
-    /** Reclaims the space of deleted data by rewriting all files. May run concurrently with any other method. */
-    public void defragment() {
-        compact(ALL, blobs -> blobs.garbageBytes() > 0 || blobs.isFragmented());
+    /**
+     * Reclaims the space of deleted data by rewriting all files, in steps that fit the budget. Only one call may run at
+     * a time, but it may run concurrently with any other method.
+     *
+     * @return false if some files were not rewritten, because a step did not fit the budget
+     */
+    public boolean defragment(RewriteBudget budget) {
+        return rewrite(ALL, blobs -> true, budget);
     }
 
     /**
      * Reclaims space like {@link #defragment}, but only for the logs and the state machine. A small share of trimmed
      * records may remain.
      */
-    public void defragmentUserData() {
-        compact(USER_DATA, BlobFiles::isWorthRewriting);
+    public boolean defragmentUserData(RewriteBudget budget) {
+        return rewrite(USER_DATA, BlobFiles::isWorthRewriting, budget);
     }
 
-    private void compact(Set<Family> families, Predicate<BlobFiles> rewrites) {
+    private boolean rewrite(Set<Family> families, Predicate<BlobFiles> copiesBlobs, RewriteBudget budget) {
         try (PinnedView view = store.pinned()) {
-            view.database().compact(families);
-            if (rewrites.test(view.database().blobFiles())) {
-                view.database().rewriteBlobFiles();
+            Rewrite rewrite = new Rewrite(view.database(), budget);
+            // The records come first, because dropping their blob files frees space for the other steps.
+            boolean complete = rewrite.tables(Family.RECORDS, store.usage().bytes());
+            for (Family family : families) {
+                if (family != Family.RECORDS) {
+                    complete &= rewrite.tables(
+                            family, USER_DATA.contains(family) ? store.usage().bytes() : Long.MAX_VALUE);
+                }
             }
+            BlobFiles blobs = view.database().blobFiles();
+            return (!copiesBlobs.test(blobs) || rewrite.blobFiles(blobs.isFragmented())) && complete;
+        } catch (RocksDBException e) {
+            throw RocksFailures.writing(e);
         }
     }
 }

@@ -27,6 +27,7 @@ import io.cairn.store.logs.LogListener;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.Retention;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
@@ -166,11 +167,11 @@ class UserDataTest {
         for (int i = 0; i < 50; i++) {
             fixture.apply(appendLarge());
         }
-        fixture.store.tables().defragmentUserData();
+        fixture.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
         assertTrue(fixture.store.tables().userDataBytesOnDisk() > 50 * RECORD_BYTES);
 
         fixture.apply(new Trim("large", 50));
-        fixture.store.tables().defragmentUserData();
+        fixture.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
 
         assertTrue(fixture.store.tables().userDataBytesOnDisk() < 2 * RECORD_BYTES);
         assertEquals(1, fixture.read("large", 50).size());

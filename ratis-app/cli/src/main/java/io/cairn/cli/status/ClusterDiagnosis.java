@@ -25,6 +25,7 @@ import java.util.OptionalInt;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
@@ -43,6 +44,12 @@ record ClusterDiagnosis(
         Map<Long, Set<String>> clusters,
         Connectivity connectivity,
         SpareAdvice spares) {
+    /** Matches how the JDK reports an expired certificate of the server, and the alert for one of the client. */
+    private static final Pattern EXPIRY = Pattern.compile("NotAfter: |certificate.expired", Pattern.CASE_INSENSITIVE);
+
+    private static final String EXPIRED_ADVICE =
+            "renew the expired certificate, which is the peer's, its CA's or this client's. A running peer reloads its files, so it needs no restart";
+
     /** @throws CliException if a reachable member rejects the request because it is not Cairn or requires a login */
     static ClusterDiagnosis of(CairnClient client, GlobalOptions options) {
         ClusterDiagnosis first = collect(client, new Survey(client, options, true));
@@ -259,9 +266,11 @@ record ClusterDiagnosis(
                             ? new Finding(
                                     "",
                                     "no member responds",
-                                    "check --endpoints and the TLS flags. A peer opens its client port only"
-                                            + " after it has joined its cluster. If a peer is still starting, its log"
-                                            + " shows what it is waiting for")
+                                    statuses.stream().anyMatch(status -> isExpiry(status.error()))
+                                            ? EXPIRED_ADVICE
+                                            : "check --endpoints and the TLS flags. A peer opens its client port only"
+                                                    + " after it has joined its cluster. If a peer is still starting, its log"
+                                                    + " shows what it is waiting for")
                             : new Finding(
                                     "",
                                     "there is no leader, so writes fail; " + responding + " of " + peers.size()
@@ -297,7 +306,14 @@ record ClusterDiagnosis(
                         + " inspect --help`";
     }
 
+    private static boolean isExpiry(String error) {
+        return EXPIRY.matcher(error).find();
+    }
+
     private Finding missing(Peer peer, String why) {
+        if (isExpiry(why)) {
+            return new Finding(peer.label(), "is running, but a certificate has expired: " + why, EXPIRED_ADVICE);
+        }
         if (!peer.started() && hasLeader()) {
             // The advice gives the ID, because the name may also belong to a running member.
             return new Finding(
@@ -425,20 +441,6 @@ record ClusterDiagnosis(
                     "",
                     "not all members run the same version: " + names,
                     "complete the rolling upgrade, so that all members run the same version"));
-            return;
-        }
-        // Report this only if all members still show the old version, because a lagging member may not have applied the
-        // finalization yet.
-        List<PeerStatus> all = reportedStatuses();
-        if (all.size() == peers.size()
-                && hasLeader()
-                && all.stream().allMatch(status -> status.supportedVersions().exceeds(status.activeVersions()))) {
-            findings.add(new Finding(
-                    "",
-                    "the upgrade is not finalized: the cluster runs at "
-                            + all.get(0).activeVersions() + ", but its members support "
-                            + all.get(0).supportedVersions(),
-                    "when you no longer need to be able to roll back, run `cairn upgrade finalize`"));
         }
     }
 }

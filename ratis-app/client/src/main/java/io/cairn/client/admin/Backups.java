@@ -5,6 +5,7 @@ import io.cairn.api.admin.BackupScheduleStatus;
 import io.cairn.api.admin.DescribeOverdueRequest;
 import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.PeerStatusRequest;
+import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReleaseOverdueRequest;
 import io.cairn.api.admin.SaveBackupRequest;
@@ -18,6 +19,7 @@ import io.cairn.client.internal.Errors;
 import io.cairn.client.internal.Failover;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.Preview;
+import io.cairn.common.Version;
 import io.grpc.CallOptions;
 import io.grpc.Context;
 import io.grpc.Metadata;
@@ -238,7 +240,10 @@ public final class Backups {
     }
 
     private void note(NoteBackupRequest.Builder request) {
-        Calls.await(calls.write(AdminGrpc.getNoteBackupMethod(), request.build(), Function.identity()));
+        Calls.await(calls.write(
+                AdminGrpc.getNoteBackupMethod(),
+                request.setRelease(Version.current()).build(),
+                Function.identity()));
     }
 
     /**
@@ -285,12 +290,20 @@ public final class Backups {
      */
     @Preview
     public List<Schedule> schedules() {
-        return Calls.await(calls.read(
-                AdminGrpc.getStatusMethod(),
-                PeerStatusRequest.getDefaultInstance(),
-                status -> status.getBackupSchedulesList().stream()
-                        .map(Schedule::of)
-                        .toList()));
+        return Calls.await(
+                calls.read(AdminGrpc.getStatusMethod(), PeerStatusRequest.getDefaultInstance(), Backups::schedules));
+    }
+
+    private static List<Schedule> schedules(PeerStatusResponse status) {
+        if (status.getBackupSchedulesCount() == 0 && status.getBackupIntervalMs() > 0) {
+            throw new CairnException(
+                    CairnException.Kind.UNIMPLEMENTED,
+                    CairnException.Applied.NO,
+                    "cairn: backups are scheduled, but " + status.getName() + " runs Cairn " + status.getCairnVersion()
+                            + ", which cannot list the schedules; upgrade it",
+                    null);
+        }
+        return status.getBackupSchedulesList().stream().map(Schedule::of).toList();
     }
 
     private static long scheduleId(String location) {

@@ -76,15 +76,25 @@ public final class Maintenance {
      * @param before the versions before finalizing
      * @param after the versions after finalizing, which equal {@code before} if there is nothing to upgrade
      * @param obstacles one sentence for each member that blocks the upgrade
+     * @param warnings one sentence for each problem that does not block the upgrade, such as a backup schedule on an older release; only a dry run reports them
      */
-    public record Upgrade(VersionInfo before, VersionInfo after, List<String> obstacles) {
+    public record Upgrade(VersionInfo before, VersionInfo after, List<String> obstacles, List<String> warnings) {
         public Upgrade {
             obstacles = List.copyOf(obstacles);
+            warnings = List.copyOf(warnings);
+        }
+
+        /** Creates a result without warnings. */
+        public Upgrade(VersionInfo before, VersionInfo after, List<String> obstacles) {
+            this(before, after, obstacles, List.of());
         }
 
         static Upgrade of(FinalizeUpgradeResponse wire) {
             return new Upgrade(
-                    VersionInfo.of(wire.getBefore()), VersionInfo.of(wire.getAfter()), wire.getObstaclesList());
+                    VersionInfo.of(wire.getBefore()),
+                    VersionInfo.of(wire.getAfter()),
+                    wire.getObstaclesList(),
+                    wire.getWarningsList());
         }
     }
 

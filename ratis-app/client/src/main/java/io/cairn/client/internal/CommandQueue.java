@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.log.ErrorDetails;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitAllRequest;
 import io.cairn.api.machine.SubmitRequest;
@@ -92,7 +93,9 @@ public final class CommandQueue {
                         result.hasSequence() ? result.getSequence() : Sequenced.UNKNOWN));
             }
             Status status = Status.fromCodeValue(result.getCode()).withDescription(result.getMessage());
-            return CompletableFuture.failedFuture(Errors.of(status, true, false, ""));
+            ErrorDetails details =
+                    ErrorDetails.newBuilder().setReason(result.getReason()).build();
+            return CompletableFuture.failedFuture(Errors.of(ReportedReason.attach(status, details), true, false, ""));
         }
     }
 }

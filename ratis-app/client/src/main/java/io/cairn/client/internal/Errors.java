@@ -2,6 +2,7 @@ package io.cairn.client.internal;
 
 import static java.util.Map.entry;
 
+import io.cairn.api.log.ErrorDetails;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
@@ -10,11 +11,11 @@ import io.grpc.Status;
 import io.netty.handler.ssl.NotSslRecordException;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Maps failed calls to {@link CairnException}. A well-known etcd error message determines the kind; for other messages,
- * the status code does.
+ * Maps failed calls to {@link CairnException}. The reason that the server sends determines the kind. Without one, a well-known message does, and otherwise the status code.
  */
 public final class Errors {
     private static final String SESSION_EXPIRED_TEXT = "cairn: the session has expired";
@@ -58,6 +59,32 @@ public final class Errors {
             "cairn: other history", Kind.OTHER_HISTORY,
             "cairn: fenced", Kind.FENCED);
 
+    /** Maps the reasons of errors to kinds. Each of them proves that the write was not applied. */
+    private static final Map<String, Kind> BY_REASON = Map.of(
+            "WRONG_POSITION",
+            Kind.WRONG_POSITION,
+            "TRIMMED",
+            Kind.TRIMMED,
+            "DELETED",
+            Kind.DELETED,
+            "OTHER_HISTORY",
+            Kind.OTHER_HISTORY,
+            "FENCED",
+            Kind.FENCED,
+            "REJECTED",
+            Kind.REJECTED,
+            "MACHINE_FAILED",
+            Kind.MACHINE_FAILED,
+            "SESSION_EXPIRED",
+            Kind.RESPONSE_LOST,
+            "ENTRY_TOO_LARGE",
+            Kind.TOO_LARGE);
+
+    private static final String APPLIED_REASON = "ALREADY_APPLIED";
+    private static final Metadata.Key<String> REASON =
+            Metadata.Key.of("cairn-reason", Metadata.ASCII_STRING_MARSHALLER);
+    private static final Metadata.Key<String> POSITION =
+            Metadata.Key.of("cairn-position", Metadata.ASCII_STRING_MARSHALLER);
     private static final String NO_LEADER_TEXT = "etcdserver: no leader";
 
     private static final Metadata.Key<String> NOT_SENT =
@@ -73,6 +100,15 @@ public final class Errors {
      * write that timed out, a trailer may report that the peer found no leader and never forwarded the write.
      */
     static Status refined(Status status, Metadata trailers) {
+        String reason = trailers.get(REASON);
+        if (reason != null) {
+            ErrorDetails.Builder details = ErrorDetails.newBuilder().setReason(reason);
+            Optional.ofNullable(trailers.get(POSITION))
+                    .filter(digits -> digits.matches("-?\\d{1,18}"))
+                    .map(Long::parseLong)
+                    .ifPresent(details::setPosition);
+            return ReportedReason.attach(status, details.build());
+        }
         byte[] detail = trailers.get(DETAIL);
         if (detail != null) {
             return status.withCause(new RejectionDetail(new String(detail, StandardCharsets.UTF_8)));
@@ -88,12 +124,17 @@ public final class Errors {
      */
     public static CairnException of(Status status, boolean sent, boolean write, String endpoint) {
         String text = firstLine(status.getDescription());
-        if (text.equals(APPLIED_TEXT)) {
+        String reason = status.getCause() instanceof ReportedReason cause ? String.valueOf(cause.getMessage()) : "";
+        if (APPLIED_REASON.equals(reason) || text.equals(APPLIED_TEXT)) {
             return new CairnException(Kind.RESPONSE_LOST, Applied.YES, text, null);
         }
         String description = String.valueOf(status.getDescription());
         if (description.startsWith(REJECTED_PREFIX)) {
             return new CairnException(Kind.REJECTED, Applied.NO, description.substring(REJECTED_PREFIX.length()), null);
+        }
+        Kind reported = BY_REASON.get(reason);
+        if (reported != null) {
+            return new CairnException(reported, Applied.NO, text, status.getCause());
         }
         Kind kind = text.startsWith(MACHINE_FAILED_PREFIX) ? Kind.MACHINE_FAILED : kind(status, text);
         Applied applied = !write || !sent || isDefiniteRejection(text, kind) ? Applied.NO : Applied.UNKNOWN;

@@ -389,8 +389,10 @@ public final class FollowStream implements AutoCloseable {
                 subscription.receive(response);
                 return;
             }
-            Status status = Status.fromCodeValue(response.getError().getCode())
-                    .withDescription(response.getError().getMessage());
+            Status status = ReportedReason.attach(
+                    Status.fromCodeValue(response.getError().getCode())
+                            .withDescription(response.getError().getMessage()),
+                    response.getError().getDetails());
             if (!reauthenticated
                     && connections.mayReauthenticate(response.getError().getMessage())) {
                 failed(status);

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.netty.handler.ssl.NotSslRecordException;
@@ -76,5 +77,28 @@ class ErrorsTest {
         assertEquals(
                 "cannot reach a:1: it does not use TLS; connect with http://",
                 Errors.of(plain, false, true, "a:1").getMessage());
+    }
+
+    @Test
+    void shouldPreferTheReasonAndThePositionToTheMessage() {
+        CairnException applied = reworded(Code.ALREADY_EXISTS, "ALREADY_APPLIED");
+        assertEquals(Kind.RESPONSE_LOST, applied.kind());
+        assertEquals(Applied.YES, applied.applied());
+
+        CairnException trimmed = Errors.rethrown(reworded(Code.OUT_OF_RANGE, "TRIMMED"));
+        assertEquals(Kind.TRIMMED, trimmed.kind());
+        assertEquals(17, trimmed.position());
+
+        assertEquals(
+                Kind.FAILED_PRECONDITION,
+                reworded(Code.OUT_OF_RANGE, "OF_A_LATER_VERSION").kind());
+    }
+
+    private static CairnException reworded(Code code, String reason) {
+        Metadata trailers = new Metadata();
+        trailers.put(Metadata.Key.of("cairn-reason", Metadata.ASCII_STRING_MARSHALLER), reason);
+        trailers.put(Metadata.Key.of("cairn-position", Metadata.ASCII_STRING_MARSHALLER), "17");
+        return Errors.of(
+                Errors.refined(code.toStatus().withDescription("cairn: other words"), trailers), true, true, "n1:2379");
     }
 }

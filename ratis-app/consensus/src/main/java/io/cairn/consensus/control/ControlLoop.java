@@ -2,10 +2,12 @@ package io.cairn.consensus.control;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.SpareStatus;
 import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.health.HealthLimits;
 import io.cairn.consensus.health.HealthMonitor;
 import io.cairn.consensus.membership.MemberService;
+import io.cairn.consensus.membership.SpareMonitor;
 import io.cairn.consensus.membership.TakeoverPolicy;
 import io.cairn.consensus.raft.HeartbeatPermit;
 import io.cairn.consensus.raft.MemberChanges;
@@ -50,10 +52,13 @@ public final class ControlLoop {
     // Confined to the timer.
     private final LeaderPolicy leadership;
     private final TakeoverPolicy spares = new TakeoverPolicy();
+    private final SpareMonitor spareMonitor = new SpareMonitor();
     private ClusterHealth previous;
     private CompletableFuture<?> steppingDown = CompletableFuture.completedFuture(null);
     private long activeNanos;
     private long clockOffsetMillis;
+
+    private volatile SpareStatus spareStatus = SpareStatus.of(0);
 
     public ControlLoop(
             HealthMonitor monitor,
@@ -77,6 +82,11 @@ public final class ControlLoop {
         threads.timer().execute(this::run);
     }
 
+    /** Returns the state of the spares as of the last tick. Thread-safe. */
+    public SpareStatus spares() {
+        return spareStatus;
+    }
+
     private void run() {
         boolean idle = false;
         try {
@@ -93,6 +103,7 @@ public final class ControlLoop {
         raft.permitHeartbeats(new HeartbeatPermit(
                 leadership.firstTerm(), clock.nanoTime() + limits.stall().toNanos()));
         spares.decide(health).ifPresent(members::start);
+        spareStatus = spareMonitor.observe(health, spares.obstacle(health));
         monitor.requestReports(health);
         boolean idle = isIdle(health);
         threads.periodic().advance(health.nanos() - previous.nanos(), idle);

@@ -101,11 +101,6 @@ public final class DiskPressure implements DiskHeadroom, PeerService.Call {
     }
 
     @Override
-    public boolean hasFree(long bytes) {
-        return space.freeBytes() >= bytes;
-    }
-
-    @Override
     public boolean isSpared(long member) {
         return isFull(member) && hasHealthyMajority() && canDecide();
     }

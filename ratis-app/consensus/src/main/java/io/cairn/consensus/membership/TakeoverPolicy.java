@@ -1,5 +1,6 @@
 package io.cairn.consensus.membership;
 
+import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.health.MemberHealth;
 import io.cairn.consensus.raft.ReplicationState;
@@ -88,15 +89,34 @@ public final class TakeoverPolicy {
 
     private Optional<Takeover> choose(ClusterHealth health) {
         SpareTable table = health.cluster().spareTable();
-        Optional<Takeover> replacement = table.spares().stream()
-                .filter(spare -> health.configuration().includes(spare.id())
-                        && !table.maintenance().contains(spare.id()))
-                .flatMap(spare -> voters(health, spare).map(voter -> new Takeover.Replace(voter, spare.id())))
+        Optional<Takeover> replacement = candidates(health)
                 .filter(replace -> new ChangePlanner(health, 0).plan(replace).refusal() == null)
                 .<Takeover>map(replace -> replace)
                 .findFirst();
         boolean begun = health.configuration().includes(table.vacancy());
         return replacement.isEmpty() && begun ? Optional.of(new Takeover.Abandon()) : replacement;
+    }
+
+    /** Returns why a takeover that is due has not happened; empty if none is due. Call after {@link #decide}. */
+    public Optional<String> obstacle(ClusterHealth health) {
+        if (!health.ready()) {
+            return Optional.empty();
+        }
+        return candidates(health).findFirst().map(replace -> {
+            MemberChangeException refusal =
+                    new ChangePlanner(health, 0).plan(replace).refusal();
+            return refusal == null
+                    ? "the change has not completed; the leader's log gives the reason"
+                    : refusal.detail();
+        });
+    }
+
+    private Stream<Takeover.Replace> candidates(ClusterHealth health) {
+        SpareTable table = health.cluster().spareTable();
+        return table.spares().stream()
+                .filter(spare -> health.configuration().includes(spare.id())
+                        && !table.maintenance().contains(spare.id()))
+                .flatMap(spare -> voters(health, spare).map(voter -> new Takeover.Replace(voter, spare.id())));
     }
 
     /** Returns the voters that this spare may replace. Any spare may take the place of a voter that has been removed. */

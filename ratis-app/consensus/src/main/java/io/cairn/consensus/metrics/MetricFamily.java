@@ -143,6 +143,8 @@ public enum MetricFamily {
             Type.GAUGE,
             "Interval between scheduled data checks, or 0 if none are scheduled."),
     CORRUPT_ALARM("cairn_corrupt_alarm", Type.GAUGE, "1 while the cluster has a CORRUPT alarm, otherwise 0."),
+    NOSPACE_ALARM("cairn_nospace_alarm", Type.GAUGE, "1 while the cluster has a NOSPACE alarm, otherwise 0."),
+    SPARES("cairn_spares", Type.GAUGE, "Number of spares."),
     STORE_DAMAGED("cairn_store_damaged", Type.GAUGE, "1 if the peer has found corruption in its store, otherwise 0."),
     REPAIR_AGE_SECONDS(
             "cairn_repair_age_seconds",

@@ -8,6 +8,7 @@ import io.cairn.consensus.Replica;
 import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.Role;
 import io.cairn.consensus.SnapshotControl;
+import io.cairn.consensus.SpareStatus;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.health.ClusterHealth;
@@ -38,6 +39,7 @@ record LocalReplica(
         StorageComponents storage,
         RequestPath requests,
         HealthMonitor monitor,
+        Supplier<SpareStatus> spares,
         Versions supported,
         Supplier<String> waitingFor)
         implements Replica {
@@ -136,6 +138,7 @@ record LocalReplica(
                 storage.snapshots().control().list().stream().findFirst().orElse(null),
                 health.toleratedFailures(),
                 followers(health),
+                spares.get(),
                 notReady(stalls, noSpace),
                 storage.disk().space(),
                 stalls,

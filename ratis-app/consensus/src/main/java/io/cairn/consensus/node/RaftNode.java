@@ -126,7 +126,13 @@ public final class RaftNode implements Consensus, AutoCloseable {
         Bootstrap bootstrap = StartupSequence.bootstrap(context, storage, ratis, resources);
         startup = new StartupSequence(context, ratis, bootstrap, requests.readIndex(), requests.proposer(), features);
         replica = new LocalReplica(
-                context, storage, requests, control.monitor(), features.supported(), bootstrap::waitingFor);
+                context,
+                storage,
+                requests,
+                control.monitor(),
+                control.loop()::spares,
+                features.supported(),
+                bootstrap::waitingFor);
         context.serve(CallCase.REMOVED, new RemovalListener(this::removed, context.tasks()));
     }
 

@@ -1,6 +1,7 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.UnavailableException;
@@ -196,6 +197,11 @@ record SnapshotAdmin(
             replaced.add(what);
         }
         return replaced;
+    }
+
+    @Override
+    public void replace(Snapshot snapshot, CorruptSnapshotException found) {
+        snapshotter.corruptionFound(snapshot, found);
     }
 
     @Override

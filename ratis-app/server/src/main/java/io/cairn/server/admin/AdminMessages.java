@@ -12,6 +12,7 @@ import io.cairn.api.admin.ListStandingsResponse;
 import io.cairn.api.admin.RaftLogExtent;
 import io.cairn.api.admin.RaftLogPart;
 import io.cairn.api.admin.Snapshot;
+import io.cairn.api.admin.SpareStatus;
 import io.cairn.api.admin.Standing;
 import io.cairn.api.admin.Startup;
 import io.cairn.api.admin.Transfer;
@@ -21,6 +22,7 @@ import io.cairn.consensus.ApplyGaps;
 import io.cairn.consensus.DiskSpace;
 import io.cairn.consensus.FollowerStatus;
 import io.cairn.consensus.MemberControl.MemberProgress;
+import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.StartupPhase;
@@ -220,5 +222,24 @@ public final class AdminMessages {
                 .setTimers(pause.timers() ? overdue.timers() : 0)
                 .addAllNames(pause.expiry() ? overdue.names() : List.of())
                 .build();
+    }
+
+    /** @param ownName the name of the peer that reports the status */
+    static SpareStatus spares(ReplicaStatus replica, String ownName) {
+        var spares = replica.spares();
+        SpareStatus.Builder message = SpareStatus.newBuilder()
+                .setCount(spares.spares())
+                .setTakeoverDueMs(spares.takeoverDue().toMillis())
+                .setTakeoverObstacle(spares.takeoverObstacle());
+        spares.lastUsedAge().ifPresent(age -> message.setLastUsedAgeMs(age.toMillis()));
+        spares.maintenance()
+                .forEach((id, age) -> message.putMaintenanceMs(
+                        replica.followers().stream()
+                                .filter(follower -> follower.id() == id)
+                                .map(FollowerStatus::name)
+                                .findFirst()
+                                .orElse(ownName),
+                        age.toMillis()));
+        return message.build();
     }
 }

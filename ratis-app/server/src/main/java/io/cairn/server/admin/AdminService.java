@@ -106,6 +106,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final MemberControl members;
     private final UpgradeControl upgrades;
     private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
+    private final UpgradeWarnings warnings;
     private final CheckControl checks;
     private final Function<View, MachineHealth> machine;
     private final HealthRules health;
@@ -131,6 +132,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             MemberControl members,
             UpgradeControl upgrades,
             Supplier<CompletableFuture<ProbePeersResponse>> probes,
+            UpgradeWarnings warnings,
             CheckControl checks,
             Function<View, MachineHealth> machine,
             HealthRules health) {
@@ -144,6 +146,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
         this.members = members;
         this.upgrades = upgrades;
         this.probes = probes;
+        this.warnings = warnings;
         this.checks = checks;
         this.health = health;
         this.replies = context.replies();
@@ -309,7 +312,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void noteBackup(NoteBackupRequest request, StreamObserver<NoteBackupResponse> call) {
         Requester requester = Caller.ofCall().requester();
         replies.write(
-                replies.query(context.reads().linearizable(), view -> BackupSchedules.report(request, view))
+                replies.query(context.reads().linearizable(), view -> {
+                            warnings.reported(request, view.backups());
+                            return BackupSchedules.report(request, view);
+                        })
                         .thenCompose(report -> context.proposals().propose(new RecordBackup(report), requester)),
                 call,
                 outcome -> NoteBackupResponse.getDefaultInstance());
@@ -369,13 +375,23 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void finalizeUpgrade(FinalizeUpgradeRequest request, StreamObserver<FinalizeUpgradeResponse> call) {
         Caller caller = Caller.ofCall();
         Audit audit = Audit.ofCall();
-        CompletableFuture<UpgradeControl.Plan> done = replies.query(
+        CompletableFuture<FinalizeUpgradeResponse> done = replies.query(
                         context.reads().linearizable(), view -> {
                             caller.check(view, RequiredPermission.ADMIN);
                             return request.getPlan();
                         })
-                .thenCompose(planOnly -> planOnly ? upgrades.plan() : finalizeUpgrade(audit));
-        replies.later(done, call, AdminMessages::upgrade);
+                .thenCompose(planOnly ->
+                        planOnly ? planUpgrade() : finalizeUpgrade(audit).thenApply(AdminMessages::upgrade));
+        replies.later(done, call, response -> response);
+    }
+
+    private CompletableFuture<FinalizeUpgradeResponse> planUpgrade() {
+        return upgrades.plan()
+                .thenCombine(
+                        warnings.find(status()),
+                        (plan, found) -> AdminMessages.upgrade(plan).toBuilder()
+                                .addAllWarnings(found)
+                                .build());
     }
 
     private CompletableFuture<UpgradeControl.Plan> finalizeUpgrade(Audit audit) {
@@ -420,7 +436,9 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             BackupStatus schedule = BackupStatus.mostUrgent(view.backups());
             response.setRevision(view.revision())
                     .setBackupArchiveAgeMs(archives.worstAgeMillis(view))
-                    .addAllBackupSchedules(BackupSchedules.describe(view, archives))
+                    .addAllBackupSchedules(BackupSchedules.describe(view, archives).stream()
+                            .map(warnings::withRelease)
+                            .toList())
                     .setCompactRevision(view.compactedRevision())
                     .setUserData(AdminMessages.userData(view))
                     .setMachine(machine.apply(view))

@@ -6,15 +6,18 @@ import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.api.admin.SaveBackupResponse;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
 import io.cairn.server.etcd.snapshotfile.BackupSource.PinnedFiles;
 import io.cairn.server.rpc.BackupStreams;
 import io.cairn.server.rpc.BackupStreams.Readiness;
+import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.Streaming;
 import io.cairn.store.backup.BackupState;
 import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.FaultException;
 import io.cairn.store.model.StoredState;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -56,10 +59,12 @@ final class BackupSender implements Streaming {
     private final BackupSource backups;
     private final Supplier<String> peerName;
     private final BackupStreams streams;
+    private final Failures failures;
 
     BackupSender(BackupSource backups, Supplier<String> peerName, Replies replies) {
         this.backups = backups;
         this.peerName = peerName;
+        this.failures = replies.failures();
         this.streams = new BackupStreams("cairn-backup", STREAMS_MAX, ERRORS, replies);
     }
 
@@ -83,15 +88,30 @@ final class BackupSender implements Streaming {
         CrashPoint.BACKUP_PINNED.reached();
         Set<BackupFile> have = new HashSet<>(request.getHaveList());
         call.onNext(SaveBackupResponse.newBuilder().setHead(head(files)).build());
-        for (FileSum file : files.manifest().files()) {
-            if (!have.contains(message(file)) && !send(files, file, call, client)) {
-                return;
+        try {
+            for (FileSum file : files.manifest().files()) {
+                if (!have.contains(message(file)) && !send(files, file, call, client)) {
+                    return;
+                }
             }
+        } catch (CorruptSnapshotException found) {
+            repair(files, found);
+            throw new IOException(
+                    "this peer's snapshot is corrupt (" + found.getMessage() + "); run cairn doctor, and retry", found);
         }
         call.onNext(SaveBackupResponse.newBuilder()
                 .setProof(proof(files, request.getStale()))
                 .build());
         call.onCompleted();
+    }
+
+    /** Treats corruption in the live store as if a client's read had found it. */
+    private void repair(PinnedFiles files, CorruptSnapshotException found) {
+        try {
+            files.corruptionFound(found);
+        } catch (FaultException fault) {
+            failures.toStatus(fault);
+        }
     }
 
     @Override
@@ -132,7 +152,7 @@ final class BackupSender implements Streaming {
             CrashPoint.BACKUP_PART_SENT.reached();
         }
         if ((int) sum.getValue() != file.crc32c()) {
-            throw new IOException(file.name() + " of this peer's snapshot is corrupt");
+            throw new CorruptSnapshotException(file.name(), "does not match its checksum");
         }
         return true;
     }
@@ -147,7 +167,8 @@ final class BackupSender implements Streaming {
                 files.lineage(),
                 files.timeMillis(),
                 files.sequence(),
-                stale);
+                stale,
+                files.clusterVersion());
         return UnsafeByteOperations.unsafeWrap(proof.encode());
     }
 }

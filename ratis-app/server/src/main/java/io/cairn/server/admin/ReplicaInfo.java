@@ -99,6 +99,7 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 .setStalls(AdminMessages.stalls(status.stalls()))
                 .addAllFollowers(
                         status.followers().stream().map(AdminMessages::follower).toList())
+                .setSpares(AdminMessages.spares(status, options.name()))
                 .setSnapshotNoSpace(status.snapshotNoSpace())
                 .setSnapshotFailure(status.snapshotFailure())
                 .build();

@@ -9,6 +9,8 @@ import io.cairn.api.admin.Finding;
 import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.MachineHealth;
 import io.cairn.api.admin.PeerStatusResponse;
+import io.cairn.api.admin.SpareStatus;
+import io.cairn.api.admin.VersionSet;
 import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import io.cairn.consensus.Stalls;
@@ -75,6 +77,15 @@ public final class HealthRules {
      * gives an operator time to notice.
      */
     private static final Duration DROPPED_TIMER_AGE_MAX = Duration.ofDays(1);
+
+    /** How long the use of the last spare is reported, unless a spare is added. A day gives an operator time to notice. */
+    private static final Duration SPARE_USED_AGE_MAX = Duration.ofDays(1);
+
+    /** How long a takeover may take once it is due. It normally takes about a second. */
+    private static final Duration TAKEOVER_MAX = Duration.ofSeconds(30);
+
+    /** How long a member may be under maintenance. This is longer than a typical maintenance window. */
+    private static final Duration MAINTENANCE_MAX = Duration.ofHours(6);
 
     private final MetricRegistry metrics;
     private final GaugeReader gauges;
@@ -146,6 +157,10 @@ public final class HealthRules {
                         nondeterminism(status.getMachine()),
                         droppedTimer(status.getMachine()),
                         overdue(status),
+                        spareUsed(status.getSpares()),
+                        takeover(status.getSpares()),
+                        maintenance(status.getSpares()),
+                        upgrade(status),
                         check(status.getChecks()),
                         backup(status),
                         archive(status))
@@ -297,7 +312,7 @@ public final class HealthRules {
         return when(
                 gauges.isCertificateDue(port),
                 () -> Rule.CERTIFICATE_EXPIRING.ofPeer(
-                        "has a certificate that " + expiry + ", for its " + port + " port"));
+                        "has a certificate or a trusted CA that " + expiry + ", for its " + port + " port"));
     }
 
     private Optional<Finding> tlsReload(String port) {
@@ -378,6 +393,53 @@ public final class HealthRules {
                 status.getHoldsOverdue(),
                 () -> Rule.OVERDUE_HELD.ofCluster(
                         "retention by age or timers have been paused since the cluster was restored", -1));
+    }
+
+    private static Optional<Finding> spareUsed(SpareStatus spares) {
+        long age = spares.getLastUsedAgeMs();
+        return when(
+                spares.hasLastUsedAgeMs() && age < SPARE_USED_AGE_MAX.toMillis(),
+                () -> Rule.SPARE_USED.ofPeer(
+                        "leads a cluster whose last spare replaced a voter " + seconds(age) + " ago"));
+    }
+
+    private static Optional<Finding> takeover(SpareStatus spares) {
+        return when(
+                spares.getTakeoverDueMs() > TAKEOVER_MAX.toMillis(),
+                () -> Rule.TAKEOVER_STUCK.ofPeer("has been unable to let a spare take over for "
+                        + seconds(spares.getTakeoverDueMs()) + ": " + spares.getTakeoverObstacle()));
+    }
+
+    private static Optional<Finding> maintenance(SpareStatus spares) {
+        List<String> members = spares.getMaintenanceMsMap().entrySet().stream()
+                .filter(mark -> mark.getValue() > MAINTENANCE_MAX.toMillis())
+                .map(mark -> mark.getKey() + " for " + seconds(mark.getValue()))
+                .sorted()
+                .toList();
+        return when(
+                !members.isEmpty(),
+                () -> Rule.MAINTENANCE_FORGOTTEN.ofPeer(
+                        "leads members that have been under maintenance for a long time, so no spare replaces them: "
+                                + String.join(", ", members)));
+    }
+
+    /** The finding counts only if all members report it, so it does not appear during a rolling upgrade. */
+    private static Optional<Finding> upgrade(PeerStatusResponse status) {
+        VersionSet active = status.getActiveVersions();
+        VersionSet supported = status.getSupportedVersions();
+        boolean cluster = supported.getCluster() > active.getCluster();
+        boolean machine = active.getMachineVersion() > 0 && supported.getMachineVersion() > active.getMachineVersion();
+        return when(
+                status.getReady() && (cluster || machine),
+                () -> Rule.UPGRADE_NOT_FINALIZED.ofCluster(
+                        "the upgrade is not finalized: the cluster runs at "
+                                + (cluster
+                                        ? "cluster version " + active.getCluster() + ", but its members support "
+                                                + supported.getCluster()
+                                        : "version " + active.getMachineVersion()
+                                                + " of the state machine, but its members support "
+                                                + supported.getMachineVersion()),
+                        -1));
     }
 
     private static Optional<Finding> backup(PeerStatusResponse status) {

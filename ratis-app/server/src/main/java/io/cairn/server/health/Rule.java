@@ -19,7 +19,8 @@ enum Rule {
             + " majority of the voters' clocks have reached, and it never goes backward"),
     TIME_STANDS_STILL("correct the clocks that are behind, or start the members that are down. If a clock was"
             + " ahead instead, the cluster's time advances again once the clocks have caught up with it"),
-    CERTIFICATE_EXPIRING("overwrite the certificate and its key; the peer reloads them"),
+    CERTIFICATE_EXPIRING(
+            "the peer's log names the file. Overwrite a certificate and its key, and the peer reloads them. To replace a CA, see \"Rotate the CA\" in docs/guides/security.md"),
     TLS_RELOAD_FAILED("look for 'cannot reload a TLS file' in its log, and correct that file before the peer restarts"),
     REPAIRED("read evidence/reason in its data directory, and check its disk and memory; then move or delete evidence."
             + " If the state machine is reported as not deterministic, that is the cause instead"),
@@ -32,6 +33,11 @@ enum Rule {
             + " timers; they run again when other code is activated, or after `cairn machine retry-timers`"),
     OVERDUE_HELD("run `cairn backup overdue` to see what is overdue; save the records that you need, and"
             + " then run it again with --release"),
+    SPARE_USED("add a new spare with `cairn member add NAME --peer-urls=URL --spare`"),
+    TAKEOVER_STUCK(
+            "start the voter, or fix the members that `cairn doctor` lists; the takeover then continues automatically"),
+    MAINTENANCE_FORGOTTEN("when the maintenance is over, run: cairn member maintenance NAME --off"),
+    UPGRADE_NOT_FINALIZED("when you no longer need to be able to roll back, run `cairn upgrade finalize`"),
     BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
     ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);
 

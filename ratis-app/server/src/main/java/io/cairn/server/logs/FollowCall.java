@@ -7,8 +7,10 @@ import io.cairn.api.log.Heartbeat;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.ErrorReason;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Failures;
+import io.cairn.server.rpc.LogErrors;
 import io.cairn.server.rpc.ResponseWriter;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.SpooledStream;
@@ -277,10 +279,12 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             fail(cause);
             return;
         }
-        Status status = context.replies().failures().toStatus(cause).getStatus();
+        StatusRuntimeException reported = context.replies().failures().toStatus(cause);
+        Status status = reported.getStatus();
         FollowError.Builder error = FollowError.newBuilder()
                 .setCode(status.getCode().value())
-                .setMessage(String.valueOf(status.getDescription()));
+                .setMessage(String.valueOf(status.getDescription()))
+                .setDetails(ErrorReason.details(reported));
         call.onNext(FollowResponse.newBuilder().setId(id).setError(error).build());
     }
 
@@ -323,7 +327,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         }
         for (SubscriberState subscriber : fenced) {
             if (remove(subscriber)) {
-                reject(subscriber.id(), EtcdError.FENCED.exception());
+                reject(subscriber.id(), LogErrors.fenced());
             }
         }
     }

@@ -8,16 +8,21 @@ import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.MachineCode;
 import java.nio.file.Path;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The state machine that this peer was started with, which is an instance from the embedding application, a file, or
  * none. A file is loaded only while the cluster has no active stored code, or at an operator's request. Thread-safe.
  */
 public final class ConfiguredMachine {
+    private static final Logger LOG = LoggerFactory.getLogger(ConfiguredMachine.class);
+
     private final @Nullable StateMachine embedded;
     private final @Nullable Path path;
     private volatile @Nullable LocalMachine offer;
     private volatile @Nullable MachineFile file;
+    private volatile @Nullable StartRefusedException failure;
 
     /**
      * Records the configured state machine.
@@ -44,7 +49,27 @@ public final class ConfiguredMachine {
     }
 
     /**
-     * Frees the loaded file once the cluster runs stored code. From then on, this peer offers the stored code to
+     * Like {@link #load}, but keeps a failure for {@link #requireLoaded}. A peer without data cannot know yet whether its
+     * cluster has stored code, which makes the file unnecessary.
+     */
+    void tryLoad() {
+        try {
+            load();
+        } catch (StartRefusedException refused) {
+            LOG.warn("{}; this peer will stop unless its cluster has stored code", refused.getMessage());
+            failure = refused;
+        }
+    }
+
+    /** Throws the failure of {@link #tryLoad}, if there was one. */
+    void requireLoaded() throws StartRefusedException {
+        StartRefusedException refused = failure;
+        if (refused != null) {
+            throw refused;
+        }
+    }
+
+    /** Frees the loaded file once the cluster runs stored code. From then on, this peer offers the stored code to
      * members that do not know of it yet.
      */
     void unload(MachineCode active) {

@@ -25,12 +25,14 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -189,6 +191,40 @@ final class Deployment {
     private String name(long member) {
         try (View view = replicated.local()) {
             return MachineMessages.name(view.members(), member);
+        }
+    }
+
+    CompletableFuture<List<String>> loadFailures() {
+        return CompletableFuture.supplyAsync(
+                () -> Stream.of(storedCodeFailure(), fileFailure())
+                        .flatMap(Optional::stream)
+                        .toList(),
+                blocking);
+    }
+
+    private Optional<String> storedCodeFailure() {
+        try (View view = replicated.local()) {
+            MachineCode code = view.machineState().active();
+            if (code != null) {
+                new CodeCache(null).get(code, () -> view.machine().code().jar(code));
+            }
+            return Optional.empty();
+        } catch (MachineFailure unloadable) {
+            return Optional.of(unloadable.getMessage() + "; deploy code that this release can load, or roll back");
+        }
+    }
+
+    private Optional<String> fileFailure() {
+        Path path = own.path();
+        try {
+            if (path != null) {
+                MachineFile.load(path);
+            }
+            return Optional.empty();
+        } catch (StartRefusedException unloadable) {
+            return Optional.of(
+                    name(network.ownId()) + " " + unloadable.getMessage()
+                            + ". The cluster keeps running its stored code, but correct the file before the next `cairn machine reload`");
         }
     }
 

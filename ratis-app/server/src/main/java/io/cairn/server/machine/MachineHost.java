@@ -73,8 +73,10 @@ public final class MachineHost implements AutoCloseable {
      *
      * @param messageBytesMax the maximum size of a command passed to {@link #submit}, and of the result of a query
      * @param restartsItself whether the peer restarts automatically after it has stopped to fetch another member's data
+     * @param mayJoin whether the peer may get its state from other members, including their stored code
      */
-    public record Options(String peer, Path dataDirectory, int messageBytesMax, boolean restartsItself) {}
+    public record Options(
+            String peer, Path dataDirectory, int messageBytesMax, boolean restartsItself, boolean mayJoin) {}
 
     private final ConfiguredMachine own;
     private final Store store;
@@ -121,7 +123,11 @@ public final class MachineHost implements AutoCloseable {
         this.store = replicated.store();
         this.failStop = failStop;
         if (store.status().machine().active() == null) {
-            own.load();
+            if (options.mayJoin()) {
+                own.tryLoad();
+            } else {
+                own.load();
+            }
         }
         requireMatch();
         services.push(blocking::shutdownNow);
@@ -205,6 +211,9 @@ public final class MachineHost implements AutoCloseable {
      * activation attempt, so that clients find the state machine active. Further calls are allowed.
      */
     public void start() throws StartRefusedException, InterruptedException {
+        if (store.status().machine().active() == null) {
+            own.requireLoaded();
+        }
         requireMatch();
         boolean first = !started;
         started = true;
@@ -248,6 +257,11 @@ public final class MachineHost implements AutoCloseable {
         return recovery.health(view, System.currentTimeMillis());
     }
 
+    /** Returns the reasons why this release cannot load the stored code or this peer's file. */
+    public CompletableFuture<List<String>> loadFailures() {
+        return deployment.loadFailures();
+    }
+
     /** Makes all members read their state machine files again, and activates the code if all files are identical. */
     public CompletableFuture<?> reload() {
         return deployment.reload();
@@ -285,6 +299,7 @@ public final class MachineHost implements AutoCloseable {
         // and makes the cluster store the code.
         String mismatch = own.mismatch(store.status().versions(), store.status().machine());
         if (mismatch != null) {
+            own.requireLoaded();
             throw new StartRefusedException(mismatch);
         }
     }

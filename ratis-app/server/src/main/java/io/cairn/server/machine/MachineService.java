@@ -15,6 +15,7 @@ import io.cairn.api.machine.SubmitResult;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.ClientId;
 import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.ErrorReason;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.RequestIds;
@@ -124,7 +125,8 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
                 Status status = e.getStatus();
                 response.addResults(SubmitResult.newBuilder()
                         .setCode(status.getCode().value())
-                        .setMessage(String.valueOf(status.getDescription())));
+                        .setMessage(String.valueOf(status.getDescription()))
+                        .setReason(ErrorReason.details(e).getReason()));
             }
         }
         return response.build();

@@ -37,6 +37,7 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
     private final MachineWorker worker = new MachineWorker(MachineWorker.Limits.DEFAULT.raised());
     private volatile boolean ranOwn;
     private volatile boolean lacksCode;
+    private volatile boolean ranOtherBuild;
 
     /**
      * Creates a driver.
@@ -63,6 +64,14 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
         return lacksCode;
     }
 
+    /**
+     * Returns whether the operator's file ran in place of stored code that was built from the same file with a different
+     * compiler or JSON library, and may therefore behave differently.
+     */
+    public boolean ranOtherBuild() {
+        return ranOtherBuild;
+    }
+
     private StateMachine own(Versions versions) {
         StateMachine own = file == null ? null : file.instance();
         Versions.Machine active = versions.machine();
@@ -85,6 +94,7 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
                     + " code in the backup, whose jar has the SHA-256 "
                     + MachineCode.abbreviate(code.restored().checksum()));
         }
+        ranOtherBuild |= !code.digest().equals(file.code().digest());
         return file.instance();
     }
 

@@ -68,9 +68,7 @@ public final class PeerGauges {
         PeerGauges gauges = new PeerGauges(registry, peer, reads);
         gauges.view(MetricFamily.CHECK_AGE_SECONDS, view -> age(view.checks().ageMillis(System.currentTimeMillis())));
         gauges.view(MetricFamily.CHECK_INTERVAL_SECONDS, view -> interval.toMillis() / MILLIS_PER_SECOND);
-        gauges.view(
-                MetricFamily.CORRUPT_ALARM,
-                view -> view.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT) ? 1 : 0);
+        gauges.alarm(MetricFamily.CORRUPT_ALARM, Alarm.Type.CORRUPT);
     }
 
     /** Adds the versions as labels, as etcd does, so that dashboards can show which version each peer runs. */
@@ -90,6 +88,7 @@ public final class PeerGauges {
         status(MetricFamily.TERM, PeerStatusResponse::getTerm);
         status(MetricFamily.LAG_ENTRIES, PeerStatusResponse::getLag);
         status(MetricFamily.TOLERATED_FAILURES, PeerStatusResponse::getToleratedFailures);
+        status(MetricFamily.SPARES, s -> s.getSpares().getCount());
         status(MetricFamily.READY, s -> s.getReady() ? 1 : 0);
         registry.<Gauge<?>>register(MetricFamily.ETCD_SERVER_ID.series(Long.toHexString(peer.memberId())), () -> 1);
     }
@@ -98,6 +97,7 @@ public final class PeerGauges {
         gauge(MetricFamily.ETCD_MVCC_DB_TOTAL_SIZE_IN_BYTES, size::bytes);
         gauge(MetricFamily.ETCD_MVCC_DB_TOTAL_SIZE_IN_USE_IN_BYTES, size::bytesInUse);
         gauge(MetricFamily.ETCD_SERVER_QUOTA_BACKEND_BYTES, () -> quotaBytes);
+        alarm(MetricFamily.NOSPACE_ALARM, Alarm.Type.NOSPACE);
         view(MetricFamily.ETCD_DEBUGGING_MVCC_CURRENT_REVISION, View::revision);
         view(MetricFamily.ETCD_DEBUGGING_MVCC_COMPACT_REVISION, View::compactedRevision);
     }
@@ -149,6 +149,10 @@ public final class PeerGauges {
 
     private static double age(long millis) {
         return millis < 0 ? Double.POSITIVE_INFINITY : millis / MILLIS_PER_SECOND;
+    }
+
+    private void alarm(MetricFamily family, Alarm.Type type) {
+        view(family, view -> view.alarms().stream().anyMatch(alarm -> alarm.type() == type) ? 1 : 0);
     }
 
     private void status(MetricFamily family, ToLongFunction<PeerStatusResponse> value) {

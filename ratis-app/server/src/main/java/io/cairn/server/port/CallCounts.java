@@ -13,9 +13,13 @@ import io.grpc.ServerStreamTracer;
 import io.grpc.Status;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
  * Counts and times calls under etcd's gRPC metric names. This class is a tracer rather than an interceptor, so that it
@@ -25,10 +29,20 @@ import java.util.concurrent.TimeUnit;
 final class CallCounts extends ServerStreamTracer.Factory {
     private static final ServerStreamTracer NOTHING = new ServerStreamTracer() {};
 
+    /**
+     * The methods whose series exist from the start, so that the dashboard has data and a rate includes the first error.
+     * The other series are created when they are first used, because a scrape would otherwise have 3,000 of them.
+     */
+    private static final List<String> ALWAYS_EXPORTED =
+            List.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Put", "etcdserverpb.KV/Txn");
+
     private final MetricRegistry registry;
     private final Counter received;
     private final Counter sent;
-    private final Map<String, Method> methods = new HashMap<>();
+    private final Map<String, ServerMethodDefinition<?, ?>> served = new HashMap<>();
+
+    /** The methods that have series, by their own names and by the names under which they are counted. */
+    private final Map<String, Method> counted = new ConcurrentHashMap<>();
 
     CallCounts(MetricRegistry registry, Iterable<ServerServiceDefinition> services) {
         this.registry = registry;
@@ -39,28 +53,42 @@ final class CallCounts extends ServerStreamTracer.Factory {
                 add(method);
             }
         }
+        ALWAYS_EXPORTED.stream()
+                .filter(served::containsKey)
+                .map(this::method)
+                .forEach(method -> Stream.of(Status.Code.values()).forEach(method::handled));
     }
 
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
-        Method method = methods.get(fullMethodName);
-        if (method == null) {
+        if (!served.containsKey(fullMethodName)) {
             // Each write of a write stream is counted as a separate call.
             return WriteStreamHandlers.isWriteStream(fullMethodName) ? new Traffic() : NOTHING;
         }
+        Method method = method(fullMethodName);
         method.started.inc();
         return new Call(method);
     }
 
-    /**
-     * Registers a method. The exactly-once writes of {@link SessionService} are counted under the names of the
-     * equivalent etcd methods, so that dashboards see every put.
-     */
     private void add(ServerMethodDefinition<?, ?> method) {
         String full = method.getMethodDescriptor().getFullMethodName();
         if (!WriteStreamHandlers.isWriteStream(full)) {
-            methods.put(full, methods.computeIfAbsent(SessionService.etcdName(full), name -> register(name, method)));
+            served.put(full, method);
         }
+    }
+
+    /**
+     * Returns the series of a served method. The exactly-once writes of {@link SessionService} are counted under the names
+     * of the equivalent etcd methods, so that dashboards see every put.
+     */
+    private Method method(String full) {
+        Method known = counted.get(full);
+        if (known == null) {
+            known = counted.computeIfAbsent(
+                    SessionService.etcdName(full), name -> register(name, Objects.requireNonNull(served.get(full))));
+            counted.put(full, known);
+        }
+        return known;
     }
 
     private Method register(String full, ServerMethodDefinition<?, ?> method) {
@@ -108,16 +136,23 @@ final class CallCounts extends ServerStreamTracer.Factory {
          */
         private final BucketTimer handling;
 
-        private final Counter[] handled = new Counter[Status.Code.values().length];
+        private final String[] labels;
+        private final Map<Status.Code, Counter> handled = new ConcurrentHashMap<>();
 
         private Method(String[] labels, Counter started, BucketTimer handling) {
+            this.labels = labels;
             this.started = started;
             this.handling = handling;
-            for (Status.Code code : Status.Code.values()) {
-                String[] all = Arrays.copyOf(labels, labels.length + 1);
-                all[labels.length] = goName(code);
-                handled[code.value()] = registry.counter(MetricFamily.GRPC_SERVER_HANDLED_TOTAL.series(all));
-            }
+        }
+
+        private Counter handled(Status.Code code) {
+            return handled.computeIfAbsent(code, this::register);
+        }
+
+        private Counter register(Status.Code code) {
+            String[] all = Arrays.copyOf(labels, labels.length + 1);
+            all[labels.length] = goName(code);
+            return registry.counter(MetricFamily.GRPC_SERVER_HANDLED_TOTAL.series(all));
         }
     }
 
@@ -144,7 +179,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
         @Override
         public void streamClosed(Status status) {
             method.handling.update(System.nanoTime() - since, TimeUnit.NANOSECONDS);
-            method.handled[status.getCode().value()].inc();
+            method.handled(status.getCode()).inc();
         }
     }
 }

@@ -9,6 +9,7 @@ import io.grpc.Status;
 import io.grpc.Status.Code;
 import io.grpc.StatusRuntimeException;
 import java.nio.charset.StandardCharsets;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Every error that clients may see, with etcd's code and text. The text is the API: clients recognize an error by it,
@@ -25,9 +26,7 @@ public enum EtcdError {
     INVALID_SORT_OPTION(Code.INVALID_ARGUMENT, "invalid sort option"),
     REQUEST_TOO_LARGE(Code.INVALID_ARGUMENT, "request is too large"),
     /** Not an etcd error: a small request would exceed the {@link io.cairn.store.entry.EntryLimit}. */
-    ENTRY_TOO_LARGE(
-            Code.INVALID_ARGUMENT,
-            "request deletes or returns too much for one revision; split it, or raise --memory-limit on all peers"),
+    ENTRY_TOO_LARGE(ErrorReason.ENTRY_TOO_LARGE),
     USER_NAME_EMPTY(Code.INVALID_ARGUMENT, "user name is empty"),
     ROLE_NAME_EMPTY(Code.INVALID_ARGUMENT, "role name is empty"),
     PERMISSION_NOT_GIVEN(Code.INVALID_ARGUMENT, "permission not given"),
@@ -105,9 +104,7 @@ public enum EtcdError {
     TOO_MANY_SUBSCRIBERS(
             "cairn: this peer has reached its limit of subscribers; subscribe to a prefix instead",
             Code.RESOURCE_EXHAUSTED),
-    FENCED(
-            "cairn: fenced; the cursor was acquired by another consumer, reset, deleted, or restored from a backup",
-            Code.FAILED_PRECONDITION),
+
     NO_STATE_MACHINE("cairn: the cluster has no state machine", Code.FAILED_PRECONDITION),
     MACHINE_SUSPENDED(
             "cairn: the state machine is suspended, and this request needs it or data that it wrote; see `cairn"
@@ -119,7 +116,7 @@ public enum EtcdError {
     IDEMPOTENCY_KEY(
             "cairn: an idempotency key must have at most 128 bytes, and a command in a transaction cannot have one",
             Code.INVALID_ARGUMENT),
-    ALREADY_APPLIED("cairn: the write was applied, but its answer was lost", Code.ALREADY_EXISTS),
+    ALREADY_APPLIED(ErrorReason.ALREADY_APPLIED),
     COMMAND_COUNT("cairn: a request must have 1 to 256 commands", Code.INVALID_ARGUMENT),
     NO_DRY_RUN("cairn: the leader runs an older version, which cannot plan a membership change", Code.UNIMPLEMENTED),
     /** Not an etcd error: the command failed identically on every peer and was rolled back. */
@@ -149,14 +146,24 @@ public enum EtcdError {
     private final Status status;
 
     private final String text;
+    private final @Nullable ErrorReason reason;
 
     EtcdError(Code code, String text) {
         this("etcdserver: " + text, code);
     }
 
     EtcdError(String text, Code code) {
-        this.text = text;
-        this.status = code.toStatus().withDescription(this.text);
+        this(code.toStatus().withDescription(text), null);
+    }
+
+    EtcdError(ErrorReason reason) {
+        this(reason.exception("").getStatus(), reason);
+    }
+
+    EtcdError(Status status, @Nullable ErrorReason reason) {
+        this.status = status;
+        this.text = String.valueOf(status.getDescription());
+        this.reason = reason;
     }
 
     /** Returns the message that clients see. */
@@ -173,6 +180,9 @@ public enum EtcdError {
     }
 
     StatusRuntimeException exception(String detail) {
+        if (reason != null) {
+            return reason.exception("");
+        }
         Metadata trailers = new Metadata();
         if (!detail.isEmpty()) {
             trailers.put(

@@ -85,13 +85,9 @@ public final class Failures {
     /** Returns the status for an exception that a state machine threw; see {@code machine.proto}. */
     static StatusRuntimeException ofMachine(Throwable thrown) {
         if (thrown instanceof Rejection rejection) {
-            return Status.FAILED_PRECONDITION
-                    .withDescription("cairn: rejected: " + rejection.reason())
-                    .asRuntimeException();
+            return ErrorReason.REJECTED.exception(rejection.reason());
         }
-        return Status.UNKNOWN
-                .withDescription("cairn: the state machine failed: " + MachineFailure.describe(thrown))
-                .asRuntimeException();
+        return ErrorReason.MACHINE_FAILED.exception(MachineFailure.describe(thrown));
     }
 
     public static Throwable unwrapped(Throwable thrown) {

@@ -234,7 +234,7 @@ public final class Replies {
             throw LogErrors.of(gap.gap());
         }
         if (outcome instanceof Outcome.Fenced) {
-            throw EtcdError.FENCED.exception();
+            throw LogErrors.fenced();
         }
         if (outcome instanceof Outcome.Failed failed) {
             throw Failures.ofMachine(failed.cause());

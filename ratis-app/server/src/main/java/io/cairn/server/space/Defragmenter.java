@@ -1,22 +1,20 @@
 package io.cairn.server.space;
 
+import io.cairn.common.WarningThrottle;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.FailStop;
-import io.cairn.consensus.Proposals;
-import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.Store;
-import io.cairn.store.command.Command.Compact;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.RewriteBudget;
 import java.time.Duration;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
+import java.util.function.Predicate;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -29,19 +27,15 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
 
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** A command that serves as a no-op, because every store rejects it regardless of its state. */
-    static final Compact NO_CHANGE = new Compact(Long.MIN_VALUE);
-
-    private static final Duration NEWER_VIEW_TIMEOUT = Duration.ofSeconds(10);
-
     private final Store store;
-    private final Proposals proposals;
+    private final RewriteSpace space;
     private final FailStop failStop;
     private final ThreadPoolExecutor thread;
+    private final WarningThrottle warnings = new WarningThrottle();
 
-    Defragmenter(Store store, Proposals proposals, FailStop failStop) {
+    Defragmenter(Store store, RewriteSpace space, FailStop failStop) {
         this.store = store;
-        this.proposals = proposals;
+        this.space = space;
         this.failStop = failStop;
         this.thread = DaemonThreads.pool("defragmenter", 1, new ArrayBlockingQueue<>(WAITING_MAX));
     }
@@ -70,7 +64,8 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
     private void rewriteAll() {
         long start = System.nanoTime();
         long before = store.tables().bytesOnDisk();
-        publishNewView();
+        // Without a quorum this fails, but defragmenting is still worthwhile.
+        space.publishView();
         rewrite(store.tables()::defragment);
         LOG.info(
                 "defragmented: {} bytes, {} before, in {} ms",
@@ -79,26 +74,21 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
                 (System.nanoTime() - start) / 1_000_000);
     }
 
-    private void rewrite(Runnable tables) {
+    private void rewrite(Predicate<RewriteBudget> tables) {
+        boolean complete;
         try {
-            tables.run();
+            complete = tables.test(space);
         } catch (FaultException fault) {
             failStop.stop("defragmentation", fault);
             throw new CompletionException(fault);
         }
-    }
-
-    /**
-     * Proposes a no-op to publish a new view. The newest view pins rows deleted since it was published, and an idle
-     * cluster would never publish another. Without a quorum this fails, but defragmenting is still worthwhile.
-     */
-    private void publishNewView() {
-        try {
-            proposals.propose(NO_CHANGE, Requester.CLUSTER).get(NEWER_VIEW_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
-        } catch (ExecutionException | TimeoutException e) {
-            LOG.info("the space of the latest deletions may not be reclaimed: {}", e.toString());
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
+        space.releaseIfLow();
+        if (!complete) {
+            warnings.log(
+                    LOG::warn,
+                    "the space of some deleted data was not reclaimed, because the disk has too little"
+                            + " free space to rewrite its files; delete more data, or grow the volume");
+            throw new UnavailableException(UnavailableException.Reason.NO_SPACE);
         }
     }
 

@@ -46,12 +46,6 @@ final class Quota implements Proposals, AutoCloseable {
      */
     static final int RECLAIM_PAUSE = 20;
 
-    /**
-     * The free disk space that a rewrite needs, as a multiple of the file size: once for the new files, and once for
-     * concurrent writes.
-     */
-    static final int FILES_TWICE = 2;
-
     private final long ownId;
     private final QuotaRule rule;
     private final Inputs inputs;
@@ -286,13 +280,9 @@ final class Quota implements Proposals, AutoCloseable {
         return inputs.compacted().getAsLong() != reclaimedRevision;
     }
 
-    /**
-     * Returns whether there is space to reclaim, and enough free disk space to do so. Defragmentation writes all new
-     * files before it deletes the old ones, and snapshots retain the old files for a while.
-     */
+    /** Returns whether there is space to reclaim. */
     private boolean mayReclaim() {
-        return inputs.disk().hasFree(FILES_TWICE * inputs.size().bytesOnDisk())
-                && (inputs.disk().rejectsWrites() ? hasNewCompaction() : !rule.isClear(used));
+        return inputs.disk().rejectsWrites() ? hasNewCompaction() : !rule.isClear(used);
     }
 
     /** Raises or clears a member's alarm. A failure is harmless, because the next poll retries. */

@@ -33,7 +33,12 @@ final class ReclaimRule {
         return tableBytes - kept > (diskIsLow && liveBytes < peak ? gainMin / LOW_DISK_PART : gainMin);
     }
 
-    /** Records that a rewrite begins. */
+    /** Returns whether enough data was deleted since the last rewrite to matter on a full disk. Call after {@link #isDue}. */
+    boolean hasDeletions(long liveBytes) {
+        return peak - liveBytes >= DEAD_BYTES_MIN / LOW_DISK_PART;
+    }
+
+    /** Records a rewrite that began with this amount of live data. */
     void rewriting(long liveBytes) {
         peak = liveBytes;
     }

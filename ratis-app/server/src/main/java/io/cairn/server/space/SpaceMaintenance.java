@@ -50,8 +50,9 @@ public final class SpaceMaintenance implements AutoCloseable {
         size = new LiveSize(store);
         garbage = new CompactedRowCollector(
                 store, watched, failStop, replicated.consensus().backgroundScheduler("garbage-collector"));
-        defragmenter = new Defragmenter(store, proposals, failStop);
-        reclaimer = new Reclaimer(replicated, defragmenter);
+        RewriteSpace space = new RewriteSpace(replicated);
+        defragmenter = new Defragmenter(store, space, failStop);
+        reclaimer = new Reclaimer(replicated, defragmenter, space);
         Quota.Inputs inputs = new Quota.Inputs(
                 size,
                 () -> read(View::compactedRevision),

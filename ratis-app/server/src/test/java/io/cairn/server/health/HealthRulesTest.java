@@ -88,7 +88,8 @@ class HealthRulesTest {
         gauge(MetricName.of("cairn_certificate_due", "port", "peer"), 1);
         gauge(MetricName.of("cairn_certificate_days_left", "port", "client"), 0.5);
         gauge(MetricName.of("cairn_certificate_days_left", "port", "peer"), 12.5);
-        assertThat(problems()).containsExactly("has a certificate that expires in 13 d, for its peer port");
+        assertThat(problems())
+                .containsExactly("has a certificate or a trusted CA that expires in 13 d, for its peer port");
     }
 
     @Test
@@ -175,5 +176,21 @@ class HealthRulesTest {
                 .setFailedTimers(200)
                 .setDroppedTimerAgeMs(Duration.ofDays(2).toMillis());
         assertThat(problems()).singleElement().asString().contains("wait for a retry: 200");
+    }
+
+    @Test
+    void shouldReportTheLastSpareForADay() {
+        status.getSparesBuilder().setLastUsedAgeMs(5000);
+        assertThat(problems()).containsExactly("leads a cluster whose last spare replaced a voter 5s ago");
+        status.getSparesBuilder().setLastUsedAgeMs(Duration.ofDays(1).toMillis());
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void shouldFindAMaintenanceMarkAfterSixHours() {
+        status.getSparesBuilder().putMaintenanceMs("n2", Duration.ofHours(5).toMillis());
+        assertThat(problems()).isEmpty();
+        status.getSparesBuilder().putMaintenanceMs("n3", Duration.ofHours(7).toMillis());
+        assertThat(problems()).singleElement().asString().endsWith(": n3 for 7h0m0s");
     }
 }

@@ -18,6 +18,7 @@ import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.LogErrors;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.command.Operation.Submit;
@@ -129,7 +130,7 @@ class WriteStreamIT {
 
         proposed().complete(new Outcome.Fenced(1));
 
-        assertEquals(TestServer.wire(EtcdError.FENCED), error(stream));
+        assertEquals(TestServer.wire(LogErrors.fenced()), error(stream));
         server.stop(Await.LONG);
         assertEquals(1, server.peer.proposed.size());
         assertEquals(1, handled("FailedPrecondition"));

@@ -303,7 +303,7 @@ class ErrorTableIT {
                 unavailable(wire(EtcdError.NOT_FINALIZED), UnavailableException.Reason.NOT_FINALIZED),
                 outcome(EtcdError.MACHINE_SUSPENDED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED)),
                 outcome(EtcdError.MACHINE_CHANGED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_CHANGED)),
-                outcome(EtcdError.FENCED, new Outcome.Fenced(1)),
+                outcome(wire(LogErrors.fenced()), new Outcome.Fenced(1)),
                 row(
                         wire(EtcdError.PREFIX_POSITION),
                         t -> t.run.server
@@ -433,7 +433,7 @@ class ErrorTableIT {
 
     @Test
     void shouldHaveARowForEveryError() {
-        Set<String> known = new TreeSet<>();
+        Set<String> known = new TreeSet<>(Set.of(wire(LogErrors.fenced())));
         Arrays.stream(EtcdError.values()).forEach(error -> known.add(wire(error)));
         Set<String> provoked = new TreeSet<>(Set.of(wire(EtcdError.CLIENT_API_VERSION)));
         rows().forEach(row -> provoked.add(row.expected()));
@@ -441,7 +441,11 @@ class ErrorTableIT {
     }
 
     private static Row outcome(EtcdError expected, Outcome outcome) {
-        return row(wire(expected), t -> {
+        return outcome(wire(expected), outcome);
+    }
+
+    private static Row outcome(String expected, Outcome outcome) {
+        return row(expected, t -> {
             t.run.server.peer.respondWith(outcome);
             t.put(key());
         });

@@ -6,6 +6,7 @@ import io.cairn.api.admin.DescribeCheckResponse;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.common.Bytes;
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.DiskSpace;
 import io.cairn.consensus.LeaderTransfer;
@@ -66,6 +67,7 @@ import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.TokenKey;
 import io.cairn.store.offline.UserDataExport;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.snapshot.Snapshot;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.Collections;
@@ -293,6 +295,9 @@ public final class FakePeer
     public CompletableFuture<Backup> open() {
         return backup;
     }
+
+    @Override
+    public void replace(Snapshot snapshot, CorruptSnapshotException found) {}
 
     @Override
     public CompletableFuture<PinnedFiles> pinFiles() {

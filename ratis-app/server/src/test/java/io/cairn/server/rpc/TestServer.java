@@ -23,6 +23,7 @@ import io.cairn.protocol.FeaturesResponse;
 import io.cairn.server.admin.AdminService;
 import io.cairn.server.admin.ArchiveProgress;
 import io.cairn.server.admin.EntrySender;
+import io.cairn.server.admin.UpgradeWarnings;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.etcd.auth.AuthService;
@@ -167,6 +168,9 @@ public final class TestServer implements AutoCloseable {
                                         List.of(), Map.of(FakePeer.MEMBER, FeaturesResponse.getDefaultInstance()))),
                                 peer),
                         () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
+                        new UpgradeWarnings(
+                                () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
+                                () -> CompletableFuture.completedFuture(List.of())),
                         peer,
                         view -> MachineHealth.getDefaultInstance(),
                         new HealthRules(registry)));
@@ -272,6 +276,10 @@ public final class TestServer implements AutoCloseable {
 
     public static String wire(EtcdError error) {
         return error.status().getCode() + " " + error.text();
+    }
+
+    public static String wire(StatusRuntimeException error) {
+        return error.getStatus().getCode() + " " + error.getStatus().getDescription();
     }
 
     public void close(Duration deadline) {

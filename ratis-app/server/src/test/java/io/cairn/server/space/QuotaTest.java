@@ -51,7 +51,7 @@ class QuotaTest {
     private volatile CompletableFuture<Void> defragmentation = CompletableFuture.completedFuture(null);
     private volatile boolean diskRefuses;
     private volatile boolean diskDecided = true;
-    private volatile long diskFree = 1 << 20;
+
     private volatile boolean voter = true;
     private volatile int polls;
     private volatile long compacted;
@@ -95,11 +95,6 @@ class QuotaTest {
         @Override
         public boolean isSpared(long member) {
             return paused.contains(member);
-        }
-
-        @Override
-        public boolean hasFree(long bytes) {
-            return diskFree >= bytes;
         }
     };
 
@@ -343,14 +338,12 @@ class QuotaTest {
     }
 
     @Test
-    void shouldDefragmentAFullDiskOnlyWithFreeSpaceAndAfterACompaction() throws Exception {
+    void shouldDefragmentAFullDiskOnlyAfterACompaction() throws Exception {
         used = 1000;
         diskRefuses = true;
-        diskFree = 1999;
 
         assertSoon(() -> !alarms.isEmpty());
-        assertEquals(0, defragmented);
-        diskFree = 2000;
+
         assertSoon(() -> defragmented == 1);
         compacted = 7;
         assertSoon(() -> defragmented == 2);

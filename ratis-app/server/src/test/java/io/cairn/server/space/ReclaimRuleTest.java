@@ -41,4 +41,13 @@ class ReclaimRuleTest {
         assertEquals(0, ReclaimRule.pauseNanos(5, 217 * MIB, 100 * MIB));
         assertEquals(100, ReclaimRule.pauseNanos(5, 217 * MIB, 200 * MIB));
     }
+
+    @Test
+    void shouldNoticeADeletionThatIsSmallComparedToTheLiveData() {
+        rule.isDue(1000 * MIB, 1000 * MIB, true);
+        assertFalse(rule.isDue(990 * MIB, 1000 * MIB, true));
+        assertTrue(rule.hasDeletions(990 * MIB));
+        rule.rewriting(990 * MIB);
+        assertFalse(rule.hasDeletions(990 * MIB));
+    }
 }

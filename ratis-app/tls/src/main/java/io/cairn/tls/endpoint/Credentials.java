@@ -11,8 +11,10 @@ import java.security.PublicKey;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Stream;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509ExtendedKeyManager;
@@ -23,12 +25,14 @@ import org.jspecify.annotations.Nullable;
  * A port's identity and trust material, as loaded from its files at one point in time.
  *
  * @param chain the certificate chain, which begins with the port's own certificate
+ * @param essential the certificates whose expiry would break the port
  * @param revocations the revocation lists; null if none are known
  */
 record Credentials(
         List<X509Certificate> chain,
         X509ExtendedKeyManager keys,
         X509ExtendedTrustManager trust,
+        List<X509Certificate> essential,
         @Nullable Revocations revocations) {
     /** The password of a key store that is never persisted. */
     private static final char[] PASSWORD = "memory".toCharArray();
@@ -54,9 +58,41 @@ record Credentials(
                     ? null
                     : contents.revocations()
                             .read(bytes -> Revocations.read(bytes, List.of(authorities.getAcceptedIssuers()), before));
-            return new Credentials(chain, keys(chain, key), stricter(authorities, allowed, revocations), revocations);
+            return new Credentials(
+                    chain,
+                    keys(chain, key),
+                    stricter(authorities, allowed, revocations),
+                    essential(
+                            chain,
+                            contents.authorities() == null ? List.of() : List.of(authorities.getAcceptedIssuers())),
+                    revocations);
         } catch (GeneralSecurityException e) {
             throw new IOException(contents.certificate().path() + " cannot be used: " + e.getMessage(), e);
+        }
+    }
+
+    /**
+     * Returns the certificates whose expiry would break this port: its own chain, the trusted CA that issued the chain, and
+     * the trusted CA that expires last. Other CAs may be left over from a rotation, so they are ignored.
+     */
+    private static List<X509Certificate> essential(List<X509Certificate> chain, List<X509Certificate> authorities) {
+        Comparator<X509Certificate> byExpiry = Comparator.comparing(X509Certificate::getNotAfter);
+        X509Certificate top = chain.get(chain.size() - 1);
+        return Stream.of(
+                        chain.stream(),
+                        authorities.stream().filter(authority -> isIssuer(authority, top)).max(byExpiry).stream(),
+                        authorities.stream().max(byExpiry).stream())
+                .flatMap(certificates -> certificates)
+                .toList();
+    }
+
+    /** Checks the signature, because the old and the new CA of a rotation often have the same name. */
+    private static boolean isIssuer(X509Certificate authority, X509Certificate issued) {
+        try {
+            issued.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
         }
     }
 

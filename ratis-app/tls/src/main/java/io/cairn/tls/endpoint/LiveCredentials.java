@@ -9,7 +9,8 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Date;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -129,15 +130,15 @@ public final class LiveCredentials implements AutoCloseable {
         return reloadError;
     }
 
-    /** Returns the days until the port's own certificate expires; negative once expired. */
+    /** Returns the days until the port's certificate or a CA that it depends on expires; negative once expired. */
     public double daysLeft() {
         Duration left = Duration.between(Instant.now(), expiry());
         return (double) left.toSeconds() / Duration.ofDays(1).toSeconds();
     }
 
-    /** Returns whether a certificate of the port's own chain should have been renewed by now. */
+    /** Returns whether the port's certificate or a CA that it depends on should have been renewed by now. */
     public boolean isDueForRenewal(Instant now) {
-        return current.chain().stream().map(LiveCredentials::renewalTime).anyMatch(now::isAfter);
+        return current.essential().stream().map(LiveCredentials::renewalTime).anyMatch(now::isAfter);
     }
 
     private static Instant renewalTime(X509Certificate certificate) {
@@ -148,12 +149,11 @@ public final class LiveCredentials implements AutoCloseable {
     }
 
     private Instant expiry() {
-        // An issuer may expire first, which invalidates the chain.
-        return current.chain().stream()
-                .map(X509Certificate::getNotAfter)
-                .min(Date::compareTo)
-                .orElseThrow()
-                .toInstant();
+        return firstToExpire().getNotAfter().toInstant();
+    }
+
+    private X509Certificate firstToExpire() {
+        return Collections.min(current.essential(), Comparator.comparing(X509Certificate::getNotAfter));
     }
 
     /** Reads some of the files again. */
@@ -220,8 +220,13 @@ public final class LiveCredentials implements AutoCloseable {
     private void warnOfExpiry(Instant now) {
         List<String> warnings = new ArrayList<>();
         if (isDueForRenewal(now)) {
-            warnings.add("the certificate of the %s port, %s, expires at %s: renew it"
-                    .formatted(port, files.certificate(), expiry()));
+            boolean own = current.chain().contains(firstToExpire());
+            warnings.add("the %s of the %s port, %s, expires at %s: renew it"
+                    .formatted(
+                            own ? "certificate" : "trusted CA",
+                            port,
+                            own ? files.certificate() : files.authorities(),
+                            expiry()));
         }
         Revocations revocations = current.revocations();
         if (revocations != null && !revocations.verified()) {

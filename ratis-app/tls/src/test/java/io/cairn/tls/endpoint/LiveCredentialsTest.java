@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
+import io.cairn.tls.Profile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -108,5 +109,24 @@ class LiveCredentialsTest {
                 directory + "/" + message,
                 assertThrows(IOException.class, () -> LiveCredentials.forClients(files))
                         .getMessage());
+    }
+
+    @Test
+    void shouldFindAnExpiringAuthorityUntilThePortHasACertificateOfAnother() throws Exception {
+        Instant later = Instant.now().plus(Duration.ofDays(29));
+        certificates.renew(Duration.ofDays(365));
+        try (LiveCredentials live = LiveCredentials.forClients(certificates.withClientCertificates(false))) {
+            assertEquals(30, live.daysLeft(), 0.1);
+            assertTrue(live.isDueForRenewal(later));
+
+            Authority next = Authority.create("test", Duration.ofDays(400));
+            certificates.trust(certificates.authority(), next);
+            live.poll();
+            assertTrue(live.isDueForRenewal(later));
+
+            certificates.install(next.issue(Profile.ofPeer("port", List.of("127.0.0.1"), Duration.ofDays(365))));
+            live.poll();
+            assertEquals(365, live.daysLeft(), 0.1);
+        }
     }
 }

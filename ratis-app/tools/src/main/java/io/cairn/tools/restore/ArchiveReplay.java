@@ -60,6 +60,14 @@ record ArchiveReplay(
         }
     }
 
+    private static final class DifferenceException extends RuntimeException {
+        private static final long serialVersionUID = 1L;
+
+        DifferenceException(String message) {
+            super(message);
+        }
+    }
+
     /** Supplies the archive files in order. */
     interface Source {
         CommittedEntries next() throws IOException;
@@ -75,6 +83,13 @@ record ArchiveReplay(
         try (driver) {
             store.drive(driver);
             replay(store, skipped, listener);
+        } catch (DifferenceException e) {
+            throw new ToolException(
+                    e.getMessage()
+                            + (driver.ranOtherBuild()
+                                    ? " The cluster ran a build of this state machine with a different JSON library or compiler than this tool has. To run the build that is stored in the backup, restore with --run-code instead of --state-machine"
+                                    : " Its state machine may be nondeterministic or not the one given, or a peer was rolled back to an older copy of its disk; begin with another backup. To accept the difference, restore with --skip-hash-check"),
+                    e);
         } catch (FaultException e) {
             if (driver.lacksCode()) {
                 throw new MissingCodeException(String.valueOf(e.getMessage()));
@@ -188,11 +203,8 @@ record ArchiveReplay(
                     && view.timeMillis() == file.getTimeMs()
                     && view.checksum() == file.getChecksum();
             if (!same && view.lastEntry().index() <= file.getStateIndex()) {
-                throw new ToolException("after entry " + file.getStateIndex()
-                        + ", the replay differs from what the peer had. Its state machine may be"
-                        + " nondeterministic or not the one given, or a peer was rolled back to an older copy of"
-                        + " its disk; begin with another backup. To accept the difference, restore with"
-                        + " --skip-hash-check");
+                throw new DifferenceException(
+                        "after entry " + file.getStateIndex() + ", the replay differs from what the peer had.");
             }
         }
     }

@@ -1,6 +1,7 @@
 package io.cairn.tools.storage;
 
 import java.io.IOException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
@@ -8,7 +9,9 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.BinaryOperator;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
 
 /**
  * The backups in a store, as the backup schedule of one cluster sees them. Only that cluster's backups count.
@@ -16,6 +19,12 @@ import java.util.function.UnaryOperator;
  * @param location the path or URL of the store, as shown to an operator
  */
 public record BackupInventory(String location, long clusterId, List<StoredBackup> all) {
+    /**
+     * How long the last backup of a cluster version is kept. It is the only way to roll back a finalized upgrade, and a
+     * month covers the jobs that an application runs rarely.
+     */
+    public static final Duration ROLLBACK_PERIOD = Duration.ofDays(30);
+
     public static BackupInventory of(BackupStore store, long clusterId) throws IOException {
         return new BackupInventory(store.location(), clusterId, store.list());
     }
@@ -73,11 +82,24 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
         Set<BackupName> amongAll =
                 Set.copyOf(rule.apply(own.stream().map(BackupInventory::name).toList()));
         Instant limit = now.minus(BackupStore.ABANDONED_AFTER);
+        Set<StoredBackup> forRollback = lastOfEachVersion(now);
         return own.stream()
+                .filter(backup -> !forRollback.contains(backup))
                 .filter(backup -> backup.isGood()
                         ? amongGood.contains(name(backup))
                         : amongAll.contains(name(backup)) && name(backup).time().isBefore(limit))
                 .toList();
+    }
+
+    /** Returns the last good backup of each cluster version, unless it is older than {@link #ROLLBACK_PERIOD}. */
+    private Set<StoredBackup> lastOfEachVersion(Instant now) {
+        return Set.copyOf(goodSince(now.minus(ROLLBACK_PERIOD)).stream()
+                .collect(Collectors.toMap(
+                        StoredBackup::clusterVersion,
+                        backup -> backup,
+                        BinaryOperator.maxBy(
+                                Comparator.comparingLong(StoredBackup::index).thenComparing(StoredBackup::name))))
+                .values());
     }
 
     /** Returns messages for the operator about other clusters' backups and about corrupt backups. */

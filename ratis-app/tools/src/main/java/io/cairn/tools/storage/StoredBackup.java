@@ -104,6 +104,11 @@ public record StoredBackup(
         return state.isStale();
     }
 
+    /** Returns the cluster version of the backup's data, or 0 if a peer before Cairn 1.2 saved it. */
+    public long clusterVersion() {
+        return state.number("version").orElse(0L);
+    }
+
     /** Returns whether the backup was verified, is not stale, and no corruption is known. */
     public boolean isGood() {
         return verified().isPresent() && problem.isEmpty() && !isStale();

@@ -80,6 +80,7 @@ class BackupLoopTest {
         private long revision = 100;
         private long id = SampleBackups.CLUSTER;
         private String fails = "";
+        private int version = 7;
 
         /** The errors with which the next calls fail, in order. */
         private final Deque<Kind> errors = new ArrayDeque<>();
@@ -106,7 +107,7 @@ class BackupLoopTest {
                 throw new IOException(fails);
             }
             BackupName name = BackupNames.of(revision++, time.now);
-            SampleBackups.make(directory, name, id, name.revision(), List.of("a.sst"));
+            SampleBackups.make(directory, name, id, name.revision(), List.of("a.sst"), "version " + version);
             made.add(time.slept);
             return name.text();
         }
@@ -173,6 +174,18 @@ class BackupLoopTest {
     void shouldApplyRetention() throws Exception {
         run(Duration.ofDays(10));
         assertEquals(2 + 1, good().size(), "two hours, and the evening before");
+    }
+
+    @Test
+    void shouldKeepTheLastBackupOfAClusterVersionForThirtyDays() throws Exception {
+        run(Duration.ofDays(1));
+        long beforeUpgrade = cluster.revision - 1;
+        cluster.version = 8;
+
+        run(Duration.ofDays(29));
+        assertEquals(beforeUpgrade, revisions().get(0));
+        run(Duration.ofDays(2));
+        assertEquals(2 + 1, good().size());
     }
 
     @Test

@@ -186,7 +186,7 @@ class RestoreBackupTest {
     void shouldRejectAnotherStateThanThePeerHad() throws Exception {
         Files.write(
                 backup.resolve("state"),
-                new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of(), 0, 0, false).encode());
+                new BackupState("n1", SampleBackup.KEYS + 1, -1, 12345, List.of(), 0, 0, false, 0).encode());
         assertThrows(CorruptSnapshotException.class, () -> SampleBackup.verify(backup));
         assertInstanceOf(
                 CorruptSnapshotException.class,

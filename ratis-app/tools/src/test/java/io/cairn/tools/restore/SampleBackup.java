@@ -62,7 +62,7 @@ public final class SampleBackup {
             try (View view = entries.store().view()) {
                 HashResult.Hash hash = (HashResult.Hash) view.hash(0);
                 BackupState state = new BackupState(
-                        "n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of(), 0, 0, false);
+                        "n1", hash.revision(), hash.compactedRevision(), hash.hash(), List.of(), 0, 0, false, 0);
                 Files.write(backup.resolve("state"), state.encode());
             }
             return backup;

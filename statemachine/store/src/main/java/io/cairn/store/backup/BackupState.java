@@ -18,6 +18,7 @@ import java.util.List;
  * @param timeMillis an upper bound on the cluster time of the changes in the files, or 0 if it is unknown
  * @param sequence the last sequence number of the logs
  * @param stale whether the backup may lack writes that were acknowledged before it was requested
+ * @param clusterVersion an upper bound on the cluster version of the files, or 0 if it is unknown
  */
 public record BackupState(
         String peer,
@@ -27,7 +28,8 @@ public record BackupState(
         List<Restore> lineage,
         long timeMillis,
         long sequence,
-        boolean stale) {
+        boolean stale,
+        int clusterVersion) {
     /** Name of the file next to the manifest. */
     public static final String NAME = "state";
 
@@ -38,6 +40,7 @@ public record BackupState(
     private static final String STALE = "stale ";
     private static final String TIME = "time ";
     private static final String SEQUENCE = "sequence ";
+    private static final String VERSION = "version ";
 
     public BackupState {
         lineage = List.copyOf(lineage);
@@ -59,6 +62,9 @@ public record BackupState(
         }
         if (sequence != 0) {
             lines.add(SEQUENCE + sequence);
+        }
+        if (clusterVersion != 0) {
+            lines.add(VERSION + clusterVersion);
         }
         if (stale) {
             lines.add(STALE + 1);
@@ -93,7 +99,8 @@ public record BackupState(
                             .toList(),
                     number(values, TIME),
                     number(values, SEQUENCE),
-                    number(values, STALE) != 0);
+                    number(values, STALE) != 0,
+                    (int) number(values, VERSION));
         } catch (IllegalArgumentException | IndexOutOfBoundsException e) {
             throw new CorruptSnapshotException(NAME, "is malformed: " + e.getMessage(), e);
         }

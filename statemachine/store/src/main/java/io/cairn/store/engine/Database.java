@@ -23,7 +23,6 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
@@ -234,39 +233,11 @@ public final class Database {
         recordFiles.linkInto(directory);
     }
 
-    /** Rewrites the files of these families to drop deleted data, concurrently with reads and writes. */
-    public void compact(Set<Family> families) {
-        try (CompactRangeOptions options = new CompactRangeOptions()
-                // An exclusive compaction would block RocksDB's automatic compactions and eventually stall writes.
-                .setExclusiveManualCompaction(false)
-                .setBottommostLevelCompaction(RocksVersion.loaded().fullCompaction())) {
-            for (Family family : families) {
-                rocks.compactRange(handle(family), null, null, options);
-            }
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        }
-    }
-
     public BlobFiles blobFiles() {
         try {
             return BlobFiles.of(rocks, handle(Family.RECORDS));
         } catch (RocksDBException e) {
             throw RocksFailures.reading(e);
-        }
-    }
-
-    /**
-     * Copies the live records of all blob files to new ones. Call after {@link #compact}. Otherwise each record would
-     * be copied again whenever the compaction moves its reference down one level.
-     */
-    public void rewriteBlobFiles() {
-        try {
-            BlobFiles.setRewriting(rocks, handle(Family.RECORDS), true);
-            compact(Set.of(Family.RECORDS));
-            BlobFiles.setRewriting(rocks, handle(Family.RECORDS), false);
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.cairn.store.rocksdb;
 
 import org.rocksdb.ColumnFamilyHandle;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
@@ -46,16 +45,5 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
 
     public boolean isWorthRewriting() {
         return isFragmented() || garbageBytes > bytes / GARBAGE_DIVISOR;
-    }
-
-    /** Makes the family's compactions copy all live blobs to new files, or stop doing so. */
-    public static void setRewriting(RocksDB rocks, ColumnFamilyHandle family, boolean rewriting)
-            throws RocksDBException {
-        rocks.setOptions(
-                family,
-                MutableColumnFamilyOptions.builder()
-                        .setEnableBlobGarbageCollection(rewriting)
-                        .setBlobGarbageCollectionAgeCutoff(1)
-                        .build());
     }
 }

@@ -16,6 +16,7 @@ import io.cairn.store.command.Outcome;
 import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Alarm.Type;
+import io.cairn.store.model.RewriteBudget;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -143,7 +144,7 @@ class AlarmRulesTest {
         while (fixture.store.tables().collectGarbage(100) > 0) {
             assertEquals(compacted, stateHash());
         }
-        fixture.store.tables().defragment();
+        fixture.store.tables().defragment(RewriteBudget.UNLIMITED);
         assertEquals(compacted, stateHash());
     }
 

@@ -11,6 +11,7 @@ import io.cairn.store.View;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Command.Compact;
 import io.cairn.store.command.Command.LeaseGrant;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.LocalRows;
 import java.io.IOException;
@@ -140,14 +141,14 @@ class StateHashTest {
             for (int i = 0; i < 200; i++) {
                 peer.apply(Fixture.put("k" + i, "x".repeat(50_000)), Fixture.put("small" + i, "y".repeat(60)));
             }
-            peer.store.tables().defragment();
+            peer.store.tables().defragment(RewriteBudget.UNLIMITED);
             long stored = 0;
             for (Family family : Family.values()) {
                 stored += rows(peer, family).stream()
                         .mapToLong(row -> row[0].length + row[1].length)
                         .sum();
             }
-            peer.store.tables().defragment();
+            peer.store.tables().defragment(RewriteBudget.UNLIMITED);
             try (PinnedView view = (PinnedView) peer.store.view()) {
                 long cached = view.database().rocks().getLongProperty("rocksdb.block-cache-usage");
                 long[] read = {0};

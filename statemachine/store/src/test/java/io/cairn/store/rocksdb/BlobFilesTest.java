@@ -1,6 +1,7 @@
 package io.cairn.store.rocksdb;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -12,11 +13,14 @@ import io.cairn.store.command.Operation.Append;
 import io.cairn.store.command.Operation.Trim;
 import io.cairn.store.command.Records;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.offline.Inspection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -85,7 +89,7 @@ class BlobFilesTest {
                     }
                 }
                 if (i % 4 == 0) {
-                    peer.store.tables().defragmentUserData();
+                    peer.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
                 }
             }
         }
@@ -101,7 +105,7 @@ class BlobFilesTest {
             List<Path> before = blobFiles();
             IntStream.range(0, LOGS).forEach(log -> peer.apply(new Trim("log" + log, 5)));
 
-            peer.store.tables().defragmentUserData();
+            peer.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
 
             assertEquals(before.subList(1, 2), blobFiles());
         }
@@ -115,15 +119,15 @@ class BlobFilesTest {
             long size = Files.size(before.get(0));
             peer.apply(new Trim("log0", 5));
 
-            peer.store.tables().defragmentUserData();
+            peer.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
             assertEquals(before, blobFiles());
 
-            peer.store.tables().defragment();
+            peer.store.tables().defragment(RewriteBudget.UNLIMITED);
             assertEquals(size * (LOGS - 1.0) / LOGS, Files.size(blobFiles().get(0)), RECORD_BYTES);
             assertEquals(4, peer.read("log1", 1).size());
 
             List<Path> rewritten = blobFiles();
-            peer.store.tables().defragmentUserData();
+            peer.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
             assertEquals(rewritten, blobFiles());
         }
     }
@@ -139,7 +143,7 @@ class BlobFilesTest {
             }
             int records = blobFiles().size();
 
-            peer.store.tables().defragmentUserData();
+            peer.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
 
             assertEquals(1, blobFiles().size());
             assertEquals(records, peer.read("log", 1).size());
@@ -219,7 +223,7 @@ class BlobFilesTest {
 
             peer.store.tables().verify(bytes -> {
                 if (bytes == BlobFileFormat.FRAME_BYTES) {
-                    peer.store.tables().defragmentUserData();
+                    peer.store.tables().defragmentUserData(RewriteBudget.UNLIMITED);
                 }
             });
 
@@ -258,5 +262,69 @@ class BlobFilesTest {
     private static void assertCorrupt(Executable verification) {
         FaultException found = assertThrows(FaultException.class, verification);
         assertTrue(found.isCorruption(), found.getMessage());
+    }
+
+    @Test
+    void shouldFreeInterleavedRecordsInStepsThatFitTheBudget() throws IOException {
+        try (Fixture peer = open()) {
+            for (int i = 0; i < 6; i++) {
+                round(peer, 4);
+            }
+            long fileBytes = Files.size(blobFiles().get(0));
+            IntStream.range(0, LOGS / 2).forEach(log -> peer.apply(new Trim("log" + log, 25)));
+            assertFalse(peer.store.tables().defragment(wanted -> fileBytes / 4));
+            assertEquals(6, blobFiles().size());
+
+            // The budget is smaller than a file, but larger than the live records in it.
+            long budget = fileBytes * 3 / 4;
+            assertTrue(peer.store.tables().defragment(wanted -> budget));
+
+            for (Path file : blobFiles()) {
+                assertEquals(fileBytes / 2.0, Files.size(file), RECORD_BYTES);
+            }
+            assertEquals(6, blobFiles().size());
+            assertEquals(24, peer.read("log" + (LOGS - 1), 1).size());
+        }
+    }
+
+    @Test
+    void shouldNotCopyTheFilesAfterTheNewestOneWithGarbage() throws IOException {
+        try (Fixture peer = open()) {
+            round(peer, 4);
+            round(peer, 4);
+            List<Path> before = blobFiles();
+            peer.apply(new Trim("log0", 2));
+
+            assertTrue(peer.store.tables().defragment(RewriteBudget.UNLIMITED));
+
+            assertEquals(before.get(1), blobFiles().get(0));
+        }
+    }
+
+    @Test
+    void shouldRewriteTablesByKeyRangeIfTheyDoNotFitTheBudgetTogether() throws IOException {
+        try (Fixture peer = open()) {
+            for (int log = 0; log < 3; log++) {
+                for (int i = 0; i < 500; i++) {
+                    // Records of this size stay in the tables.
+                    peer.apply(new Append(
+                            "log" + log,
+                            Records.of(List.of(Bytes.unsafeWrap(Arrays.copyOf(record().unsafeArray(), 900)))),
+                            0));
+                }
+                checkpoint(peer);
+            }
+            long before = peer.store.tables().userDataBytesOnDisk();
+            peer.apply(new Trim("log1", 501));
+            List<Long> wanted = new ArrayList<>();
+
+            peer.store.tables().defragmentUserData(bytes -> {
+                wanted.add(bytes);
+                return before / 2;
+            });
+
+            assertTrue(wanted.get(0) > before / 2, wanted::toString);
+            assertEquals(before * 2 / 3.0, peer.store.tables().userDataBytesOnDisk(), before / 10.0, wanted::toString);
+        }
     }
 }

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.Fixture;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.offline.Inspection;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ class LiveFilesTest {
     void open() throws IOException {
         peer = new Fixture(directory.resolve("store"));
         peer.apply(Fixture.put("key", "value"));
-        peer.store.tables().defragment();
+        peer.store.tables().defragment(RewriteBudget.UNLIMITED);
     }
 
     @AfterEach

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.Fixture;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.offline.Inspection;
 import java.io.IOException;
 import java.io.RandomAccessFile;
@@ -57,7 +58,7 @@ class RocksManifestTest {
     @Test
     void shouldAcceptACheckpointOfAStoreWithCorruptTables() throws IOException {
         try (Fixture peer = withKey()) {
-            peer.store.tables().defragment();
+            peer.store.tables().defragment(RewriteBudget.UNLIMITED);
             for (Path file : DurableFiles.list(live())) {
                 if (Generations.isTable(file)) {
                     flip(file, Files.size(file) - 1);

@@ -6,12 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.store.engine.Database;
+import io.cairn.store.engine.Rewrite;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.model.UnsupportedRocksDbException;
 import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.EnumSet;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.FlushOptions;
@@ -64,7 +65,9 @@ class RocksVersionTest {
         assertRejects(OF_FLINK_2, "has table format 7");
 
         Database database = Database.open(directory, StoreOptions.DEFAULTS, false);
-        database.compact(EnumSet.allOf(Family.class));
+        for (Family family : Family.values()) {
+            new Rewrite(database, RewriteBudget.UNLIMITED).tables(family, Long.MAX_VALUE);
+        }
         database.release();
 
         assertTrue(DurableFiles.list(directory).stream().anyMatch(Generations::isTable));

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.Fixture;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.offline.Inspection;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -43,7 +44,7 @@ class TableScrubTest {
         for (int i = 0; i < 20; i++) {
             peer.apply(Fixture.put("key" + i, "value" + i));
         }
-        peer.store.tables().defragment();
+        peer.store.tables().defragment(RewriteBudget.UNLIMITED);
     }
 
     /**
@@ -91,7 +92,7 @@ class TableScrubTest {
             });
             assertFalse(tables().containsAll(before));
 
-            peer.store.tables().defragment();
+            peer.store.tables().defragment(RewriteBudget.UNLIMITED);
             Files.delete(tables().get(tables().size() - 1));
             assertTrue(assertThrows(FaultException.class, peer.store::verify).isCorruption());
         }

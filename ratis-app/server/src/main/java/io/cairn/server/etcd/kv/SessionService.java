@@ -13,6 +13,7 @@ import io.cairn.api.session.SessionGrpc;
 import io.cairn.consensus.Requester;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.rpc.Caller;
+import io.cairn.server.rpc.ErrorReason;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
@@ -26,7 +27,6 @@ import io.cairn.store.command.Outcome;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
-import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.concurrent.CompletableFuture;
@@ -36,7 +36,6 @@ import java.util.concurrent.CompletableFuture;
  * client retries it. Never blocks.
  */
 public final class SessionService implements SessionGrpc.AsyncService, BindableService {
-    private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
 
     private final ServiceContext context;
     private final KvService keys;
@@ -109,7 +108,7 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
 
     private static Outcome orThrow(Outcome outcome) {
         if (outcome instanceof Outcome.SessionExpired) {
-            throw EXPIRED.asRuntimeException();
+            throw ErrorReason.SESSION_EXPIRED.exception("");
         }
         if (outcome instanceof Outcome.AlreadyApplied) {
             throw EtcdError.ALREADY_APPLIED.exception();

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.snapshotfile;
 
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.Manifest;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.model.Restore;
@@ -47,12 +48,22 @@ public interface BackupSource {
         /** Returns an upper bound on the sequence numbers of the records in the files. */
         long sequence();
 
+        /** Returns an upper bound on the cluster version of the files. */
+        int clusterVersion();
+
         /**
          * Reads a part of a file.
          *
          * @throws IOException when it cannot be read
          */
         byte[] read(String file, long offset, int length) throws IOException;
+
+        /**
+         * Starts the repair of corruption in one of the files. Blocks while the live store is verified.
+         *
+         * @throws io.cairn.store.model.FaultException if the live store is corrupt too
+         */
+        void corruptionFound(CorruptSnapshotException found);
 
         @Override
         void close();

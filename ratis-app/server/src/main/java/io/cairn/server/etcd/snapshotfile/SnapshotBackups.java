@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.snapshotfile;
 
+import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.Manifest;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.UnavailableException;
@@ -33,9 +34,15 @@ public final class SnapshotBackups implements BackupSource {
     private final SnapshotStore snapshotFiles;
     private final SnapshotControl snapshots;
     private final Supplier<View> views;
+    private final Runnable verifyStore;
 
-    /** @param views the views of the live state */
-    public SnapshotBackups(SnapshotStore snapshotFiles, SnapshotControl snapshots, Supplier<View> views) {
+    /**
+     * @param views the views of the live state
+     * @param verifyStore reads the live store, and throws a {@link io.cairn.store.model.FaultException} if it is corrupt
+     */
+    public SnapshotBackups(
+            SnapshotStore snapshotFiles, SnapshotControl snapshots, Supplier<View> views, Runnable verifyStore) {
+        this.verifyStore = verifyStore;
         this.snapshotFiles = snapshotFiles;
         this.snapshots = snapshots;
         this.views = views;
@@ -65,7 +72,7 @@ public final class SnapshotBackups implements BackupSource {
             View view = views.get();
             boolean fits = view.compactedRevision() == state.compactedRevision() && view.revision() >= state.revision();
             if (fits) {
-                return CompletableFuture.completedFuture(new PinnedSnapshot(snapshotFiles, pin, state, view));
+                return CompletableFuture.completedFuture(new PinnedSnapshot(this, pin, state, view));
             }
             view.close();
             pin.close();
@@ -92,7 +99,7 @@ public final class SnapshotBackups implements BackupSource {
      * A pinned snapshot and a view of the live store. Both have the same compacted revision, so the snapshot's hash can
      * be computed from the view.
      */
-    record PinnedSnapshot(SnapshotStore snapshotFiles, Pin pin, StoredState state, View view) implements PinnedFiles {
+    private record PinnedSnapshot(SnapshotBackups owner, Pin pin, StoredState state, View view) implements PinnedFiles {
         @Override
         public Manifest manifest() {
             return pin.snapshot().manifest();
@@ -114,13 +121,24 @@ public final class SnapshotBackups implements BackupSource {
         }
 
         @Override
+        public int clusterVersion() {
+            return view.versions().cluster();
+        }
+
+        @Override
         public int hash() {
             return ((HashResult.Hash) view.hash(state.revision())).hash();
         }
 
         @Override
         public byte[] read(String file, long offset, int length) throws IOException {
-            return snapshotFiles.read(pin.snapshot(), file, offset, length);
+            return owner.snapshotFiles.read(pin.snapshot(), file, offset, length);
+        }
+
+        @Override
+        public void corruptionFound(CorruptSnapshotException found) {
+            owner.verifyStore.run();
+            owner.snapshots.replace(pin.snapshot(), found);
         }
 
         @Override

@@ -5,8 +5,6 @@ import com.google.protobuf.CodedInputStream;
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import com.google.protobuf.WireFormat;
-import io.cairn.api.etcd.RequestOp;
-import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.machine.QueryRequest;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResponse;
@@ -17,7 +15,6 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
-import java.util.stream.Stream;
 
 /**
  * Implements two extensions of Cairn's own HTTP paths: commands and results without base64 encoding, and the header
@@ -42,19 +39,18 @@ final class MachineBodies {
     /**
      * Returns the request with the idempotency key of the headers, if they have one.
      *
-     * @throws StatusRuntimeException if the request has another key in its body, or if it is a transaction with an
-     *     append or a command, which a retry would repeat despite the header
+     * @throws StatusRuntimeException if the request has another key in its body, or if it cannot have a key, so that a retry would repeat it despite the header
      */
     static Message withKey(Message request, HttpHeaders headers) {
         String header = headers.get(IDEMPOTENCY_KEY);
-        if (header != null && request instanceof TxnRequest txn && appendsOrSubmits(txn)) {
-            throw Status.INVALID_ARGUMENT
-                    .withDescription("cairn: a transaction does not support the header " + IDEMPOTENCY_KEY)
-                    .asRuntimeException();
+        if (header == null) {
+            return request;
         }
         FieldDescriptor field = request.getDescriptorForType().findFieldByName("idempotency_key");
-        if (header == null || field == null) {
-            return request;
+        if (field == null) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("cairn: only an append and a command support the header " + IDEMPOTENCY_KEY)
+                    .asRuntimeException();
         }
         String key = header.replaceFirst("^\"(.*)\"$", "$1");
         if (request.hasField(field) && !request.getField(field).equals(key)) {
@@ -63,17 +59,6 @@ final class MachineBodies {
                     .asRuntimeException();
         }
         return request.toBuilder().setField(field, key).build();
-    }
-
-    private static boolean appendsOrSubmits(TxnRequest txn) {
-        return Stream.concat(txn.getSuccessList().stream(), txn.getFailureList().stream())
-                .anyMatch(MachineBodies::appendsOrSubmits);
-    }
-
-    private static boolean appendsOrSubmits(RequestOp op) {
-        return op.hasRequestTxn()
-                ? appendsOrSubmits(op.getRequestTxn())
-                : op.hasRequestAppend() || op.hasRequestSubmit();
     }
 
     /**

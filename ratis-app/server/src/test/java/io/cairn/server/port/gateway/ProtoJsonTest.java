@@ -74,18 +74,18 @@ class ProtoJsonTest {
     }
 
     @Test
-    void shouldRejectTheIdempotencyHeaderOfATransactionThatAppendsOrSubmits() {
+    void shouldRejectTheIdempotencyHeaderOfARequestWithoutAKey() {
         HttpHeaders keyed = new DefaultHttpHeaders().add("Idempotency-Key", "once");
         for (String body : List.of(
                 "{\"success\":[{\"request_append\":{}}]}",
                 "{\"failure\":[{\"request_submit\":{}}]}",
+                "{\"success\":[{\"request_put\":{}}]}",
                 "{\"success\":[{\"request_txn\":{\"failure\":[{\"request_append\":{}}]}}]}")) {
             Message txn = txn(body);
             assertMalformed(body, () -> MachineBodies.withKey(txn, keyed));
             assertEquals(txn, MachineBodies.withKey(txn, new DefaultHttpHeaders()));
         }
-        Message plain = txn("{\"success\":[{\"request_put\":{}}]}");
-        assertEquals(plain, MachineBodies.withKey(plain, keyed));
+        assertMalformed("a put", () -> MachineBodies.withKey(route("/v3/kv/put").request(), keyed));
     }
 
     private Message txn(String body) {

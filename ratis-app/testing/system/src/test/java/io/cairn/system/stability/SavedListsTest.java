@@ -6,6 +6,7 @@ import io.cairn.cli.text.Console;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.transport.RpcMethod;
+import io.cairn.server.rpc.ErrorReason;
 import io.cairn.testkit.Checkout;
 import io.cairn.testkit.SavedList;
 import java.io.IOException;
@@ -33,6 +34,14 @@ class SavedListsTest {
     @Test
     void shouldKeepTheClientProtocol() throws Exception {
         SavedList.read("client-protocol").assertMatches(ProtocolEntries.of("ratis-app/api"));
+    }
+
+    @Test
+    void shouldKeepTheErrorsThatClientsRecognize() throws IOException {
+        SavedList.read("errors")
+                .assertMatches(Stream.of(ErrorReason.values())
+                        .map(reason -> reason + " " + reason.exception("*").getMessage())
+                        .toList());
     }
 
     @Test
