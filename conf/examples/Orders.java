@@ -7,7 +7,7 @@ import io.cairn.client.Op;
 import io.cairn.client.Start;
 import io.cairn.client.Txn;
 import io.cairn.common.Codec;
-import io.cairn.json.JsonCodec;
+import io.cairn.json.RecordCodec;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -28,8 +28,8 @@ public final class Orders {
         }
     }
 
-    private static final Codec<Event> EVENTS = JsonCodec.of(Event.class);
-    private static final Codec<Totals> TOTALS = JsonCodec.of(Totals.class);
+    private static final Codec<Event> EVENTS = RecordCodec.of(Event.class);
+    private static final Codec<Totals> TOTALS = RecordCodec.of(Totals.class);
 
     /** A transaction has at most 128 operations, and the worker needs two for each order. */
     private static final int BATCH = 50;

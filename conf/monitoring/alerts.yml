@@ -327,3 +327,19 @@ groups:
         annotations:
           summary: "All peers of {{ $labels.job }} have been upgraded, but the upgrade is not finalized."
           runbook: docs/reference/alerts.md#cairnupgradenotfinalized
+
+      - alert: CairnConsumerLagging
+        expr: min by (namespace, job, cursor) (cairn_cursor_lag_seconds) > 600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The cursor {{ $labels.cursor }} of {{ $labels.job }} is more than ten minutes behind."
+          runbook: docs/reference/alerts.md#cairnconsumerlagging
+
+      - alert: CairnDeadLetters
+        expr: max by (namespace, job, cursor) (delta(cairn_cursor_dead_letters[1h])) > 0
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The consumer of the cursor {{ $labels.cursor }} of {{ $labels.job }} has given up on records."
+          runbook: docs/reference/alerts.md#cairndeadletters

@@ -106,7 +106,7 @@
     <dependency>
       <groupId>io.cairn</groupId>
       <artifactId>cairn-json</artifactId>
-      <scope>test</scope>
+      <optional>true</optional>
     </dependency>
     <dependency>
       <groupId>com.github.siom79.japicmp</groupId>

@@ -92,7 +92,7 @@ peer_jvm() {
   read -r -a more <<<"${CAIRN_JAVA_OPTS:-}"
   # shellcheck disable=SC2034 # used by the scripts that source this
   PEER_JVM=("${MEMORY_FLAGS[@]}" "${gc[@]}" "${trim[@]}" "${INLINING[@]}" "${QUICK_START[@]}" "$NO_LEAK_DETECTION"
-    -XX:+ExitOnOutOfMemoryError "${PEER_FLAGS[@]}"
+    "${PEER_FLAGS[@]}"
     -Djava.library.path="$2/lib/native"
     -Djdk.tls.rejectClientInitiatedRenegotiation=true
     "${archive[@]}"

@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Runs Prometheus with the shipped rules against real faults, and checks the table in docs/reference/alerts.md. Only the
-# "for" durations are shortened. Needs root, a private network namespace (see in-namespace.sh), strace, libfaketime,
+# "for" durations of up to ten minutes are shortened. Needs root, a private network namespace (see in-namespace.sh), strace, libfaketime,
 # openssl, and 'prometheus' in PATH or in the directory PROMETHEUS_BIN.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
@@ -32,7 +32,7 @@ limited=
 
 clean_up() {
   local code=$?
-  ((code == 0)) || { warn "failed; firing: $(firing); the last lines of each log:"; tail -n 15 ./*.log >&2 || true; }
+  ((code == 0)) || { warn "failed; firing: $(query ALERTS); the last lines of each log:"; tail -n 15 ./*.log >&2 || true; }
   stop "${!pid[@]}"
   umount -l "$work"/n[123] || true
   remove_cgroups
@@ -75,8 +75,11 @@ restart() {
   eventually is_ready "$1"
 }
 
-firing() { curl -s 127.0.0.1:9090/api/v1/query -d 'query=ALERTS{alertstate="firing"}' | grep -oP '"alertname":"\K\w+' | sort -u | xargs; }
+query() { curl -s 127.0.0.1:9090/api/v1/query -d "query=$1"; }
+firing() { query 'ALERTS{alertstate="firing"}' | grep -oP '"alertname":"\K\w+' | sort -u | xargs; }
 is_firing() { [[ " $(firing) " == *" $1 "* ]]; }
+is_scraped() { [[ $(query 'sum(cairn_ready)') == *'"3"]'* ]]; }
+is_quiet() { [[ -z $(firing) ]]; }
 is_resolved() { ! is_firing "$1"; }
 
 alerts_of() { grep -F "| $1 |" "$TABLE" | cut -d '|' -f 3 | grep -oE 'Cairn\w+'; }
@@ -112,7 +115,7 @@ certify() {
 } 2>>openssl.log
 
 faketime=$(compgen -G '/usr/lib/*/faketime/libfaketime.so.1')
-sed -E 's/^( +for: ).*/\13s/' "$CAIRN_HOME/conf/monitoring/alerts.yml" >alerts.yml
+sed -E 's/^( +for: )(1|5|10)m$/\13s/' "$CAIRN_HOME/conf/monitoring/alerts.yml" >alerts.yml
 cat >prometheus.yml <<'YAML'
 global: {scrape_interval: 2s, evaluation_interval: 1s}
 rule_files: [alerts.yml]
@@ -120,7 +123,7 @@ scrape_configs:
   - {job_name: cairn, static_configs: [{targets: ['127.0.1.1:2381', '127.0.1.2:2381', '127.0.1.3:2381', '127.0.1.4:2381']}]}
   - {job_name: secure, static_configs: [{targets: ['127.0.1.5:2381']}]}
 YAML
-run prometheus prometheus --config.file=prometheus.yml --web.listen-address=127.0.0.1:9090
+run prometheus prometheus --config.file=prometheus.yml --storage.tsdb.path=tsdb --web.listen-address=127.0.0.1:9090
 
 step "a healthy cluster raises no alert"
 for name in n1 n2 n3; do
@@ -137,7 +140,8 @@ for name in n1 n2 n3; do eventually is_ready "$name"; done
 run writer keep_writing
 eventually quietly cairn leader transfer n1
 eventually quietly cairn doctor
-eventually eval '[[ -z $(firing) ]]'
+eventually is_scraped
+eventually is_quiet
 
 fault "A peer is down"
 stop n3
@@ -150,8 +154,7 @@ fires
 kill -CONT "${pid[n3]}"
 
 fault "A peer crashes repeatedly"
-restart n3
-restart n3
+eventually eval 'restart n3; is_firing CairnPeerRestarting'
 fires
 
 fault "A member runs but cannot replicate"
@@ -190,9 +193,9 @@ eventually eval 'while append_megabyte; do :; done; is_firing CairnWritesRejecte
 fires
 cairn log delete bulk >/dev/null
 resolved
-eventually append_megabyte
 
 fault "Data is corrupt"
+eventually append_megabyte
 cairn snapshot create n2 >/dev/null
 for file in n2/store/live-*/*.blob; do printf corrupt | dd of="$file" bs=1 seek=5000 conv=notrunc status=none; done
 expect_failure "a backup from the corrupt peer" corrupt cairn --endpoints=127.0.1.2:2379 backup save backups

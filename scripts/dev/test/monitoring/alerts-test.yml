@@ -565,3 +565,29 @@ tests:
       - {series: 'cairn_ready{job="bad",instance="a"}', values: 1 stale}
     promql_expr_test:
       - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 1550m, exp_samples: [{labels: '{}', value: 2}]}
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_cursor_lag_seconds{cursor="billing",job="bad",instance="a"}', values: 700+0x60}
+      - {series: 'cairn_cursor_lag_seconds{cursor="billing",job="good",instance="a"}', values: 30+0x60}
+    alert_rule_test:
+      - alertname: CairnConsumerLagging
+        eval_time: 7m
+        exp_alerts:
+          - exp_labels: {cursor: billing, job: bad, severity: warning}
+            exp_annotations:
+              summary: The cursor billing of bad is more than ten minutes behind.
+              runbook: docs/reference/alerts.md#cairnconsumerlagging
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_cursor_dead_letters{cursor="billing",job="bad",instance="a"}', values: 0 0 1+0x60}
+      - {series: 'cairn_cursor_dead_letters{cursor="billing",job="good",instance="a"}', values: 5+0x60}
+    alert_rule_test:
+      - alertname: CairnDeadLetters
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: {cursor: billing, job: bad, severity: warning}
+            exp_annotations:
+              summary: The consumer of the cursor billing of bad has given up on records.
+              runbook: docs/reference/alerts.md#cairndeadletters

@@ -1,7 +1,11 @@
 package io.cairn.client;
 
 import io.cairn.common.Preview;
+import io.cairn.common.Shard;
 import java.time.Duration;
+import java.util.Objects;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 
 /**
  * The options of a {@link CursorConsumer}. Instances are immutable. Start with {@link #DEFAULTS}, and call the methods
@@ -9,36 +13,80 @@ import java.time.Duration;
  * millisecond.
  *
  * <pre>{@code
- * ConsumerOptions options = ConsumerOptions.DEFAULTS.maxAttempts(3).deadLetterLog("billing-failures");
+ * ConsumerOptions options = ConsumerOptions.DEFAULTS.shards(8).maxAttempts(3);
  * }</pre>
  */
 @Preview
 public final class ConsumerOptions {
     /**
-     * The default options. A batch has up to 50 records. A record gets ten attempts with a backoff of up to 5 seconds,
-     * which takes about 20 seconds in total. The dead-letter log is {@code dead-letter/CURSOR}, where CURSOR is the
-     * cursor's name. The takeover timeout is 10 seconds.
+     * The default options. A new cursor has one shard, and starts at the oldest record. A batch has up to 50 records. A
+     * record gets ten attempts with a backoff of up to 5 seconds, which takes about 20 seconds in total. The dead-letter
+     * log is {@code dead-letter/CURSOR}, where CURSOR is the cursor's name. The takeover timeout is 10 seconds.
      */
-    public static final ConsumerOptions DEFAULTS =
-            new ConsumerOptions(50, 10, Duration.ofSeconds(5), "", Duration.ofSeconds(10));
+    public static final ConsumerOptions DEFAULTS = new ConsumerOptions(new Values());
 
-    final int batchSize;
-    final int maxAttempts;
-    final Duration maxBackoff;
-    final Duration takeoverTimeout;
-    private final String deadLetterLog;
+    /** The values, which are modified only before they are passed to the constructor. */
+    private static final class Values {
+        private int shards = 1;
+        private int concurrency = 1;
+        private int batchSize = 50;
+        private int maxAttempts = 10;
+        private Duration maxBackoff = Duration.ofSeconds(5);
+        private Duration takeoverTimeout = Duration.ofSeconds(10);
+        private String deadLetterLog = "";
+        private Start start = Start.OLDEST;
+    }
 
-    private ConsumerOptions(
-            int batchSize, int maxAttempts, Duration maxBackoff, String deadLetterLog, Duration takeoverTimeout) {
-        if (batchSize < 1 || maxAttempts < 1 || maxBackoff.toMillis() < 1 || takeoverTimeout.toMillis() < 1) {
+    private final Values values;
+
+    private ConsumerOptions(Values values) {
+        if (IntStream.of(values.shards, values.concurrency, values.batchSize, values.maxAttempts)
+                        .anyMatch(count -> count < 1)
+                || values.maxBackoff.toMillis() < 1
+                || values.takeoverTimeout.toMillis() < 1) {
             throw new IllegalArgumentException(
-                    "a consumer's batch size and attempts must be at least 1, and its durations at least 1 ms");
+                    "a consumer's counts must be at least 1, and its durations at least 1 ms");
         }
-        this.batchSize = batchSize;
-        this.maxAttempts = maxAttempts;
-        this.maxBackoff = maxBackoff;
-        this.deadLetterLog = deadLetterLog;
-        this.takeoverTimeout = takeoverTimeout;
+        if (values.shards > Shard.COUNT_MAX) {
+            throw new IllegalArgumentException("a consumer can have at most " + Shard.COUNT_MAX + " shards");
+        }
+        this.values = values;
+    }
+
+    private ConsumerOptions with(Consumer<Values> change) {
+        Values copy = new Values();
+        copy.shards = values.shards;
+        copy.concurrency = values.concurrency;
+        copy.batchSize = values.batchSize;
+        copy.maxAttempts = values.maxAttempts;
+        copy.maxBackoff = values.maxBackoff;
+        copy.takeoverTimeout = values.takeoverTimeout;
+        copy.deadLetterLog = values.deadLetterLog;
+        copy.start = values.start;
+        change.accept(copy);
+        return new ConsumerOptions(copy);
+    }
+
+    /**
+     * Returns a copy that divides the logs of a prefix into this many shards, at most 64, by the hash of their names.
+     * That many instances can then share the work. The shards of an existing cursor are split if the new count is a
+     * multiple of theirs. Otherwise the cursor keeps its count.
+     */
+    public ConsumerOptions shards(int count) {
+        return with(copy -> copy.shards = count);
+    }
+
+    /**
+     * Returns a copy with which an instance calls the handler for up to this many of its shards at the same time. With
+     * the default of 1, the handler need not be thread-safe.
+     */
+    public ConsumerOptions concurrency(int calls) {
+        return with(copy -> copy.concurrency = calls);
+    }
+
+    /** Returns a copy with which a new cursor begins at the given start. An existing cursor keeps its position. */
+    public ConsumerOptions startNewCursorAt(Start start) {
+        return with(copy -> copy.start = Objects.requireNonNull(start, "start"));
     }
 
     /**
@@ -47,15 +95,15 @@ public final class ConsumerOptions {
      * moves the cursor.
      */
     public ConsumerOptions batchSize(int records) {
-        return new ConsumerOptions(records, maxAttempts, maxBackoff, deadLetterLog, takeoverTimeout);
+        return with(copy -> copy.batchSize = records);
     }
 
     /**
      * Returns a copy with the given number of attempts before a record becomes a {@link DeadLetter}. With
-     * {@link Integer#MAX_VALUE}, the consumer retries a failing record forever and never skips it.
+     * {@link Integer#MAX_VALUE}, the consumer retries a failing record forever and never skips it, even after a {@link NonRetryableException}.
      */
     public ConsumerOptions maxAttempts(int attempts) {
-        return new ConsumerOptions(batchSize, attempts, maxBackoff, deadLetterLog, takeoverTimeout);
+        return with(copy -> copy.maxAttempts = attempts);
     }
 
     /**
@@ -63,28 +111,53 @@ public final class ConsumerOptions {
      * delay doubles after each attempt. For example, a maximum of 5 seconds gives 100 ms, 200 ms, 400 ms and so on.
      */
     public ConsumerOptions maxBackoff(Duration pause) {
-        return new ConsumerOptions(batchSize, maxAttempts, pause, deadLetterLog, takeoverTimeout);
+        return with(copy -> copy.maxBackoff = pause);
     }
 
     /**
      * Returns a copy with the given dead-letter log, which receives the records that fail in every attempt. The user
-     * needs permission to append to this log.
+     * needs permission to append to this log. If the log rejects a dead letter as often as a record is attempted, the
+     * consumer logs an error and skips the record.
      */
     public ConsumerOptions deadLetterLog(String log) {
-        return new ConsumerOptions(batchSize, maxAttempts, maxBackoff, log, takeoverTimeout);
+        return with(copy -> copy.deadLetterLog = log);
     }
 
     /**
-     * Returns a copy with the given takeover timeout. A standby is a consumer of the same cursor that does not
-     * currently own the cursor. It takes over the cursor if records are pending and nothing is committed for this long.
-     * The timeout should exceed the time that the handler takes.
+     * Returns a copy with the given takeover timeout, which is the TTL of an instance's lease, rounded up to seconds.
+     * The shards of an instance that has crashed wait this long for another instance. The lease is renewed in the
+     * background, so the handler may take longer.
      */
     public ConsumerOptions takeoverTimeout(Duration timeout) {
-        return new ConsumerOptions(batchSize, maxAttempts, maxBackoff, deadLetterLog, timeout);
+        return with(copy -> copy.takeoverTimeout = timeout);
+    }
+
+    int shards() {
+        return values.shards;
+    }
+
+    int concurrency() {
+        return values.concurrency;
+    }
+
+    int batchSize() {
+        return values.batchSize;
+    }
+
+    int maxAttempts() {
+        return values.maxAttempts;
+    }
+
+    Start start() {
+        return values.start;
+    }
+
+    long leaseSeconds() {
+        return values.takeoverTimeout.minusNanos(1).toSeconds() + 1;
     }
 
     String deadLetterLogOf(String cursor) {
-        return deadLetterLog.isEmpty() ? "dead-letter/" + cursor : deadLetterLog;
+        return values.deadLetterLog.isEmpty() ? "dead-letter/" + cursor : values.deadLetterLog;
     }
 
     /**
@@ -93,6 +166,6 @@ public final class ConsumerOptions {
      * @param failures the number of consecutive failed attempts, at least 1
      */
     Duration backoff(int failures) {
-        return Duration.ofNanos((long) (maxBackoff.toNanos() * Math.min(1, Math.pow(2, failures - 1) / 50)));
+        return Duration.ofNanos((long) (values.maxBackoff.toNanos() * Math.min(1, Math.pow(2, failures - 1) / 50)));
     }
 }

@@ -69,6 +69,8 @@ public final class Cursor implements Follower {
      * @param holdsRetention whether {@link Log.Retention#waitingForCursors()} and {@link Log#delete()} take this cursor
      *     into account. This is true once a user with write permission on the cursor's logs has acquired or reset the
      *     cursor.
+     * @param shards the number of shards. The other components describe all shards together.
+     * @param deadLetters the number of records that the cursor's consumers have given up on
      */
     public record Info(
             String name,
@@ -79,7 +81,23 @@ public final class Cursor implements Follower {
             boolean lagIncomplete,
             Optional<Instant> oldest,
             Optional<String> error,
-            boolean holdsRetention) {
+            boolean holdsRetention,
+            int shards,
+            long deadLetters) {
+        /** Creates the state of a cursor with one shard and no dead letters. */
+        public Info(
+                String name,
+                String logs,
+                boolean isPrefix,
+                long after,
+                long lag,
+                boolean lagIncomplete,
+                Optional<Instant> oldest,
+                Optional<String> error,
+                boolean holdsRetention) {
+            this(name, logs, isPrefix, after, lag, lagIncomplete, oldest, error, holdsRetention, 1, 0);
+        }
+
         /** Creates the state of a cursor, with {@code holdsRetention} set to true. */
         public Info(
                 String name,
@@ -106,7 +124,9 @@ public final class Cursor implements Follower {
                             .filter(millis -> millis > 0)
                             .map(Instant::ofEpochMilli),
                     Optional.of(wire.getError()).filter(text -> !text.isEmpty()),
-                    !wire.getIgnoredByRetention());
+                    !wire.getIgnoredByRetention(),
+                    Math.max(1, wire.getShards()),
+                    wire.getDeadLetters());
         }
     }
 
@@ -216,10 +236,6 @@ public final class Cursor implements Follower {
     private LogRecord delivering(LogRecord record) {
         delivered = record.sequence();
         return record;
-    }
-
-    boolean isFenced() {
-        return records.isFenced();
     }
 
     @Override

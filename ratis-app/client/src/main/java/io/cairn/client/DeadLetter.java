@@ -21,9 +21,8 @@ import java.util.stream.IntStream;
  * fields: the log, the position, the sequence number, the time, the length of the value, and the error.
  *
  * @param record the original record, which can be passed to the handler again
- * @param error the last failure, as one line of text
- * @param hasValue false if the value was omitted because it did not fit into one request together with the line of text
- *     that precedes it
+ * @param error the last failure with its causes, as one line of text
+ * @param hasValue false if the value was omitted because it did not fit into one request or into the dead-letter log
  */
 @Preview
 public record DeadLetter(LogRecord record, String error, boolean hasValue) {

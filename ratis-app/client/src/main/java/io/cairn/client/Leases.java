@@ -96,6 +96,17 @@ public final class Leases {
         return Calls.await(async.grant(ttlSeconds, id));
     }
 
+    /** Grants a lease for holding cursors, and keeps it alive. This works even while the quota is full. */
+    LeaseKeeper keepForCursors(long ttlSeconds) {
+        long requestedNanos = System.nanoTime();
+        return keepAlive(
+                Calls.await(async.grant(LeaseGrantRequest.newBuilder()
+                        .setTTL(ttlSeconds)
+                        .setForCursors(true)
+                        .build())),
+                requestedNanos);
+    }
+
     /** Revokes a lease and deletes its keys. Fails with NOT_FOUND if there is no such lease. */
     public Header revoke(long id) {
         return Calls.await(async.revoke(id));
@@ -157,8 +168,11 @@ public final class Leases {
 
         /** See {@link Leases#grant(long, long)}. */
         public CompletableFuture<Lease> grant(long ttlSeconds, long id) {
-            LeaseGrantRequest request =
-                    LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).setID(id).build();
+            return grant(
+                    LeaseGrantRequest.newBuilder().setTTL(ttlSeconds).setID(id).build());
+        }
+
+        private CompletableFuture<Lease> grant(LeaseGrantRequest request) {
             return calls.write(
                     LeaseGrpc.getLeaseGrantMethod(),
                     request,

@@ -5,10 +5,13 @@ import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.AppendResponse;
+import io.cairn.api.log.ClaimCursorRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.CursorShard;
 import io.cairn.api.log.DeleteCursorRequest;
 import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.DescribeCursorResponse;
 import io.cairn.api.log.InfoRequest;
 import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.ListRequest;
@@ -74,17 +77,37 @@ final class LogCalls implements AutoCloseable {
     }
 
     ReadResponse read(ReadRequest.Builder request) {
-        return Calls.await(keys.read(LogGrpc.getReadMethod(), request.build()));
+        return Calls.await(readAsync(request));
+    }
+
+    CompletableFuture<ReadResponse> readAsync(ReadRequest.Builder request) {
+        return keys.read(LogGrpc.getReadMethod(), request.build());
     }
 
     Follower follow(LogSource source, Start start) {
         return new LogSubscriber(subscribers.subscribe(source.request(start).build()), source.text());
     }
 
-    LogSubscriber follow(LogSource source, String cursor, CursorResponse acquired) {
-        ReadRequest request = source.request(Start.resume(acquired.getAfter(), acquired.getEpoch()))
-                .build();
-        return new LogSubscriber(subscribers.subscribe(request, cursor, acquired.getEpoch()), source.text());
+    LogSubscriber follow(LogSource source, CursorName cursor, CursorResponse acquired) {
+        ReadRequest.Builder request = source.request(Start.resume(acquired.getAfter(), acquired.getEpoch()));
+        if (cursor.hasShard()) {
+            request.setShard(cursor.getShard());
+        }
+        return new LogSubscriber(
+                subscribers.subscribe(request.build(), cursor.getName(), acquired.getEpoch()), source.text());
+    }
+
+    Leases leases() {
+        return new Leases(calls);
+    }
+
+    CursorResponse claim(ClaimCursorRequest.Builder request) {
+        return Calls.await(calls.startWrite(
+                () -> keys.write(LogGrpc.getClaimCursorMethod(), request.build()), Function.identity()));
+    }
+
+    CompletableFuture<List<CursorShard>> shards(CursorName cursor) {
+        return keys.read(LogGrpc.getDescribeCursorMethod(), cursor).thenApply(DescribeCursorResponse::getShardsList);
     }
 
     /** Starts a consumer. Closing the client also closes the consumer. */
@@ -151,10 +174,10 @@ final class LogCalls implements AutoCloseable {
                 != 0;
     }
 
-    List<Cursor.Info> cursors(ListCursorsRequest.Builder request) {
-        return Calls.await(keys.read(LogGrpc.getListCursorsMethod(), request.build())).getCursorsList().stream()
-                .map(Cursor.Info::of)
-                .toList();
+    CompletableFuture<List<Cursor.Info>> cursors(ListCursorsRequest.Builder request) {
+        return keys.read(LogGrpc.getListCursorsMethod(), request.build())
+                .thenApply(response ->
+                        response.getCursorsList().stream().map(Cursor.Info::of).toList());
     }
 
     @Override

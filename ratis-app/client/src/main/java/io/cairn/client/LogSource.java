@@ -6,15 +6,15 @@ import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
-import io.cairn.client.internal.Deadline;
+import io.cairn.client.internal.Calls;
+import io.cairn.common.Codec;
 import io.cairn.common.Preview;
-import io.cairn.common.concurrent.Backoff;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /**
@@ -26,8 +26,6 @@ import java.util.stream.Stream;
  * cluster.
  */
 public abstract sealed class LogSource permits Log, Logs {
-    /** The longest interval between polls of a cursor. Most waits are for one commit and finish earlier. */
-    private static final Duration CURSOR_POLL_INTERVAL_MAX = Duration.ofMillis(200);
 
     final LogCalls calls;
     private final String text;
@@ -82,12 +80,12 @@ public abstract sealed class LogSource permits Log, Logs {
     public final Cursor cursor(String name) {
         CursorResponse acquired =
                 calls.acquire(AcquireCursorRequest.newBuilder().setCursor(cursorName(name)));
-        return new Cursor(calls, cursorName(name), acquired, calls.follow(this, name, acquired));
+        return new Cursor(calls, cursorName(name), acquired, calls.follow(this, cursorName(name), acquired));
     }
 
     /**
-     * Starts a thread that passes each record to the handler. The thread commits the operations that the handler
-     * returns together with the named cursor. See {@link CursorConsumer} for retries, dead letters and takeover.
+     * Starts a consumer that passes each record to the handler, and commits the operations that the handler
+     * returns together with the named cursor. See {@link CursorConsumer} for retries, dead letters and scaling out.
      *
      * <pre>{@code
      * client.logs("order/").consume("billing", order -> List.of(Op.append("invoices", invoiceFor(order))));
@@ -102,17 +100,42 @@ public abstract sealed class LogSource permits Log, Logs {
      * Like {@link #consume(String, CursorConsumer.RecordHandler)}, with options.
      *
      * @throws IllegalArgumentException if the dead-letter log is one of the logs that are consumed, unless the number
-     *     of attempts is unlimited
+     *     of attempts is unlimited, or if a single log is given several shards
      */
     @Preview
     public final CursorConsumer consume(String cursor, ConsumerOptions options, CursorConsumer.RecordHandler handler) {
-        return calls.start(new CursorConsumer(
-                this,
+        return start(cursor, options, false, (records, first) -> handler.handle(first.record()));
+    }
+
+    /**
+     * Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but passes the decoded value and its {@link Delivery} to the handler. A value that cannot be decoded counts as a failed attempt.
+     *
+     * <pre>{@code
+     * client.logs("order/").consume("billing", options, RecordCodec.of(Order.class), (order, delivery) -> bill(order));
+     * }</pre>
+     */
+    @Preview
+    public final <V> CursorConsumer consume(
+            String cursor, ConsumerOptions options, Codec<V> codec, CursorConsumer.ValueHandler<? super V> handler) {
+        return start(
                 cursor,
                 options,
                 false,
-                records -> Objects.requireNonNull(
-                        handler.handle(records.get(0)), "the handler returned null instead of List.of()")));
+                (records, first) -> handler.handle(first.record().value(codec), first));
+    }
+
+    private CursorConsumer start(
+            String cursor, ConsumerOptions options, boolean batches, ShardConsumer.Handler handler) {
+        if (includes(options.deadLetterLogOf(cursor)) && options.maxAttempts() != Integer.MAX_VALUE) {
+            throw new IllegalArgumentException("the consumer " + cursor + " would consume its own dead-letter log "
+                    + options.deadLetterLogOf(cursor));
+        }
+        if (!isPrefix && options.shards() > 1) {
+            throw new IllegalArgumentException("the consumer " + cursor
+                    + " cannot have shards, because the records of one log stay in order; consume a prefix");
+        }
+        return calls.start(new CursorConsumer(new ShardConsumer.Settings(
+                this, cursor, options, batches, handler, new Semaphore(options.concurrency(), true))));
     }
 
     /**
@@ -122,13 +145,13 @@ public abstract sealed class LogSource permits Log, Logs {
     @Preview
     public final CursorConsumer consumeBatches(
             String cursor, ConsumerOptions options, CursorConsumer.BatchHandler handler) {
-        return calls.start(new CursorConsumer(this, cursor, options, true, handler));
+        return start(cursor, options, true, (records, first) -> handler.handle(records));
     }
 
     /**
      * Waits until the named cursor has committed all of its records up to a sequence number. Afterwards, the caller can
      * read what the cursor's consumer wrote for those records. The sequence number may come from a write that also
-     * appended to other logs.
+     * appended to other logs. A record that became a {@link DeadLetter} counts as committed. On a {@link Log}, the cursor may also be one on a prefix of the log's name.
      *
      * @param sequence a {@link Sequenced#sequence} or a {@link LogRecord#sequence}
      * @return true if the cursor has committed the records, or false if the timeout expired first
@@ -140,49 +163,19 @@ public abstract sealed class LogSource permits Log, Logs {
             throw new IllegalArgumentException(
                     "the write has no sequence number; upgrade all members, then run `cairn upgrade finalize`");
         }
-        Deadline deadline = Deadline.after(timeout);
-        Backoff backoff = new Backoff(CURSOR_POLL_INTERVAL_MAX);
-        while (!hasPassed(cursor, sequence)) {
-            if (deadline.left().isZero()) {
-                return false;
-            }
-            TimeUnit.NANOSECONDS.sleep(
-                    Math.min(backoff.next().toNanos(), deadline.left().toNanos()));
-        }
-        return true;
+        return new CursorWait(this, cursor, sequence).await(timeout);
     }
 
-    private boolean hasPassed(String cursor, long sequence) {
-        Optional<Cursor.Info> info = cursorInfo(cursor);
-        if (info.isEmpty()
-                || info.get().after() >= sequence
-                || info.get().error().isPresent()) {
-            return sequence == 0 || info.isPresent() && info.get().after() >= sequence;
-        }
-        try {
-            return read(Start.after(info.get().after()), 1).noneMatch(record -> record.sequence() <= sequence);
-        } catch (CairnException e) {
-            if (e.kind() != CairnException.Kind.TRIMMED && e.kind() != CairnException.Kind.DELETED) {
-                throw e;
-            }
-            // The cursor has advanced since it was listed, and the records that it passed have been removed.
-            return false;
-        }
+    final boolean isPrefix() {
+        return isPrefix;
     }
 
-    final Optional<Cursor.Info> cursorInfo(String name) {
-        return cursors().stream()
-                .filter(cursor ->
-                        cursor.name().equals(name) && cursor.logs().equals(text) && cursor.isPrefix() == isPrefix)
-                .findFirst();
-    }
-
-    final boolean includes(String log) {
+    private boolean includes(String log) {
         return isPrefix ? log.startsWith(text) : log.equals(text);
     }
 
     /**
-     * Creates a cursor at the given start, or moves an existing cursor there, and fences the cursor's consumer. With
+     * Creates a cursor at the given start, or moves an existing cursor with all its shards there, and fences the cursor's consumer. With
      * {@link Start#time}, the cursor skips records that have already been removed. With {@link Start#position} or
      * {@link Start#after}, the call fails in the same cases as a read. To continue with the oldest remaining record,
      * use {@link Start#OLDEST}.
@@ -194,9 +187,12 @@ public abstract sealed class LogSource permits Log, Logs {
         if (start.isAfter(Instant.now())) {
             throw new IllegalArgumentException("a cursor cannot be reset to a time in the future");
         }
-        long after = resolve(start.skippingRemoved()).request().getAfter();
         calls.acquire(
-                AcquireCursorRequest.newBuilder().setCursor(cursorName(name)).setResetAfter(after));
+                AcquireCursorRequest.newBuilder().setCursor(cursorName(name)).setResetAfter(sequenceBefore(start)));
+    }
+
+    final long sequenceBefore(Start start) {
+        return resolve(start.skippingRemoved()).request().getAfter();
     }
 
     /** Deletes a cursor, and fences its consumer. Returns whether the cursor existed. */
@@ -209,6 +205,10 @@ public abstract sealed class LogSource permits Log, Logs {
      * all of that cursor's logs.
      */
     public final List<Cursor.Info> cursors() {
+        return Calls.await(cursorsAsync());
+    }
+
+    final CompletableFuture<List<Cursor.Info>> cursorsAsync() {
         ListCursorsRequest.Builder request = ListCursorsRequest.newBuilder();
         return calls.cursors(isPrefix ? request.setPrefix(text) : request.setLog(text));
     }
@@ -232,7 +232,7 @@ public abstract sealed class LogSource permits Log, Logs {
         return text;
     }
 
-    private CursorName cursorName(String name) {
+    final CursorName cursorName(String name) {
         CursorName.Builder cursor = CursorName.newBuilder().setName(name);
         return (isPrefix ? cursor.setPrefix(text) : cursor.setLog(text)).build();
     }

@@ -41,10 +41,6 @@ final class LogSubscriber implements Follower {
         return subscription.isConnected();
     }
 
-    boolean isFenced() {
-        return subscription.isFenced();
-    }
-
     @Override
     public void close() {
         subscription.close();

@@ -123,6 +123,11 @@ public final class Op {
                 .setRequestDeleteLog(DeleteLogRequest.newBuilder().setLog(log)));
     }
 
+    /** Returns a move that is not tracked by a {@link Cursor}. */
+    static Op move(MoveCursorRequest.Builder request) {
+        return new Op(RequestOp.newBuilder().setRequestMoveCursor(request));
+    }
+
     static Op move(MoveCursorRequest request, Cursor.Move move) {
         return new Op(RequestOp.newBuilder().setRequestMoveCursor(request), response -> List.of(move));
     }

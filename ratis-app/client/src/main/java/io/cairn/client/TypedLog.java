@@ -12,7 +12,7 @@ import java.util.stream.Stream;
  * {@link LogRecord#value(Codec)}.
  *
  * <pre>{@code
- * TypedLog<Event> order = client.log("order/17").typed(JsonCodec.of(Event.class));
+ * TypedLog<Event> order = client.log("order/17").typed(RecordCodec.of(Event.class));
  * List<Event> history = order.read(Start.OLDEST).toList();
  * order.appendAt(history.size() + 1, new Paid(25));
  * }</pre>
@@ -60,6 +60,13 @@ public final class TypedLog<V> {
      */
     public Op appendOp(V record) {
         return Op.append(log.name(), codec.encode(record));
+    }
+
+    /** Starts a consumer of the decoded records. See {@link LogSource#consume(String, ConsumerOptions, Codec, CursorConsumer.ValueHandler)}. */
+    @Preview
+    public CursorConsumer consume(
+            String cursor, ConsumerOptions options, CursorConsumer.ValueHandler<? super V> handler) {
+        return log.consume(cursor, options, codec, handler);
     }
 
     /** Reads and decodes the records from {@code start} to the current end. See {@link LogSource#read(Start)}. */

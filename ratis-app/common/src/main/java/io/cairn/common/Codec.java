@@ -22,6 +22,19 @@ public interface Codec<V> {
     /** A codec that stores numbers as decimal digits, which {@code etcdctl} can read and write. */
     Codec<Long> LONG = text(String::valueOf, Long::valueOf);
 
+    /** Leaves bytes unchanged. */
+    Codec<Bytes> BYTES = new Codec<>() {
+        @Override
+        public Bytes encode(Bytes value) {
+            return value;
+        }
+
+        @Override
+        public Bytes decode(Bytes bytes) {
+            return bytes;
+        }
+    };
+
     /** Encodes a value for storage. */
     Bytes encode(V value);
 

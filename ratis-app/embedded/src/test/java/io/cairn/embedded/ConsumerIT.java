@@ -231,7 +231,7 @@ class ConsumerIT {
         CursorConsumer first = log.consume("takeover", QUICK, ConsumerIT::copy);
         Await.until("the first is active", first::isActive);
         CursorConsumer second = log.consume("takeover", QUICK, ConsumerIT::copy);
-        Await.until("the first stands by", () -> !first.isActive());
+        Await.until("the first stands by", () -> !first.isActive() && second.isActive());
 
         log.append(records.stream().map(Bytes::utf8).toList());
         Await.until("some are processed", () -> !read("takeover-copy").isEmpty());

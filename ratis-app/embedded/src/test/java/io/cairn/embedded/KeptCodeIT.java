@@ -134,6 +134,19 @@ class KeptCodeIT {
     }
 
     @Test
+    void shouldRejectCodeThatCannotReadTheStoredKeys() throws IOException {
+        submit("typed/a 7");
+        String declaration =
+                "static final TypedKeys<Long, Long> TOTALS = new TypedKeys<>(\"typed/\", Codec.LONG, Codec.LONG);";
+        Files.writeString(
+                file, SOURCE.replace("LIMIT", "100").replace("StateMachine {", "StateMachine {" + declaration));
+
+        assertTrue(failure(Kind.FAILED_PRECONDITION, client.machineAdmin()::reload)
+                .contains("cannot read the key typed/a: "));
+        write("100");
+    }
+
+    @Test
     void shouldKeepTheCodeIfTheFileDoesNotCompile() throws Exception {
         write("nonsense");
         assertTrue(failure(Kind.FAILED_PRECONDITION, client.machineAdmin()::reload)

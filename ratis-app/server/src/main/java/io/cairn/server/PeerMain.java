@@ -66,6 +66,7 @@ public final class PeerMain {
         DaemonThreads.start("mbean-server", ManagementFactory::getPlatformMBeanServer);
         shortenNameCache();
         routeJavaLogging();
+        HeapExhaustionFilter.install(EXIT_FAULT);
         Optional<String> text = PeerConfigReader.helpOrVersion(args);
         if (text.isPresent()) {
             System.out.println(text.get());

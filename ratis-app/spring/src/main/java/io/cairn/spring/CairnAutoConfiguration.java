@@ -6,8 +6,8 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
-import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.ConfigurableEnvironment;
 
@@ -27,8 +27,8 @@ public final class CairnAutoConfiguration {
     }
 
     @Bean
-    ListenerConsumers cairnListenerConsumers(ApplicationContext context) {
-        return new ListenerConsumers(context);
+    CairnListeners cairnListeners(ConfigurableApplicationContext context) {
+        return new CairnListeners(context);
     }
 
     @Bean

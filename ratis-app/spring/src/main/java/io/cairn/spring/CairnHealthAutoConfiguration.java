@@ -4,6 +4,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.GetOptions;
 import io.cairn.client.KeyRange;
+import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -25,11 +26,11 @@ import org.springframework.context.annotation.Bean;
 public final class CairnHealthAutoConfiguration {
     @Bean
     @ConditionalOnMissingBean(name = "cairnHealthIndicator")
-    HealthIndicator cairnHealthIndicator(CairnClient client) {
-        return new CairnHealthIndicator(client);
+    HealthIndicator cairnHealthIndicator(CairnClient client, ObjectProvider<CairnListeners> listeners) {
+        return new CairnHealthIndicator(client, listeners);
     }
 
-    /** Reports the status UP if a majority of the cluster confirms a read. */
+    /** Reports the status UP if a majority of the cluster confirms a read, and no listener has stopped. */
     static final class CairnHealthIndicator extends AbstractHealthIndicator {
         /** The key that etcd's own health check reads. It need not exist. */
         private static final KeyRange ANY = KeyRange.key("health");
@@ -41,15 +42,21 @@ public final class CairnHealthAutoConfiguration {
         private static final String MAY_NOT_READ = "etcdserver: permission denied";
 
         private final CairnClient client;
+        private final ObjectProvider<CairnListeners> listeners;
 
-        CairnHealthIndicator(CairnClient client) {
+        CairnHealthIndicator(CairnClient client, ObjectProvider<CairnListeners> listeners) {
             super("cannot read from Cairn");
+            this.listeners = listeners;
             this.client = client;
         }
 
         @Override
         protected void doHealthCheck(Health.Builder health) {
             health.up().withDetail("endpoints", client.endpoints());
+            listeners.stream()
+                    .map(CairnListeners::failures)
+                    .filter(failures -> !failures.isEmpty())
+                    .forEach(failures -> health.down().withDetail("stoppedListeners", failures));
             try {
                 health.withDetail(
                         "revision",

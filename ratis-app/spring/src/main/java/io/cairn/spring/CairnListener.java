@@ -2,8 +2,10 @@ package io.cairn.spring;
 
 import io.cairn.client.ConsumerOptions;
 import io.cairn.client.CursorConsumer;
+import io.cairn.client.Delivery;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
+import io.cairn.common.Codec;
 import io.cairn.common.Preview;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
@@ -22,7 +24,7 @@ import java.lang.annotation.Target;
  * }
  * </pre>
  *
- * <p>The method takes a {@link LogRecord}, or a list of records to process batches. It returns nothing, an {@link Op},
+ * <p>The method takes a {@link LogRecord} or a decoded value, optionally followed by a {@link Delivery}. To process batches, it takes a list of records or values instead. A value is decoded by the {@link Codec} bean of its type. Without such a bean, a string is decoded as UTF-8, and a record by {@code RecordCodec} of {@code cairn-json}. It returns nothing, an {@link Op},
  * or a list of operations. The operations are committed together with the cursor. All attributes may contain property
  * placeholders such as <code>${billing.log}</code>.
  */
@@ -40,6 +42,6 @@ public @interface CairnListener {
     /** The prefix of the logs to consume. Set either this attribute or {@link #log}. */
     String prefix() default "";
 
-    /** The name of a bean of type {@link ConsumerOptions}, or empty for the default options. */
+    /** The name of a bean of type {@link ConsumerOptions}, or empty for the default options. The properties {@code cairn.listener.*} and {@code cairn.listeners.CURSOR.*} override them. */
     String options() default "";
 }

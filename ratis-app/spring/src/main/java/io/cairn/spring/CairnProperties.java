@@ -4,8 +4,10 @@ import io.cairn.client.CairnClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.NestedConfigurationProperty;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -18,6 +20,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param requestTimeout Timeout for one call, including retries.
  * @param connectTimeout Timeout for finding a reachable endpoint.
  * @param tls TLS certificates.
+ * @param listener Settings of all listeners.
+ * @param listeners Settings of single listeners, by the name of their cursor.
  */
 @ConfigurationProperties("cairn")
 record CairnProperties(
@@ -26,7 +30,9 @@ record CairnProperties(
         @DefaultValue("") String password,
         @DefaultValue("7s") Duration requestTimeout,
         @DefaultValue("2s") Duration connectTimeout,
-        @DefaultValue Tls tls) {
+        @DefaultValue Tls tls,
+        @NestedConfigurationProperty @Nullable ListenerProperties listener,
+        @Nullable Map<String, ListenerProperties> listeners) {
     /**
      * TLS files.
      *

@@ -9,10 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.ConsumerOptions;
+import io.cairn.client.Delivery;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
+import io.cairn.client.Start;
 import io.cairn.client.Txn;
 import io.cairn.client.admin.Auth;
+import io.cairn.common.Codec;
 import io.cairn.embedded.CairnCluster;
 import io.cairn.junit.CairnTest;
 import io.cairn.testkit.Await;
@@ -29,6 +32,8 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.framework.autoproxy.BeanNameAutoProxyCreator;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
@@ -308,11 +313,77 @@ class CairnStarterIT {
                 .noneMatch(thread -> thread.getName().startsWith("cairn-consumer")));
     }
 
+    record Scan(String door) {}
+
+    interface Doors {
+        Op open(Scan scan, Delivery delivery);
+    }
+
+    static final class Opener implements Doors {
+        @Override
+        @CairnListener(prefix = "scan/", cursor = "doors")
+        public Op open(Scan scan, Delivery delivery) {
+            if (scan.door().equals("fatal")) {
+                throw new OutOfMemoryError("simulated");
+            }
+            return Op.append("opened", scan.door() + delivery.attempt());
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Scanning {
+        @Bean
+        static BeanNameAutoProxyCreator proxies() {
+            BeanNameAutoProxyCreator proxies = new BeanNameAutoProxyCreator();
+            proxies.setBeanNames("doors");
+            return proxies;
+        }
+
+        @Bean
+        Doors doors() {
+            return new Opener();
+        }
+
+        @CairnListener(log = "opened", cursor = "off")
+        void count(List<String> doors) {}
+    }
+
+    @Test
+    void shouldRunATypedListenerBehindAProxyAndReportItsEnd(CairnCluster cluster) {
+        CairnClient client = cluster.client();
+        client.log("scan/1").append("{\"door\": \"a\"}");
+        try (ConfigurableApplicationContext spring = start(
+                Scanning.class,
+                endpoints(cluster),
+                "spring.aop.auto=false",
+                "cairn.listener.shards=2",
+                "cairn.listeners.doors.shards=4",
+                "cairn.listeners.off.enabled=false")) {
+            assertTrue(AopUtils.isJdkDynamicProxy(spring.getBean("doors")));
+            Await.until(
+                    "the door is opened",
+                    () -> client.log("opened")
+                            .typed(Codec.STRING)
+                            .read(Start.OLDEST)
+                            .toList()
+                            .equals(List.of("a1")));
+            assertEquals(4, client.logs("scan/").cursors().get(0).shards());
+            assertEquals(List.of(), spring.getBean(CairnListeners.class).consumers("off"));
+            HealthIndicator health = spring.getBean("cairnHealthIndicator", HealthIndicator.class);
+            assertEquals("UP", health.health().getStatus().getCode());
+
+            client.log("scan/1").append("{\"door\": \"fatal\"}");
+            Await.until(
+                    "it is down", () -> health.health().getStatus().getCode().equals("DOWN"));
+        }
+    }
+
     @Configuration(proxyBeanMethods = false)
     @EnableAutoConfiguration
     static class WrongListener {
         @CairnListener(log = "orders", cursor = "wrong")
-        void handle(String order) {}
+        void handle(String order, int attempt) {}
     }
 
     @Test
@@ -320,7 +391,7 @@ class CairnStarterIT {
         Throwable failure = assertThrows(RuntimeException.class, () -> start(WrongListener.class))
                 .getCause();
         assertEquals(
-                "the @CairnListener WrongListener.handle must take a LogRecord or a List<LogRecord>",
+                "the @CairnListener WrongListener.handle must take a record or a value, optionally followed by a Delivery, or a list of records or values",
                 failure.getMessage());
     }
 }

@@ -1,6 +1,7 @@
 package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Preview;
 
 /**
  * Application code that runs on every peer and executes commands. The state of a state machine is the data that it
@@ -63,6 +64,13 @@ public interface StateMachine {
     default void onTimer(Bytes id, Transaction transaction) {
         throw new Rejection("this state machine has no timers");
     }
+
+    /**
+     * Checks that this code can handle a timer that earlier code has scheduled. {@code cairn machine reload} calls this method
+     * for the pending timers, and rejects the new code if it throws. The default implementation accepts every timer.
+     */
+    @Preview
+    default void checkTimer(Bytes id) {}
 
     /**
      * Returns the name that identifies this state machine for the lifetime of its cluster. The cluster rejects code

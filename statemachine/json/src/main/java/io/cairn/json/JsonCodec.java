@@ -3,6 +3,7 @@ package io.cairn.json;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
 import io.cairn.common.Preview;
+import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -11,7 +12,7 @@ import tools.jackson.databind.JavaType;
 import tools.jackson.databind.ObjectReader;
 
 /**
- * A codec that converts records to and from JSON, without annotations. The codec guarantees that values survive a round
+ * A codec that converts records and beans to and from JSON, by the conventions of Jackson. For new code, use {@link RecordCodec}, which stores only the components of a record. The codec guarantees that values survive a round
  * trip. {@link #of(Class)} rejects a type for which this is not possible, and names the offending component.
  * Thread-safe.
  *
@@ -46,10 +47,27 @@ import tools.jackson.databind.ObjectReader;
  * @param <V> the type of the values
  */
 public final class JsonCodec<V> implements Codec<V> {
+    private static final ClassValue<JsonCodec<Object>> OF_REQUEST = new ClassValue<>() {
+        @Override
+        protected JsonCodec<Object> computeValue(Class<?> type) {
+            return of(JsonMapping.MAPPER.constructType(type));
+        }
+    };
+
+    private static final ClassValue<Optional<JsonCodec<Object>>> OF_RESULT = new ClassValue<>() {
+        @Override
+        protected Optional<JsonCodec<Object>> computeValue(Class<?> type) {
+            return RequestCodecs.resultType(JsonMapping.MAPPER.constructType(type))
+                    .map(JsonCodec::of);
+        }
+    };
+
+    private final @Nullable RecordCodec<V> strict;
     private final ObjectReader reader;
     private final TypeCheck check;
 
-    private JsonCodec(ObjectReader reader, TypeCheck check) {
+    private JsonCodec(ObjectReader reader, TypeCheck check, @Nullable RecordCodec<V> strict) {
+        this.strict = strict;
         this.check = check;
         this.reader = reader;
     }
@@ -65,21 +83,34 @@ public final class JsonCodec<V> implements Codec<V> {
     }
 
     static <V> JsonCodec<V> of(JavaType type) {
-        return new JsonCodec<>(JsonMapping.MAPPER.readerFor(type), new TypeCheck(type));
+        return new JsonCodec<>(JsonMapping.MAPPER.readerFor(type), new TypeCheck(type), null);
+    }
+
+    static JsonCodec<Object> ofRequest(Class<?> type) {
+        return OF_REQUEST.get(type);
+    }
+
+    static Optional<JsonCodec<Object>> ofResult(Class<?> request) {
+        return OF_RESULT.get(request);
     }
 
     /**
-     * Returns a codec that fails on an unknown component. Such a codec detects a misspelled component in a command, and
-     * stored data whose component has been renamed.
+     * Returns a codec that behaves like the {@link RecordCodec} of this type.
+     *
+     * @throws IllegalArgumentException if that codec does not support the type
      */
     @Preview
     public JsonCodec<V> strict() {
-        return new JsonCodec<>(reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), check);
+        return new JsonCodec<>(reader, check, RecordCodec.of(reader.getValueType()));
     }
 
-    /** Returns a codec that reads the value from an object with this name as its only key. */
-    JsonCodec<V> wrappedIn(String name) {
-        return new JsonCodec<>(reader.withRootName(name), check);
+    JsonCodec<V> failingOnUnknown() {
+        return new JsonCodec<>(reader.with(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES), check, null);
+    }
+
+    /** Returns the largest number of components of a record in this type. */
+    int componentsMax() {
+        return check.componentsMax();
     }
 
     /**
@@ -90,6 +121,9 @@ public final class JsonCodec<V> implements Codec<V> {
      */
     @Override
     public Bytes encode(V value) {
+        if (strict != null) {
+            return strict.encode(value);
+        }
         // Write first, because writing detects a value that contains itself.
         Bytes json = JsonMapping.write(value);
         check.checkValue(value);
@@ -104,6 +138,9 @@ public final class JsonCodec<V> implements Codec<V> {
      */
     @Override
     public V decode(Bytes bytes) {
+        if (strict != null) {
+            return strict.decode(bytes);
+        }
         V value = decodeNullable(bytes);
         if (value == null) {
             throw new IllegalArgumentException(expected() + ", not null");

@@ -7,7 +7,7 @@ import io.cairn.statemachine.Transaction;
 
 /**
  * A {@link StateMachine} whose commands, queries and results are records, which are sent as JSON in the format of
- * {@link JsonCodec}. The same rules apply as to any state machine.
+ * {@link JsonCodec}. The same rules apply as to any state machine. For new code, use {@link TypedJsonMachine}.
  *
  * <pre>{@code
  * public final class Counter extends JsonMachine<Counter.Add, Void> {
@@ -44,8 +44,8 @@ public abstract class JsonMachine<C, Q> implements StateMachine {
      * @throws IllegalArgumentException if {@link JsonCodec#of} rejects one of them
      */
     protected JsonMachine(Class<C> commands, Class<Q> queries) {
-        this.commands = JsonCodec.of(commands).strict();
-        this.queries = JsonCodec.of(queries).strict();
+        this.commands = JsonCodec.of(commands).failingOnUnknown();
+        this.queries = JsonCodec.of(queries).failingOnUnknown();
     }
 
     /**
@@ -72,6 +72,6 @@ public abstract class JsonMachine<C, Q> implements StateMachine {
 
     @Override
     public final Bytes query(Bytes query, Keys keys) {
-        return JsonMapping.write(query(Requests.decode(queries, query), keys));
+        return JsonMapping.write(query(Requests.decode(() -> queries.decode(query)), keys));
     }
 }

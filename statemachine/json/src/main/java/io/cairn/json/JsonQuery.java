@@ -8,7 +8,7 @@ import io.cairn.statemachine.StateMachine;
 /**
  * A query of a {@link TypedJsonMachine}. Implement it as a record whose components are the query's arguments.
  *
- * @param <R> the type of the result, as described in {@link JsonRequest}
+ * @param <R> the type of the result, which {@link RecordCodec} must support, or {@link Void} if there is none
  */
 @Preview
 public interface JsonQuery<R> extends JsonRequest<R> {
@@ -20,6 +20,11 @@ public interface JsonQuery<R> extends JsonRequest<R> {
 
     @Override
     default Bytes encoded() {
-        return RequestCodecs.of(getClass()).encodeNamed(this);
+        return RequestCodecs.of(getClass()).named().encode(this);
+    }
+
+    @Override
+    default R decodeResult(Bytes result) {
+        return RequestCodecs.of(getClass()).decodeResult(result);
     }
 }

@@ -16,13 +16,15 @@ import io.cairn.common.Request;
 public interface JsonRequest<R> extends Request<R> {
     @Override
     default Bytes encoded() {
-        return RequestCodecs.of(getClass()).encode(this);
+        return JsonCodec.ofRequest(getClass()).encode(this);
     }
 
     @Override
     @SuppressWarnings({"unchecked", "NullAway"
     }) // The codec is that of R, and the result is null only if the state machine returned null.
     default R decodeResult(Bytes result) {
-        return (R) RequestCodecs.of(getClass()).decodeResult(result);
+        return (R) JsonCodec.ofResult(getClass())
+                .map(codec -> codec.decodeNullable(result))
+                .orElse(null);
     }
 }

@@ -29,11 +29,13 @@ public interface JsonTimer {
 
     /** Schedules this timer, replacing any equal timer. See {@link Transaction#schedule}. */
     default void schedule(Transaction transaction, Instant at) {
-        transaction.schedule(RequestCodecs.of(getClass()).encodeNamed(this), at);
+        TimerIds.ofVersion11(this).ifPresent(transaction::cancel);
+        transaction.schedule(TimerIds.of(this), at);
     }
 
     /** Cancels this timer if it is pending or has failed. See {@link Transaction#cancel}. */
     default void cancel(Transaction transaction) {
-        transaction.cancel(RequestCodecs.of(getClass()).encodeNamed(this));
+        TimerIds.ofVersion11(this).ifPresent(transaction::cancel);
+        transaction.cancel(TimerIds.of(this));
     }
 }

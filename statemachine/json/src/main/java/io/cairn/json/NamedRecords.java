@@ -16,13 +16,13 @@ import tools.jackson.core.JsonParser;
  */
 final class NamedRecords {
     private final String plural;
-    private final SortedMap<String, JsonCodec<?>> codecs = new TreeMap<>();
+    private final SortedMap<String, RecordCodec<?>> codecs = new TreeMap<>();
 
     /**
      * The codec for a request whose JSON does not name its record. It is set only if there is exactly one record and
      * that record implements no sealed interface.
      */
-    private @Nullable JsonCodec<?> unnamed;
+    private @Nullable RecordCodec<?> unnamed;
 
     /** @param plural the term for the records in error messages */
     NamedRecords(String plural) {
@@ -30,22 +30,27 @@ final class NamedRecords {
     }
 
     /**
-     * @throws IllegalArgumentException if {@link JsonCodec#of} rejects the record or its result type, or if another
+     * @throws IllegalArgumentException if {@link RecordCodec#of} rejects the record or its result type, or if another
      *     record has the same name
      */
     void add(Class<?> type) {
-        JsonCodec<?> codec = RequestCodecs.of(type).own().strict();
+        RecordCodec<?> codec = RequestCodecs.of(type).own();
         String name = Variants.nameOf(type);
-        if (codecs.put(name, Variants.isVariant(type) ? codec : codec.wrappedIn(name)) != null) {
+        if (codecs.put(name, RequestCodecs.of(type).named()) != null) {
             throw new IllegalArgumentException(
                     "two " + plural + " have the name " + name + "; rename one, or annotate it with @JsonTypeName");
         }
         unnamed = codecs.size() == 1 && !Variants.isVariant(type) ? codec : null;
     }
 
-    /** @throws Rejection unless the JSON names one of the records, or needs no name */
-    JsonCodec<?> codecFor(Bytes json) {
-        JsonCodec<?> codec = codecs.getOrDefault(firstKey(json), unnamed);
+    /** @throws Rejection unless the JSON is valid for one of the records, and fits into the heap limit once it is decoded */
+    Object decode(Bytes json, long heapBytesMax) {
+        RecordCodec<?> codec = codecFor(json);
+        return Requests.decode(() -> codec.decode(json, heapBytesMax));
+    }
+
+    private RecordCodec<?> codecFor(Bytes json) {
+        RecordCodec<?> codec = codecs.getOrDefault(firstKey(json), unnamed);
         if (codec != null) {
             return codec;
         }
@@ -59,7 +64,7 @@ final class NamedRecords {
     }
 
     private static String firstKey(Bytes json) {
-        try (JsonParser parser = JsonMapping.MAPPER.createParser(json.unsafeArray())) {
+        try (JsonParser parser = JsonInput.parser(json)) {
             parser.nextToken();
             return Objects.requireNonNullElse(parser.nextName(), "");
         } catch (JacksonException malformed) {

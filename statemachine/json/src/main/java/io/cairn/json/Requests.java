@@ -3,6 +3,7 @@ package io.cairn.json;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.Transaction;
+import java.util.function.Supplier;
 import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 
@@ -11,11 +12,8 @@ final class Requests {
     /** The minimum heap usage per JSON token. An empty object has two tokens, and a number has one. */
     private static final int TOKEN_BYTES = 16;
 
-    /**
-     * The size up to which a command is decoded without counting its tokens. A command has at most one token per byte,
-     * so a command of this size fits even the lowest memory limit.
-     */
-    private static final int UNCHECKED_BYTES_MAX = 64 << 10;
+    /** A command that cannot take more heap than this is not checked, because it fits even the lowest memory limit. */
+    private static final int UNCHECKED_BYTES_MAX = 1 << 20;
 
     private Requests() {}
 
@@ -24,17 +22,20 @@ final class Requests {
      * times its encoded size once it is decoded, and exhausting the heap would suspend the state machine.
      */
     static <V> V decodeCommand(JsonCodec<V> codec, Bytes json, Transaction transaction) {
-        if (json.length() > UNCHECKED_BYTES_MAX) {
-            long tokensMax = memoryLimit(transaction) / TOKEN_BYTES;
-            if (json.length() > tokensMax && hasMoreTokens(json, tokensMax)) {
-                throw new Rejection("the command has more than " + tokensMax
-                        + " JSON tokens; split it, or raise --memory-limit on all peers");
-            }
+        // An empty object is decoded as a record with all its components.
+        long objectBytes = TOKEN_BYTES + (long) JsonInput.FIELD_BYTES * codec.componentsMax();
+        if (json.length() * objectBytes > UNCHECKED_BYTES_MAX && exceeds(json, objectBytes, memoryLimit(transaction))) {
+            throw tooLarge(memoryLimit(transaction));
         }
-        return decode(codec, json);
+        return decode(() -> codec.decode(json));
     }
 
-    private static long memoryLimit(Transaction transaction) {
+    static Rejection tooLarge(long limit) {
+        return new Rejection("the request would take more than " + limit
+                + " bytes of memory once it is decoded; split it, or raise --memory-limit on all peers");
+    }
+
+    static long memoryLimit(Transaction transaction) {
         try {
             return transaction.memoryLimit();
         } catch (NoSuchMethodError onCairn10) {
@@ -45,33 +46,38 @@ final class Requests {
         }
     }
 
-    private static boolean hasMoreTokens(Bytes json, long limit) {
+    private static boolean exceeds(Bytes json, long objectBytes, long limit) {
         try (JsonParser parser = JsonMapping.MAPPER.createParser(json.unsafeArray())) {
-            long tokens = 0;
-            while (tokens <= limit && parser.nextToken() != null) {
-                tokens++;
+            long bytes = 0;
+            while (bytes <= limit && parser.nextToken() != null) {
+                bytes += parser.isExpectedStartObjectToken() ? objectBytes : TOKEN_BYTES;
             }
-            return tokens > limit;
+            return bytes > limit;
         } catch (JacksonException reportedWhenDecoded) {
             return false;
         }
     }
 
-    static <V> V decode(JsonCodec<V> codec, Bytes json) {
+    static <V> V decode(Supplier<V> decoding) {
         try {
-            return codec.decode(json);
+            return decoding.get();
         } catch (IllegalArgumentException malformed) {
+            throwIfFatal(malformed);
             for (Throwable cause = malformed; cause != null; cause = cause.getCause()) {
                 if (cause instanceof Rejection byConstructor) {
                     throw byConstructor;
                 }
-                // Jackson also wraps JVM errors such as OutOfMemoryError. They must not become a rejection, because
-                // they may occur on one peer only.
-                if (cause instanceof VirtualMachineError error) {
-                    throw error;
-                }
             }
             throw new Rejection(String.valueOf(malformed.getMessage()));
+        }
+    }
+
+    /** Jackson wraps JVM errors such as OutOfMemoryError. They must not become a result, because they may occur on one peer only. */
+    static void throwIfFatal(Throwable failure) {
+        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
+            if (cause instanceof VirtualMachineError error) {
+                throw error;
+            }
         }
     }
 }

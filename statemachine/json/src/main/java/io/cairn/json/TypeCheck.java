@@ -247,6 +247,10 @@ final class TypeCheck {
         }
     }
 
+    int componentsMax() {
+        return properties.values().stream().mapToInt(List::size).max().orElse(0);
+    }
+
     static BeanDescription describe(JavaType type, boolean forWriting) {
         MapperConfig<?> config =
                 forWriting ? JsonMapping.MAPPER.serializationConfig() : JsonMapping.MAPPER.deserializationConfig();

@@ -3,8 +3,10 @@ package io.cairn.json;
 import io.cairn.common.Bytes;
 import io.cairn.common.Preview;
 import io.cairn.statemachine.Keys;
+import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -12,7 +14,7 @@ import java.util.stream.Stream;
  * therefore check the result type of each command and query. Each record is sent with its name, as in
  * {@code {"Increment": {"name": "visits"}}}. If the state machine has only one command, clients may omit its name and
  * send {@code {"name": "visits"}}. The same applies if it has only one query. A record that implements a sealed
- * interface always needs its name. Invalid input is rejected in the same way as by a {@link JsonMachine}.
+ * interface always needs its name. The encoding is that of {@link RecordCodec}. A command or query is rejected if it is not valid JSON for its type, if its constructor throws, or if it would take too much memory once it is decoded.
  *
  * <pre>{@code
  * public final class Counter extends TypedJsonMachine {
@@ -36,6 +38,9 @@ import java.util.stream.Stream;
  */
 @Preview
 public abstract class TypedJsonMachine implements StateMachine {
+    /** The heap that a decoded query may take. Several queries run at the same time, outside the budget of an entry. */
+    private static final long QUERY_HEAP_BYTES_MAX = 4 << 20;
+
     private final NamedRecords commands = new NamedRecords("commands");
     private final NamedRecords queries = new NamedRecords("queries");
     private final NamedRecords timers = new NamedRecords("timers");
@@ -48,7 +53,7 @@ public abstract class TypedJsonMachine implements StateMachine {
      *     implements {@link JsonCommand}, {@link JsonQuery} or {@link JsonTimer}, or a sealed interface of such
      *     records.
      * @throws IllegalArgumentException if a record implements none of these interfaces, if two records of the same kind
-     *     have the same name, or if {@link JsonCodec#of} rejects a record or its result type
+     *     have the same name, or if {@link RecordCodec#of} rejects a record or its result type
      */
     protected TypedJsonMachine(Class<?>... types) {
         Stream.of(types)
@@ -73,19 +78,30 @@ public abstract class TypedJsonMachine implements StateMachine {
 
     @Override
     public final Bytes apply(Bytes command, Transaction transaction) {
-        JsonCommand<?> decoded =
-                (JsonCommand<?>) Requests.decodeCommand(commands.codecFor(command), command, transaction);
+        JsonCommand<?> decoded = (JsonCommand<?>) commands.decode(command, Requests.memoryLimit(transaction));
         return RequestCodecs.of(decoded.getClass()).encodeResult(decoded.apply(transaction));
     }
 
     @Override
     public final Bytes query(Bytes query, Keys keys) {
-        JsonQuery<?> decoded = (JsonQuery<?>) Requests.decode(queries.codecFor(query), query);
+        JsonQuery<?> decoded = (JsonQuery<?>) queries.decode(query, QUERY_HEAP_BYTES_MAX);
         return RequestCodecs.of(decoded.getClass()).encodeResult(decoded.query(keys));
     }
 
     @Override
     public final void onTimer(Bytes id, Transaction transaction) {
-        ((JsonTimer) Requests.decode(timers.codecFor(id), id)).onTimer(transaction);
+        timer(id).onTimer(transaction);
+    }
+
+    private JsonTimer timer(Bytes id) {
+        return (JsonTimer) timers.decode(id, Long.MAX_VALUE);
+    }
+
+    @Override
+    public final void checkTimer(Bytes id) {
+        JsonTimer timer = timer(id);
+        if (!TimerIds.of(timer).equals(id) && !TimerIds.ofVersion11(timer).equals(Optional.of(id))) {
+            throw new Rejection("its ID would become " + TimerIds.of(timer).text() + ", so it could not be cancelled");
+        }
     }
 }

@@ -129,7 +129,7 @@ class JsonCodecTest {
     }
 
     private static <V> void assertKept(Class<V> type, V value) {
-        JsonCodec<V> codec = JsonCodec.of(type).strict();
+        JsonCodec<V> codec = JsonCodec.of(type).failingOnUnknown();
         assertEquals(value, codec.decode(codec.encode(value)));
     }
 
@@ -208,8 +208,10 @@ class JsonCodecTest {
 
     @Test
     void shouldReadARenamedComponentByItsAliasAndNoticeAMissingAliasIfStrict() {
-        assertEquals(new Renamed(7), JsonCodec.of(Renamed.class).strict().decode(Bytes.utf8("{\"id\":7}")));
-        assertRefused("count", () -> JsonCodec.of(Renamed.class).strict().decode(Bytes.utf8("{\"count\":7}")));
+        assertEquals(
+                new Renamed(7), JsonCodec.of(Renamed.class).failingOnUnknown().decode(Bytes.utf8("{\"id\":7}")));
+        assertRefused(
+                "count", () -> JsonCodec.of(Renamed.class).failingOnUnknown().decode(Bytes.utf8("{\"count\":7}")));
     }
 
     record Ranking(Map<String, Integer> scores) {}

@@ -140,6 +140,6 @@ class JsonMachineTest {
         machine.apply(order.apply(30_000), small);
         assertTrue(assertThrows(Rejection.class, () -> machine.apply(order.apply(35_000), small))
                 .reason()
-                .contains("more than 65536 JSON tokens"));
+                .contains("more than 1048576 bytes of memory"));
     }
 }

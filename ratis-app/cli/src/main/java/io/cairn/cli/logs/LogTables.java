@@ -63,10 +63,14 @@ final class LogTables {
         for (Cursor.Info cursor : cursors) {
             table.row(
                     cursor.name(),
-                    cursor.logs() + (cursor.isPrefix() ? "*" : ""),
+                    cursor.logs()
+                            + (cursor.isPrefix() ? "*" : "")
+                            + (cursor.shards() > 1 ? " in " + cursor.shards() + " shards" : ""),
                     Long.toString(cursor.after()),
                     cursor.lag() + (cursor.lagIncomplete() ? "+" : ""),
-                    state(cursor) + (cursor.holdsRetention() ? "" : "; retention does not wait for it"));
+                    state(cursor)
+                            + (cursor.deadLetters() > 0 ? "; dead letters: " + cursor.deadLetters() : "")
+                            + (cursor.holdsRetention() ? "" : "; retention does not wait for it"));
         }
         return table;
     }
@@ -85,6 +89,8 @@ final class LogTables {
                 .put("after", cursor.after())
                 .put("lag", cursor.lag())
                 .put("lag_incomplete", cursor.lagIncomplete())
+                .put("shards", cursor.shards())
+                .put("dead_letters", cursor.deadLetters())
                 .put("holds_retention", cursor.holdsRetention());
         cursor.oldest().ifPresent(time -> json.put("oldest", time));
         cursor.error().ifPresent(error -> json.put("error", error));

@@ -276,18 +276,6 @@ public final class FollowStream implements AutoCloseable {
             }
         }
 
-        /**
-         * Returns whether the peer has reported that the cursor's epoch changed, even if records are still buffered.
-         */
-        public boolean isFenced() {
-            lock.lock();
-            try {
-                return failure != null && failure.kind() == Kind.FENCED;
-            } finally {
-                lock.unlock();
-            }
-        }
-
         public boolean isConnected() {
             lock.lock();
             try {

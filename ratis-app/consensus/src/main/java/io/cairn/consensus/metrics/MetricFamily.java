@@ -98,6 +98,11 @@ public enum MetricFamily {
             Type.GAUGE,
             "Age of the oldest record that the cursor has not passed yet, or 0 if there is none.",
             "cursor"),
+    CURSOR_DEAD_LETTERS(
+            "cairn_cursor_dead_letters",
+            Type.GAUGE,
+            "Number of records that the consumers of the cursor have given up on since it was created.",
+            "cursor"),
     CURSOR_NEEDS_RESET(
             "cairn_cursor_needs_reset",
             Type.GAUGE,

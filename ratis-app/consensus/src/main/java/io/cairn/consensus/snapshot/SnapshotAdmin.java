@@ -16,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 import java.util.function.LongFunction;
@@ -49,6 +50,9 @@ record SnapshotAdmin(
      */
     static final Duration WAIT_MAX = Duration.ofSeconds(6);
 
+    /** How long a truncation waits for the entries that are in flight. They are never applied if there is no leader. */
+    private static final Duration APPLY_WAIT_MAX = Duration.ofSeconds(1);
+
     private static final Duration WAIT_POLL_INTERVAL = Duration.ofMillis(20);
 
     /** The operations of a truncation that involve other peers. They never block. */
@@ -69,7 +73,8 @@ record SnapshotAdmin(
     public CompletableFuture<SnapshotResult> truncate(LongFunction<Optional<String>> needed) {
         return snapshotter
                 .submit(this::closeSegment)
-                .thenCompose(before -> tick().thenCompose(ticked -> snapshotter.submit(this::take))
+                .thenCompose(before -> tick().thenCompose(ticked -> whenApplied(raftLog.lastIndex()))
+                        .thenCompose(applied -> snapshotter.submit(this::take))
                         .thenCompose(taken -> whenUnneeded(
                                         taken.snapshot().lastIncluded().index(),
                                         needed,
@@ -103,16 +108,24 @@ record SnapshotAdmin(
         return CompletableFuture.anyOf(cluster.tick().handle((applied, failure) -> true), snapshotter.delay(WAIT_MAX));
     }
 
+    /** An entry is acknowledged slightly before a snapshot can include it. */
+    private CompletableFuture<Void> whenApplied(long index) {
+        return when(() -> state.applied().index() >= index, clock.nanoTime() + APPLY_WAIT_MAX.toNanos());
+    }
+
     private CompletableFuture<Void> whenUnneeded(
             long index, LongFunction<Optional<String>> needed, long deadlineNanos) {
-        boolean unneeded = cluster.isReplicated(index)
-                && holdBefore(index).isEmpty()
-                && needed.apply(index).isEmpty();
-        return unneeded || clock.nanoTime() - deadlineNanos >= 0
+        return when(
+                () -> cluster.isReplicated(index)
+                        && holdBefore(index).isEmpty()
+                        && needed.apply(index).isEmpty(),
+                deadlineNanos);
+    }
+
+    private CompletableFuture<Void> when(BooleanSupplier condition, long deadlineNanos) {
+        return condition.getAsBoolean() || clock.nanoTime() - deadlineNanos >= 0
                 ? CompletableFuture.completedFuture(null)
-                : snapshotter
-                        .delay(WAIT_POLL_INTERVAL)
-                        .thenCompose(polled -> whenUnneeded(index, needed, deadlineNanos));
+                : snapshotter.delay(WAIT_POLL_INTERVAL).thenCompose(polled -> when(condition, deadlineNanos));
     }
 
     private Optional<Hold> holdBefore(long index) {

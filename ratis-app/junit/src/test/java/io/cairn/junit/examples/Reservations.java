@@ -2,10 +2,10 @@ package io.cairn.junit.examples;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.json.JsonCodec;
 import io.cairn.json.JsonCommand;
 import io.cairn.json.JsonQuery;
 import io.cairn.json.JsonTimer;
+import io.cairn.json.RecordCodec;
 import io.cairn.json.TypedJsonMachine;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
@@ -17,8 +17,7 @@ import java.util.List;
 
 /** Seats that are held for five minutes. docs/guides/typed-machines.md shows this class. */
 public final class Reservations extends TypedJsonMachine {
-    static final TypedKeys<String, Holder> SEATS =
-            new TypedKeys<>("seat/", Codec.STRING, JsonCodec.of(Holder.class).strict());
+    static final TypedKeys<String, Holder> SEATS = new TypedKeys<>("seat/", Codec.STRING, RecordCodec.of(Holder.class));
 
     public Reservations() {
         super(Command.class, Held.class, Expiry.class);

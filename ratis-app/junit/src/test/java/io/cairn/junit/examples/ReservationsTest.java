@@ -6,10 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import com.fasterxml.jackson.annotation.JsonAlias;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.json.JsonCodec;
 import io.cairn.json.JsonCommand;
 import io.cairn.json.JsonQuery;
 import io.cairn.json.JsonTimer;
+import io.cairn.json.RecordCodec;
 import io.cairn.json.TypedJsonMachine;
 import io.cairn.junit.MachineTester;
 import io.cairn.statemachine.Keys;
@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Test;
 class ReservationsTest {
     /** The next version of {@link Reservations}, which has renamed a component and rewrites its keys. */
     public static final class Migrating extends TypedJsonMachine {
-        static final TypedKeys<String, Holder> SEATS = new TypedKeys<>(
-                "seat/", Codec.STRING, JsonCodec.of(Holder.class).strict());
+        static final TypedKeys<String, Holder> SEATS =
+                new TypedKeys<>("seat/", Codec.STRING, RecordCodec.of(Holder.class));
 
         public Migrating() {
             super(StartMigration.class, Migrate.class);

@@ -56,9 +56,14 @@ public final class CursorGauges implements AutoCloseable {
                     ? 0
                     : System.currentTimeMillis() - lag.backlog().oldestMillis();
             Map.of(
-                            MetricFamily.CURSOR_LAG_RECORDS, lag.backlog().records(),
-                            MetricFamily.CURSOR_LAG_SECONDS, TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
-                            MetricFamily.CURSOR_NEEDS_RESET, lag.cursor().gap() == null ? 0L : 1L)
+                            MetricFamily.CURSOR_LAG_RECORDS,
+                            lag.backlog().records(),
+                            MetricFamily.CURSOR_LAG_SECONDS,
+                            TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
+                            MetricFamily.CURSOR_DEAD_LETTERS,
+                            lag.cursor().claim().deadLetters(),
+                            MetricFamily.CURSOR_NEEDS_RESET,
+                            lag.cursor().gap() == null ? 0L : 1L)
                     .forEach((metric, value) ->
                             measured.merge(metric.series(lag.cursor().id().name()), value, Math::max));
         }

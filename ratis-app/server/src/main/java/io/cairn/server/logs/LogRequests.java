@@ -3,17 +3,22 @@ package io.cairn.server.logs;
 import com.google.protobuf.ByteString;
 import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.ClaimCursorRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.LogRetention;
+import io.cairn.api.log.LogShard;
 import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
+import io.cairn.common.Shard;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.command.Operation;
+import io.cairn.store.command.Operation.ClaimCursor;
+import io.cairn.store.command.Operation.ClaimCursor.Step;
 import io.cairn.store.command.Records;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.logs.ReadStart;
@@ -71,6 +76,9 @@ public final class LogRequests {
         if (request.hasPrefix() && request.getFrom() != 0) {
             return EtcdError.PREFIX_POSITION;
         }
+        if (!isValid(request.getShard(), request.hasPrefix())) {
+            return EtcdError.SHARD;
+        }
         return LogSelector.isValid(request.hasPrefix() ? request.getPrefix() : request.getLog(), request.hasPrefix())
                 ? nonNegative(
                         request.getFrom(),
@@ -82,7 +90,25 @@ public final class LogRequests {
                 : EtcdError.LOG_NAME;
     }
 
+    private static boolean isValid(LogShard shard, boolean ofPrefix) {
+        int count = shard.getCount() == 0 ? 1 : shard.getCount();
+        return Shard.isValid(shard.getIndex(), count) && (ofPrefix || count == 1);
+    }
+
+    private static Shard shard(LogShard shard) {
+        return new Shard(shard.getIndex(), Math.max(1, shard.getCount()));
+    }
+
+    static @Nullable EtcdError check(ClaimCursorRequest request) {
+        return request.getStepCase() == ClaimCursorRequest.StepCase.STEP_NOT_SET
+                ? EtcdError.NO_STEP
+                : check(request.getCursor(), request.getCreateAfter());
+    }
+
     static @Nullable EtcdError check(CursorName cursor, long... numbers) {
+        if (!isValid(cursor.getShard(), cursor.hasPrefix())) {
+            return EtcdError.SHARD;
+        }
         return LogSelector.isValid(cursor.hasPrefix() ? cursor.getPrefix() : cursor.getLog(), cursor.hasPrefix())
                 ? check(cursor.getName(), numbers)
                 : EtcdError.LOG_NAME;
@@ -130,23 +156,38 @@ public final class LogRequests {
     }
 
     public static Operation.MoveCursor operation(MoveCursorRequest request) {
-        return new Operation.MoveCursor(cursor(request.getCursor()), request.getEpoch(), request.getAfter());
+        return new Operation.MoveCursor(
+                cursor(request.getCursor()), request.getEpoch(), request.getAfter(), request.getDeadLetter());
+    }
+
+    static ClaimCursor operation(ClaimCursorRequest request) {
+        CursorId cursor = cursor(request.getCursor());
+        return switch (request.getStepCase()) {
+            case CREATE_AFTER -> new ClaimCursor(cursor, Step.CREATE, request.getCreateAfter());
+            case ACQUIRE -> new ClaimCursor(cursor, Step.ACQUIRE, request.getAcquire());
+            case REQUEST -> new ClaimCursor(cursor, Step.REQUEST, request.getRequest());
+            case RELEASE -> new ClaimCursor(cursor, Step.RELEASE, request.getRelease());
+            case FAIL, STEP_NOT_SET -> new ClaimCursor(cursor, Step.FAIL, request.getFail());
+        };
     }
 
     static Operation.AcquireCursor operation(AcquireCursorRequest request) {
         return new Operation.AcquireCursor(
-                cursor(request.getCursor()),
+                cursor(request.getCursor()).with(Shard.ALL),
                 request.hasResetAfter() ? OptionalLong.of(request.getResetAfter()) : OptionalLong.empty());
     }
 
     static CursorId cursor(CursorName cursor) {
         return new CursorId(
-                cursor.hasPrefix() ? LogSelector.prefix(cursor.getPrefix()) : LogSelector.log(cursor.getLog()),
-                cursor.getName());
+                        cursor.hasPrefix() ? LogSelector.prefix(cursor.getPrefix()) : LogSelector.log(cursor.getLog()),
+                        cursor.getName())
+                .with(shard(cursor.getShard()));
     }
 
     static LogSelector selector(ReadRequest request) {
-        return request.hasPrefix() ? LogSelector.prefix(request.getPrefix()) : LogSelector.log(request.getLog());
+        return request.hasPrefix()
+                ? LogSelector.prefix(request.getPrefix()).with(shard(request.getShard()))
+                : LogSelector.log(request.getLog());
     }
 
     static LogSelector selector(ListCursorsRequest request) {

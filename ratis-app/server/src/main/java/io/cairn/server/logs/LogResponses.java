@@ -4,11 +4,15 @@ import io.cairn.api.log.AppendResponse;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.CursorSummary;
+import io.cairn.api.log.DescribeCursorResponse;
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
 import io.cairn.server.rpc.LogErrors;
+import io.cairn.store.View;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.model.CursorClaim;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Retention;
@@ -54,6 +58,19 @@ public final class LogResponses {
                 .build();
     }
 
+    static DescribeCursorResponse shards(View view, CursorId cursor) {
+        DescribeCursorResponse.Builder response = DescribeCursorResponse.newBuilder();
+        for (LogView.Cursor shard : view.logs().shards(cursor)) {
+            CursorClaim claim = shard.claim().among(lease -> view.lease(lease) != null);
+            response.addShardsBuilder()
+                    .setAfter(shard.after())
+                    .setHolder(claim.holder())
+                    .setSuccessor(claim.successor())
+                    .setFailures(claim.failures());
+        }
+        return response.build();
+    }
+
     static CursorSummary summary(CursorLags.Lag lag) {
         LogView.Cursor cursor = lag.cursor();
         LogSelector logs = cursor.id().logs();
@@ -61,6 +78,8 @@ public final class LogResponses {
         return CursorSummary.newBuilder()
                 .setCursor(logs.isPrefix() ? name.setPrefix(logs.text()) : name.setLog(logs.text()))
                 .setAfter(cursor.after())
+                .setShards(lag.shards())
+                .setDeadLetters(cursor.claim().deadLetters())
                 .setLag(lag.backlog().records())
                 .setIgnoredByRetention(!cursor.holdsRetention())
                 .setLagIncomplete(!lag.isComplete())

@@ -3,9 +3,12 @@ package io.cairn.server.logs;
 import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.AppendResponse;
+import io.cairn.api.log.ClaimCursorRequest;
+import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.DeleteCursorRequest;
 import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.DescribeCursorResponse;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
 import io.cairn.api.log.InfoRequest;
@@ -21,6 +24,7 @@ import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Bytes;
+import io.cairn.common.Shard;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.ReadAttempt;
 import io.cairn.server.rpc.Replies;
@@ -36,6 +40,7 @@ import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
@@ -114,7 +119,31 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     @Override
     public void deleteCursor(DeleteCursorRequest request, StreamObserver<CursorResponse> call) {
         if (!context.rejectIfInvalid(call, LogRequests.check(request.getCursor()), request)) {
-            write(new Operation.DeleteCursor(LogRequests.cursor(request.getCursor())), call, LogResponses::cursor);
+            write(
+                    new Operation.DeleteCursor(
+                            LogRequests.cursor(request.getCursor()).with(Shard.ALL)),
+                    call,
+                    LogResponses::cursor);
+        }
+    }
+
+    @Override
+    public void claimCursor(ClaimCursorRequest request, StreamObserver<CursorResponse> call) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            write(LogRequests.operation(request), call, LogResponses::cursor);
+        }
+    }
+
+    @Override
+    public void describeCursor(CursorName request, StreamObserver<DescribeCursorResponse> call) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            Caller caller = Caller.ofCall();
+            CursorId cursor = LogRequests.cursor(request);
+            context.replies()
+                    .respond(context.reads().linearizable(), context.replies().reader(), call, view -> {
+                        caller.check(view, LogRequests.toRead(cursor.logs()));
+                        return LogResponses.shards(view, cursor);
+                    });
         }
     }
 

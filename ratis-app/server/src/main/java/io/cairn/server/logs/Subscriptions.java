@@ -1,5 +1,6 @@
 package io.cairn.server.logs;
 
+import io.cairn.common.Shard;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.server.budget.TenantShares;
 import io.cairn.store.auth.Tenant;
@@ -24,6 +25,7 @@ public final class Subscriptions implements LogListener {
 
     private final TenantShares shares;
 
+    /** The subscriptions by their logs. All shards of a prefix share an entry. */
     private final Map<LogSelector, Set<Subscription>> subscribed = new HashMap<>();
 
     /**
@@ -102,15 +104,17 @@ public final class Subscriptions implements LogListener {
             return null;
         }
         Subscription subscription = new Subscription(logs, tenant, wake);
-        subscribed.computeIfAbsent(logs, absent -> new HashSet<>()).add(subscription);
+        subscribed
+                .computeIfAbsent(logs.with(Shard.ALL), absent -> new HashSet<>())
+                .add(subscription);
         count(logs, 1);
         return subscription;
     }
 
     private synchronized void remove(Subscription subscription) {
-        Set<Subscription> same = subscribed.get(subscription.logs);
+        Set<Subscription> same = subscribed.get(subscription.logs.with(Shard.ALL));
         if (same != null && same.remove(subscription)) {
-            subscribed.remove(subscription.logs, Set.of());
+            subscribed.remove(subscription.logs.with(Shard.ALL), Set.of());
             count(subscription.logs, -1);
             shares.release(subscription.tenant, 1);
         }
@@ -152,17 +156,21 @@ public final class Subscriptions implements LogListener {
     }
 
     private void changed(String log) {
-        changed(LogSelector.log(log));
+        changed(LogSelector.log(log), log);
         for (int length : prefixLengths.headMap(log.length(), true).keySet()) {
             String prefix = log.substring(0, length);
             if (LogSelector.isValid(prefix, true)) {
-                changed(LogSelector.prefix(prefix));
+                changed(LogSelector.prefix(prefix), log);
             }
         }
     }
 
-    private void changed(LogSelector logs) {
-        subscribed.getOrDefault(logs, Set.of()).forEach(Subscription::change);
+    private void changed(LogSelector logs, String log) {
+        for (Subscription subscription : subscribed.getOrDefault(logs, Set.of())) {
+            if (subscription.logs.shard().contains(log)) {
+                subscription.change();
+            }
+        }
     }
 
     @Override

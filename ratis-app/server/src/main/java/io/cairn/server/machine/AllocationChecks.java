@@ -7,8 +7,7 @@ import org.objectweb.asm.Type;
 
 /**
  * Rewrites a method so that it calls {@link MachineThread#checkAllocation} before it creates an array, or passes a
- * capacity to the JDK. A capacity that comes from a client, such as a page size, would otherwise terminate the JVM with
- * a single allocation. The calls leave the operand stack as it was and add no branch, so the frames of the class stay
+ * capacity to the JDK. A capacity that comes from a client, such as a page size, could otherwise take nearly all of the free heap, so that the peer runs out of it. An allocation that fails needs no check, because it fails only its call. The calls leave the operand stack as it was and add no branch, so the frames of the class stay
  * valid.
  */
 final class AllocationChecks extends MethodVisitor {

@@ -167,6 +167,7 @@ final class Deployment {
             if (obstacle != null) {
                 throw new MachineStateException(obstacle);
             }
+            StoredDataCheck.run(file, replicated.store());
             return file;
         } catch (StartRefusedException e) {
             throw new MachineStateException(String.valueOf(e.getMessage()));

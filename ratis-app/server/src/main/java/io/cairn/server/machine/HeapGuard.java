@@ -5,7 +5,7 @@ import io.cairn.common.ByteSize;
 import java.lang.management.ManagementFactory;
 
 /**
- * Aborts a loop that retains what it allocates, before the JVM runs out of heap and exits. A call that only produces
+ * Aborts a loop that retains what it allocates, before the JVM runs out of heap in other threads too. A call that only produces
  * garbage is not affected. An instance is confined to the thread that it guards.
  */
 final class HeapGuard {
@@ -54,7 +54,7 @@ final class HeapGuard {
 
     /**
      * Checks a single allocation whose size the state machine has chosen. Call this method before the allocation,
-     * because the JVM would exit if it could not satisfy it.
+     * because it could otherwise succeed and leave no heap for the peer.
      *
      * @throws OutOfMemoryError if the allocation would take more than half of the free heap
      */

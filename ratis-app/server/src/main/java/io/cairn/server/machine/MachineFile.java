@@ -3,6 +3,7 @@ package io.cairn.server.machine;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.TypedKeys;
 import io.cairn.store.model.MachineCode;
 import java.io.IOException;
 import java.io.InputStream;
@@ -14,6 +15,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
+import java.util.List;
 import java.util.Map;
 import java.util.ServiceConfigurationError;
 import java.util.regex.Pattern;
@@ -28,11 +30,13 @@ public final class MachineFile {
      * with its peer. The common name {@code code} is matched as a whole constant, with its tag and length (JVMS 4.4.7).
      */
     private static final Pattern API_OF_V11 = Pattern.compile(
-            "io/cairn/(common/Request|statemachine/TypedKeys|json/(TypedJsonMachine|Json(Command|Query|Timer|Request)))"
+            "io/cairn/(common/Request|statemachine/TypedKeys|json/(RecordCodec|TypedJsonMachine|Json(Command|Query|Timer|Request)))"
                     + "|\\A(?=.*io/cairn/statemachine/Transaction).*memoryLimit"
                     + "|\\A(?=.*io/cairn/statemachine/Rejection).*\\(Ljava/lang/Enum;Ljava/lang/String;\\)V"
                     + "|\\A(?=.*io/cairn/statemachine/Rejection)(?=.*\\(\\)Ljava/util/Optional;).*\\x01\\x00\\x04code",
             Pattern.DOTALL);
+
+    private static final String TYPED_KEYS = TypedKeys.class.descriptorString();
 
     private final MachineCode code;
     private final Bytes packed;
@@ -40,6 +44,7 @@ public final class MachineFile {
     private final StateMachine instance;
     private final boolean needsV11;
     private final JavaRelease javaRelease;
+    private final List<String> typedKeyOwners;
 
     private MachineFile(String checksum, MachineJar jar, boolean needsV11) throws IOException {
         this.needsV11 = needsV11;
@@ -47,6 +52,12 @@ public final class MachineFile {
         // Unpack and instantiate the jar as the peers will, so that a jar that would fail on the peers fails here.
         MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
         unpackedBytes = jar.bytes();
+        typedKeyOwners = jar.files().entrySet().stream()
+                .filter(file -> MachineJar.isClass(file.getKey())
+                        && !file.getKey().startsWith("io/cairn/statemachine/")
+                        && new String(file.getValue(), StandardCharsets.ISO_8859_1).contains(TYPED_KEYS))
+                .map(file -> MachineJar.className(file.getKey()))
+                .toList();
         javaRelease = JavaRelease.of(jar);
         instance = created.machine();
         code = new MachineCode(created.id().name(), created.id().version(), checksum, sha256(packed), packed.length());
@@ -95,6 +106,11 @@ public final class MachineFile {
     /** Returns whether the code uses classes or methods that a peer of Cairn 1.0 lacks. */
     boolean needsV11() {
         return needsV11;
+    }
+
+    /** Returns the names of the classes that may have a field of the type {@link TypedKeys}. */
+    List<String> typedKeyOwners() {
+        return typedKeyOwners;
     }
 
     JavaRelease javaRelease() {

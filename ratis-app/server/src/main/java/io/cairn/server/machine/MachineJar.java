@@ -154,6 +154,10 @@ record MachineJar(SortedMap<String, byte[]> files) {
         return path.endsWith(CLASS_SUFFIX) && !path.startsWith("META-INF/") && !path.equals("module-info.class");
     }
 
+    static String className(String path) {
+        return path.substring(0, path.length() - CLASS_SUFFIX.length()).replace('/', '.');
+    }
+
     private static List<Class<?>> implementations(Set<String> paths, ClassLoader loader) {
         List<Class<?>> found = new ArrayList<>();
         LinkageError unloadable = null;
@@ -162,8 +166,7 @@ record MachineJar(SortedMap<String, byte[]> files) {
                 continue;
             }
             try {
-                Class<?> type = loader.loadClass(
-                        path.substring(0, path.length() - CLASS_SUFFIX.length()).replace('/', '.'));
+                Class<?> type = loader.loadClass(className(path));
                 if (type.getClassLoader() == loader
                         && StateMachine.class.isAssignableFrom(type)
                         && !Modifier.isAbstract(type.getModifiers())) {

@@ -98,7 +98,12 @@ final class MachineWorker implements AutoCloseable {
         } catch (ExecutionException e) {
             Throwable stall = attempt.stall();
             if (stall != null) {
-                LOG.warn("{} in Raft log entry {} failed on this peer", attempt.running(), index, shortened(stall));
+                // The error is copied, because logging an OutOfMemoryError would end the peer.
+                LOG.warn(
+                        "{} in Raft log entry {} failed on this peer",
+                        attempt.running(),
+                        index,
+                        shortened(new MachineFailure(stall.getClass().getName(), stall.getStackTrace())));
                 return attempt.running() + " failed: " + MachineFailure.describe(stall);
             }
             throw e.getCause() instanceof FaultException fault

@@ -1,5 +1,6 @@
 package io.cairn.server.rpc;
 
+import io.cairn.common.Shard;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.command.Outcome;
@@ -100,6 +101,10 @@ public enum EtcdError {
     NO_RECORDS("cairn: an append needs at least one record", Code.INVALID_ARGUMENT),
     NEGATIVE("cairn: a position, limit or duration must not be negative", Code.INVALID_ARGUMENT),
     PREFIX_POSITION("cairn: a prefix has no positions; start after a sequence number", Code.INVALID_ARGUMENT),
+    SHARD(
+            "cairn: only a prefix has shards, at most " + Shard.COUNT_MAX + ", and their indexes begin at 0",
+            Code.INVALID_ARGUMENT),
+    NO_STEP("cairn: the claim of a cursor has no step", Code.INVALID_ARGUMENT),
     DUPLICATE_SUBSCRIBER("cairn: the call already has a subscriber with this id", Code.INVALID_ARGUMENT),
     TOO_MANY_SUBSCRIBERS(
             "cairn: this peer has reached its limit of subscribers; subscribe to a prefix instead",

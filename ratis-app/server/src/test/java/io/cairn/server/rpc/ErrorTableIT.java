@@ -34,9 +34,11 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.api.log.AppendRequest;
+import io.cairn.api.log.ClaimCursorRequest;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
 import io.cairn.api.log.LogGrpc;
+import io.cairn.api.log.LogShard;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitAllRequest;
@@ -304,6 +306,17 @@ class ErrorTableIT {
                 outcome(EtcdError.MACHINE_SUSPENDED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED)),
                 outcome(EtcdError.MACHINE_CHANGED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_CHANGED)),
                 outcome(wire(LogErrors.fenced()), new Outcome.Fenced(1)),
+                row(
+                        wire(EtcdError.SHARD),
+                        t -> t.run.server
+                                .logs()
+                                .read(ReadRequest.newBuilder()
+                                        .setLog("l")
+                                        .setShard(LogShard.newBuilder().setCount(2))
+                                        .build())),
+                row(
+                        wire(EtcdError.NO_STEP),
+                        t -> t.run.server.logs().claimCursor(ClaimCursorRequest.getDefaultInstance())),
                 row(
                         wire(EtcdError.PREFIX_POSITION),
                         t -> t.run.server

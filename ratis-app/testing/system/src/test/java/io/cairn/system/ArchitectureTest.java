@@ -192,6 +192,9 @@ class ArchitectureTest {
         noClasses()
                 .that()
                 .doNotHaveFullyQualifiedName("io.cairn.consensus.ratis.workaround.RatisInternals")
+                // This class reads the fields of an application's state machine, which are not known in advance.
+                .and()
+                .doNotHaveSimpleName("StoredDataCheck")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(AccessibleObject.class)
@@ -330,6 +333,9 @@ class ArchitectureTest {
                 // SLF4J has no call that flushes the log before the process exits.
                 .and()
                 .doNotHaveSimpleName("PeerMain")
+                // SLF4J has no filters.
+                .and()
+                .doNotHaveSimpleName("HeapExhaustionFilter")
                 .should()
                 .dependOnClassesThat()
                 .resideInAnyPackage("java.util.logging..", "ch.qos.logback..", "org.apache.log4j..")

@@ -169,7 +169,22 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
             return BackupVerifier.verifySaved(backup);
         } catch (IOException | RuntimeException e) {
             Backups.delete(backup);
-            throw new IOException("the new backup was deleted, since it could not be verified: " + e.getMessage(), e);
+            throw new IOException(
+                    "the new backup was deleted, since it could not be verified: " + e.getMessage() + checkCluster(),
+                    e);
+        }
+    }
+
+    /**
+     * Makes the peers verify and repair their data, and returns a sentence for the operator. A peer does not notice by itself
+     * that it is sending corrupt data if the corruption is older than the checksums of its snapshot.
+     */
+    private String checkCluster() {
+        try {
+            client.maintenance().beginCheck();
+            return ". The peers are now checking their data, and repair it if it is corrupt; see `cairn doctor`, and retry";
+        } catch (CairnException unavailable) {
+            return ". Run `cairn check`, which repairs a peer whose data is corrupt";
         }
     }
 

@@ -78,6 +78,9 @@ final class CommandText {
                 && acquire.resetAfter().isPresent()) {
             return "reset-cursor" + cursor + " " + acquire.resetAfter().getAsLong();
         }
+        if (write instanceof Operation.ClaimCursor claim) {
+            return name(write) + cursor + " " + claim.step().name().toLowerCase(Locale.ROOT);
+        }
         return name(write) + cursor + (write instanceof Operation.MoveCursor move ? " " + move.after() : "");
     }
 

@@ -35,6 +35,7 @@ public final class AlarmRules {
 
     private static boolean changesKeys(Command command) {
         return GrowthEstimate.of(command) > 0
+                || command instanceof Command.LeaseGrant
                 || command instanceof MachineCommand
                 || command instanceof Compact
                 || command instanceof LeaseRevoke

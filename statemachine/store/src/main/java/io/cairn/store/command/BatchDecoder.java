@@ -76,7 +76,8 @@ final class BatchDecoder {
             case Tag.AUTOMATIC_COMPACT -> new Compact(in.readVarint(), true);
             case Tag.PUBLISH_MEMBER ->
                 new PublishMember(in.readFixed64(), in.readText(), in.readTexts(), in.readTexts());
-            case Tag.LEASE_GRANT -> new LeaseGrant(in.readFixed64(), in.readVarint());
+            case Tag.LEASE_GRANT, Tag.LEASE_GRANT_FOR_CURSORS ->
+                new LeaseGrant(in.readFixed64(), in.readVarint(), tag != Tag.LEASE_GRANT);
             case Tag.LEASE_REVOKE -> new LeaseRevoke(in.readFixed64());
             case Tag.LEASE_EXPIRE -> new LeaseExpire(in.readFixed64(), in.readVarint(), in.readVarint());
             case Tag.MACHINE_COMMAND -> new MachineCommand(in.readBytes());

@@ -53,7 +53,9 @@ final class BatchEncoder {
         } else if (command instanceof MachineControl control) {
             MachineControlCodec.write(out, control);
         } else if (command instanceof LeaseGrant grant) {
-            out.writeByte(Tag.LEASE_GRANT).writeFixed64(grant.id()).writeVarint(grant.ttlSeconds());
+            out.writeByte(grant.forCursors() ? Tag.LEASE_GRANT_FOR_CURSORS : Tag.LEASE_GRANT)
+                    .writeFixed64(grant.id())
+                    .writeVarint(grant.ttlSeconds());
         } else if (command instanceof LeaseRevoke revoke) {
             out.writeByte(Tag.LEASE_REVOKE).writeFixed64(revoke.id());
         } else if (command instanceof LeaseExpire expire) {

@@ -19,7 +19,7 @@ public final class ClusterVersion {
      */
     public static final int V1_1 = 7;
 
-    /** The version of Cairn 1.2. A session can have several appends in flight. */
+    /** The version of Cairn 1.2. A session can have several appends in flight. Cursors can have shards, and be held with a lease. */
     public static final int V1_2 = 8;
 
     private ClusterVersion() {}
@@ -43,7 +43,11 @@ public final class ClusterVersion {
         if (command instanceof Command.UserCommand user) {
             return requiredBy(user.command());
         }
-        if (command instanceof Command.SessionWrite write && write.id().pipelined()) {
+        if (command instanceof Command.SessionWrite write) {
+            return write.id().pipelined() ? V1_2 : requiredBy(write.write());
+        }
+        if (command instanceof Command.LeaseGrant grant && grant.forCursors()
+                || command instanceof Operation operation && operation.contains(ClusterVersion::isOfLeasedCursor)) {
             return V1_2;
         }
         boolean added = command instanceof ClusterCommand.SpareCommand
@@ -52,5 +56,12 @@ public final class ClusterVersion {
                         && !backup.status().name().isEmpty()
                 || command instanceof Command.RetainIdempotencyKeys;
         return added ? V1_1 : OLDEST;
+    }
+
+    private static boolean isOfLeasedCursor(Operation operation) {
+        return operation instanceof Operation.ClaimCursor
+                || operation instanceof Operation.MoveCursor move && move.deadLetter()
+                || operation instanceof Operation.CursorWrite write
+                        && write.cursor().logs().shard().count() > 1;
     }
 }

@@ -51,8 +51,13 @@ public sealed interface Command
      * @param id the lease ID, never 0; if the client does not choose an ID, it is assigned before the command is
      *     proposed
      * @param ttlSeconds the TTL, at least 1. The server has already raised a short TTL to its minimum
+     * @param forCursors whether a consumer needs the lease to hold its cursors. Such a lease is granted even while the store is full, because retention may be waiting for the consumer
      */
-    record LeaseGrant(long id, long ttlSeconds) implements Command {}
+    record LeaseGrant(long id, long ttlSeconds, boolean forCursors) implements Command {
+        public LeaseGrant(long id, long ttlSeconds) {
+            this(id, ttlSeconds, false);
+        }
+    }
 
     /** Revokes a lease at a client's request and deletes its keys in one revision. */
     record LeaseRevoke(long id) implements Command {}

@@ -35,8 +35,8 @@ public final class GrowthEstimate {
         if (command instanceof Operation.Append append) {
             return PER_PUT + append.records().size();
         }
-        if (command instanceof LeaseGrant) {
-            return PER_LEASE;
+        if (command instanceof LeaseGrant grant) {
+            return grant.forCursors() ? 0 : PER_LEASE;
         }
         if (command instanceof MachineCommand own) {
             return own.mayPut() ? PER_PUT + own.body().length() : 0;

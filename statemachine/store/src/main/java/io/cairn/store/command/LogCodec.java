@@ -2,6 +2,7 @@ package io.cairn.store.command;
 
 import io.cairn.store.command.Operation.AcquireCursor;
 import io.cairn.store.command.Operation.Append;
+import io.cairn.store.command.Operation.ClaimCursor;
 import io.cairn.store.command.Operation.CursorWrite;
 import io.cairn.store.command.Operation.DeleteCursor;
 import io.cairn.store.command.Operation.DeleteLog;
@@ -22,8 +23,9 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * operation = 62 log expected:varint expectedSequence:varint key records | 63 log before:varint | 64 log retention
  *           | 80 log force:byte | 81 cursor | 82 cursor after:varint | 83 cursor epoch:varint after:varint | 84 cursor
+ *           | 85 cursor step:byte number:fixed64 | 86 cursor epoch:varint after:varint
  * retention = records:varint bytes:varint ageMillis:varint waitsForCursors:byte
- * cursor    = logs isPrefix:byte name
+ * cursor    = logs (isPrefix:byte | 2 shard:byte shards:byte) name
  * </pre>
  */
 final class LogCodec {
@@ -51,9 +53,14 @@ final class LogCodec {
             acquire.resetAfter().ifPresent(out::writeVarint);
         } else if (write instanceof MoveCursor move) {
             write.cursor()
-                    .write(out.writeByte(Tag.MOVE_CURSOR))
+                    .write(out.writeByte(move.deadLetter() ? Tag.MOVE_CURSOR_PAST_DEAD_LETTER : Tag.MOVE_CURSOR))
                     .writeVarint(move.epoch())
                     .writeVarint(move.after());
+        } else if (write instanceof ClaimCursor claim) {
+            write.cursor()
+                    .write(out.writeByte(Tag.CLAIM_CURSOR))
+                    .writeByte(claim.step().ordinal())
+                    .writeFixed64(claim.number());
         } else {
             write.cursor().write(out.writeByte(Tag.DELETE_CURSOR));
         }
@@ -68,10 +75,20 @@ final class LogCodec {
             case Tag.DELETE_LOG -> new DeleteLog(in.readText(), in.readByte() != 0);
             case Tag.ACQUIRE_CURSOR -> new AcquireCursor(CursorId.read(in), OptionalLong.empty());
             case Tag.RESET_CURSOR -> new AcquireCursor(CursorId.read(in), OptionalLong.of(in.readVarint()));
-            case Tag.MOVE_CURSOR -> new MoveCursor(CursorId.read(in), in.readVarint(), in.readVarint());
+            case Tag.MOVE_CURSOR, Tag.MOVE_CURSOR_PAST_DEAD_LETTER ->
+                new MoveCursor(CursorId.read(in), in.readVarint(), in.readVarint(), tag != Tag.MOVE_CURSOR);
+            case Tag.CLAIM_CURSOR -> new ClaimCursor(CursorId.read(in), step(in.readByte()), in.readFixed64());
             case Tag.DELETE_CURSOR -> new DeleteCursor(CursorId.read(in));
             default -> null;
         };
+    }
+
+    private static ClaimCursor.Step step(int ordinal) {
+        ClaimCursor.Step[] steps = ClaimCursor.Step.values();
+        if (ordinal < 0 || ordinal >= steps.length) {
+            throw new IllegalArgumentException("unknown step of a claim: " + ordinal);
+        }
+        return steps[ordinal];
     }
 
     private static Append append(ByteReader in) {

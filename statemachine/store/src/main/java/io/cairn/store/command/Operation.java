@@ -195,8 +195,7 @@ public sealed interface Operation {
      * Makes the caller the cursor's only consumer. A new cursor starts before the oldest record. Unless the cursor is
      * reset, the command fails with {@link Outcome.Gap} if records were removed before the cursor consumed them.
      *
-     * @param resetAfter the sequence number to reset the cursor to, or empty to leave the cursor where it is
-     */
+     * @param resetAfter the sequence number to reset the cursor to, or empty to leave the cursor where it is. A reset moves all shards, and is the only way in which this command can change a cursor with shards */
     record AcquireCursor(CursorId cursor, OptionalLong resetAfter) implements CursorWrite {}
 
     /**
@@ -205,9 +204,31 @@ public sealed interface Operation {
      *
      * @param epoch the epoch from the outcome of {@link AcquireCursor}
      * @param after the sequence number of the last consumed record
+     * @param deadLetter whether the consumer has given up on that record
      */
-    record MoveCursor(CursorId cursor, long epoch, long after) implements CursorWrite {}
+    record MoveCursor(CursorId cursor, long epoch, long after, boolean deadLetter) implements CursorWrite {
+        public MoveCursor(CursorId cursor, long epoch, long after) {
+            this(cursor, epoch, after, false);
+        }
+    }
 
+    /**
+     * A step of the consumers that share a cursor, or one of its shards, by means of leases.
+     *
+     * @param number the sequence number for {@link Step#CREATE}, the epoch for {@link Step#FAIL}, and otherwise the consumer's lease
+     */
+    record ClaimCursor(CursorId cursor, Step step, long number) implements CursorWrite {
+        /** The steps, as described in {@code log.proto}. They are stored by their ordinals. */
+        public enum Step {
+            CREATE,
+            ACQUIRE,
+            REQUEST,
+            RELEASE,
+            FAIL
+        }
+    }
+
+    /** Deletes a cursor with all its shards. */
     record DeleteCursor(CursorId cursor) implements CursorWrite {}
 
     /**

@@ -39,6 +39,9 @@ final class Tag {
     static final int RESET_CURSOR = 82;
     static final int MOVE_CURSOR = 83;
     static final int DELETE_CURSOR = 84;
+    static final int CLAIM_CURSOR = 85;
+    static final int MOVE_CURSOR_PAST_DEAD_LETTER = 86;
+    static final int LEASE_GRANT_FOR_CURSORS = 87;
 
     static final int STORE_CODE = 70;
     static final int ACTIVATE_CODE = 71;

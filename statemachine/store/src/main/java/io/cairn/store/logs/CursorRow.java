@@ -1,9 +1,11 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Shard;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.row.RowTable;
@@ -19,8 +21,8 @@ import org.jspecify.annotations.Nullable;
  * A named cursor.
  *
  * <pre>
- * key = 'u' ('l' | 'p') logs 0 name          'p' for a prefix
- * row = id (0 owner holds:byte)? epoch:varint after:varint removal?
+ * key = 'u' ('l' | 'p') logs 0 name (0 shard:byte)?          'p' for a prefix
+ * row = id (0 owner flags:byte claim?)? epoch:varint after:varint removal?
  * </pre>
  *
  * <p>An epoch is never 0, so a 0 after the ID shows that the optional owner fields follow.
@@ -33,6 +35,7 @@ import org.jspecify.annotations.Nullable;
 record CursorRow(
         CursorId id,
         Owner owner,
+        CursorClaim claim,
         long epoch,
         long after,
         @Nullable LogRemoval missed) {
@@ -46,8 +49,15 @@ record CursorRow(
      */
     record Owner(String user, boolean holdsRetention) {
         static final Owner NONE = new Owner("", true);
+
+        /** A cursor can delay the retention of its logs only after a user who may write those logs has acquired it. */
+        Owner acquiredBy(boolean isWriter) {
+            return new Owner(user, holdsRetention || isWriter);
+        }
     }
 
+    private static final int HOLDS_RETENTION = 1;
+    private static final int HAS_CLAIM = 2;
     private static final Bytes OF_LOG = Bytes.utf8("l");
     private static final Bytes OF_PREFIX = Bytes.utf8("p");
 
@@ -55,12 +65,25 @@ record CursorRow(
         return UserDataRows.LOG_CURSOR.key(
                 id.logs().isPrefix() ? OF_PREFIX : OF_LOG,
                 Bytes.utf8(id.logs().text()).next(),
-                Bytes.utf8(id.name()));
+                Bytes.utf8(id.name()),
+                id.logs().shard().count() == 1
+                        ? Bytes.EMPTY
+                        : Bytes.unsafeWrap(
+                                new byte[] {0, (byte) id.logs().shard().index()}));
+    }
+
+    /** Returns the rows of all shards of a cursor, in order. A cursor that is not split has one row. */
+    static List<CursorRow> shards(RowTable table, CursorId id) {
+        CursorId whole = id.with(Shard.ALL);
+        CursorRow only = load(table, whole);
+        return only == null ? withKeyPrefix(table, key(whole).next(), Shard.COUNT_MAX) : List.of(only);
     }
 
     static @Nullable CursorRow load(RowTable table, CursorId id) {
         byte[] row = table.row(key(id));
-        return row == null ? null : decode(row);
+        CursorRow cursor = row == null ? null : decode(row);
+        // After a split, the key belongs to a shard with a higher count.
+        return cursor != null && cursor.id.equals(id) ? cursor : null;
     }
 
     static List<CursorRow> all(RowTable table) {
@@ -68,7 +91,7 @@ record CursorRow(
     }
 
     /**
-     * Returns up to {@code limit} of the cursors on this log, including cursors on a prefix of its name. The cost
+     * Returns up to {@code limit} of the cursors on this log, including all shards of the cursors on a prefix of its name. The cost
      * barely depends on the number of other cursors.
      */
     static List<CursorRow> on(RowTable table, String log, int limit) {
@@ -109,16 +132,26 @@ record CursorRow(
         return MetaRows.parse(row, in -> {
             CursorId id = CursorId.read(in);
             long first = in.readVarint();
-            Owner owner = first == 0 ? new Owner(in.readText(), in.readByte() != 0) : Owner.NONE;
+            String user = first == 0 ? in.readText() : "";
+            int flags = first == 0 ? in.readByte() : HOLDS_RETENTION;
+            Owner owner = new Owner(user, (flags & HOLDS_RETENTION) != 0);
+            CursorClaim claim = (flags & HAS_CLAIM) == 0 ? CursorClaim.NONE : CursorClaim.read(in);
             long epoch = first == 0 ? in.readVarint() : first;
-            return new CursorRow(id, owner, epoch, in.readVarint(), in.remaining() > 0 ? LogRemoval.read(in) : null);
+            return new CursorRow(
+                    id, owner, claim, epoch, in.readVarint(), in.remaining() > 0 ? LogRemoval.read(in) : null);
         });
     }
 
     byte[] encode() {
         ByteWriter out = id.write(new ByteWriter());
-        if (!owner.equals(Owner.NONE)) {
-            out.writeVarint(0).writeText(owner.user()).writeByte(owner.holdsRetention() ? 1 : 0);
+        boolean hasClaim = !claim.equals(CursorClaim.NONE);
+        if (hasClaim || !owner.equals(Owner.NONE)) {
+            out.writeVarint(0)
+                    .writeText(owner.user())
+                    .writeByte((owner.holdsRetention() ? HOLDS_RETENTION : 0) | (hasClaim ? HAS_CLAIM : 0));
+        }
+        if (hasClaim) {
+            claim.write(out);
         }
         out.writeVarint(epoch).writeVarint(after);
         return (missed == null ? out : missed.write(out)).toArray();
@@ -139,14 +172,23 @@ record CursorRow(
      * Returns the cursor at a new sequence number. If that number is at or after the last removed record,
      * {@link #missed} is cleared, because the consumer may have received those records before they were removed.
      */
-    CursorRow movedTo(long sequence) {
+    CursorRow movedTo(long sequence, boolean deadLetter) {
         return new CursorRow(
-                id, owner, epoch, sequence, missed != null && missed.stops(id.logs(), sequence) ? missed : null);
+                id,
+                owner,
+                claim.moved(deadLetter),
+                epoch,
+                sequence,
+                missed != null && missed.stops(id.logs(), sequence) ? missed : null);
     }
 
     CursorRow missing(LogRemoval removal) {
         boolean counts = removal.stops(id.logs(), after)
                 && (missed == null || !isOrphan() && (!id.logs().isPrefix() || removal.through() > missed.through()));
-        return counts ? new CursorRow(id, owner, epoch, after, removal) : this;
+        return counts ? new CursorRow(id, owner, claim, epoch, after, removal) : this;
+    }
+
+    CursorRow with(CursorClaim other) {
+        return new CursorRow(id, owner, other, epoch, after, missed);
     }
 }

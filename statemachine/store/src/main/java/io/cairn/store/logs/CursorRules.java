@@ -1,13 +1,18 @@
 package io.cairn.store.logs;
 
+import io.cairn.common.Shard;
 import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Operation.AcquireCursor;
+import io.cairn.store.command.Operation.ClaimCursor;
+import io.cairn.store.command.Operation.ClaimCursor.Step;
 import io.cairn.store.command.Operation.CursorWrite;
 import io.cairn.store.command.Operation.MoveCursor;
 import io.cairn.store.command.Outcome;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.logs.CursorRow.Owner;
+import io.cairn.store.model.CursorClaim;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogGap;
 import java.util.Comparator;
 import java.util.List;
@@ -43,71 +48,178 @@ final class CursorRules {
 
     /** See {@link LogRules#write(CursorWrite, Tenant, boolean)}. */
     Outcome write(CursorWrite write, Tenant tenant, boolean isWriter) {
-        CursorRow cursor = CursorRow.load(rows.table(), write.cursor());
-        if (write instanceof AcquireCursor acquire) {
-            cursor = save(acquire(acquire, cursor, owner(cursor, tenant, isWriter)));
-        } else if (write instanceof MoveCursor move) {
-            cursor = save(move(move, cursor));
-        } else if (cursor != null) {
-            rows.delete(CursorRow.key(write.cursor()));
+        CursorRow cursor;
+        if (write instanceof MoveCursor move) {
+            cursor = save(move(move, current(move.cursor(), move.epoch())));
+        } else if (write instanceof AcquireCursor acquire) {
+            cursor = acquire(acquire, tenant, isWriter);
+        } else if (write instanceof ClaimCursor claim) {
+            cursor = claim(claim, tenant, isWriter);
+        } else {
+            cursor = delete(shards(write.cursor()));
         }
         return cursor == null
                 ? new Outcome.Cursor(state.revision(), 0, 0)
                 : new Outcome.Cursor(state.revision(), cursor.epoch(), cursor.after());
     }
 
-    /**
-     * Returns the owner of a cursor that is being acquired. A cursor can delay the retention of its logs only after a
-     * user who may write those logs has acquired it.
-     */
-    private Owner owner(@Nullable CursorRow cursor, Tenant tenant, boolean isWriter) {
-        if (cursor != null) {
-            return new Owner(cursor.owner().user(), isWriter || cursor.owner().holdsRetention());
-        }
-        requireShare(tenant);
+    private List<CursorRow> shards(CursorId id) {
+        List<CursorRow> shards = CursorRow.shards(rows.table(), id);
+        // Only cursors with shards are charged, so that entries from before cluster version 8 keep their outcomes.
+        return shards.size() > 1 ? charged(shards) : shards;
+    }
+
+    private @Nullable CursorRow delete(List<CursorRow> shards) {
+        shards.forEach(shard -> rows.delete(CursorRow.key(shard.id())));
+        return shards.isEmpty() ? null : shards.get(0);
+    }
+
+    private Owner newOwner(Tenant tenant, boolean isWriter, int added) {
+        requireShare(tenant, added);
         return new Owner(tenant.user(), isWriter);
     }
 
-    private void requireShare(Tenant tenant) {
+    private void requireShare(Tenant tenant, int added) {
         List<CursorRow> all = charged(CursorRow.all(rows.table()));
-        if (all.size() >= COUNT_MAX) {
+        if (all.size() + added > COUNT_MAX) {
             throw AbortException.rejecting("the cluster has " + COUNT_MAX + " cursors; delete those that are unused");
         }
         long own = all.stream()
                 .filter(cursor -> cursor.owner().user().equals(tenant.user()))
                 .count();
-        if (!tenant.mayHold(own + 1, all.size() - own, COUNT_MAX)) {
+        if (!tenant.mayHold(own + added, all.size() - own, COUNT_MAX)) {
             throw AbortException.rejecting(
                     "the user " + tenant.user() + " has no share left of " + COUNT_MAX + " cursors: it has " + own
                             + ", and others have " + (all.size() - own) + "; unused ones must be deleted");
         }
     }
 
-    private CursorRow acquire(AcquireCursor acquire, @Nullable CursorRow cursor, Owner owner) {
-        long after = 0;
-        if (acquire.resetAfter().isPresent()) {
-            after = acquire.resetAfter().getAsLong();
-            requireNoGap(Sequences.gapAt(rows.table(), after));
-        } else if (cursor != null) {
-            after = cursor.after();
-            requireNoGap(cursor.gap());
+    private CursorRow acquire(AcquireCursor acquire, Tenant tenant, boolean isWriter) {
+        List<CursorRow> shards = shards(acquire.cursor());
+        if (shards.isEmpty()) {
+            Owner owner = newOwner(tenant, isWriter, 1);
+            return start(
+                    acquire.cursor(),
+                    owner,
+                    CursorClaim.NONE,
+                    valid(acquire.resetAfter().orElse(0)));
         }
-        return new CursorRow(acquire.cursor(), owner, Sequences.take(rows.table(), 1), after, null);
+        if (acquire.resetAfter().isPresent()) {
+            long after = valid(acquire.resetAfter().getAsLong());
+            return shards.stream()
+                    .map(shard -> start(
+                            shard.id(),
+                            shard.owner().acquiredBy(isWriter),
+                            shard.claim().moved(false),
+                            after))
+                    .toList()
+                    .get(0);
+        }
+        if (shards.size() > 1) {
+            throw AbortException.rejecting("the cursor " + acquire.cursor().name() + " has " + shards.size()
+                    + " shards, so only a consumer can acquire it");
+        }
+        return resume(shards.get(0), 0, isWriter);
+    }
+
+    private long valid(long sequence) {
+        requireNoGap(Sequences.gapAt(rows.table(), sequence));
+        return sequence;
+    }
+
+    /** Saves a cursor with a new epoch, which fences its previous consumer. */
+    private CursorRow start(CursorId id, Owner owner, CursorClaim claim, long after) {
+        return save(new CursorRow(id, owner, claim, Sequences.take(rows.table(), 1), after, null));
+    }
+
+    private CursorRow resume(CursorRow cursor, long lease, boolean isWriter) {
+        requireNoGap(cursor.gap());
+        long successor =
+                cursor.claim().successor() == lease ? 0 : cursor.claim().successor();
+        return start(
+                cursor.id(),
+                cursor.owner().acquiredBy(isWriter),
+                cursor.claim().withLeases(lease, successor),
+                cursor.after());
+    }
+
+    /** Returns null if the step has no effect, because the cursor is missing or another consumer has it. */
+    private @Nullable CursorRow claim(ClaimCursor step, Tenant tenant, boolean isWriter) {
+        if (step.step() == Step.CREATE) {
+            return create(step.cursor(), step.number(), tenant, isWriter);
+        }
+        if (step.step() == Step.FAIL) {
+            CursorRow cursor = current(step.cursor(), step.number());
+            return save(cursor.with(cursor.claim().failed()));
+        }
+        CursorRow cursor = CursorRow.load(rows.table(), step.cursor());
+        long lease = step.number();
+        if (cursor == null || !isAlive(lease)) {
+            return null;
+        }
+        CursorClaim claim = cursor.claim().among(this::isAlive);
+        boolean holds = claim.holder() == lease;
+        return switch (step.step()) {
+            case ACQUIRE ->
+                holds || claim.holder() == 0 && (claim.successor() == 0 || claim.successor() == lease)
+                        ? resume(cursor.with(claim), lease, isWriter)
+                        : null;
+            case REQUEST ->
+                !holds && claim.successor() == 0 ? save(cursor.with(claim.withLeases(claim.holder(), lease))) : null;
+            default -> holds ? save(cursor.with(claim.withLeases(0, claim.successor()))) : null;
+        };
+    }
+
+    private boolean isAlive(long lease) {
+        return state.leases().get(lease) != null;
     }
 
     /**
-     * Moves a cursor forward. The move is rejected if the consumer acquired the cursor before the last restore, because
-     * that restore may have lost some of the consumer's moves.
+     * Creates all shards of a cursor, or splits the existing shards if the new count is a multiple of theirs. A log's new
+     * shard is then a part of its old shard, so it can continue from the same position.
      */
-    private CursorRow move(MoveCursor move, @Nullable CursorRow cursor) {
-        if (cursor == null || cursor.epoch() != move.epoch() || cursor.epoch() < Sequences.origin(rows.table())) {
+    private @Nullable CursorRow create(CursorId id, long after, Tenant tenant, boolean isWriter) {
+        int count = id.logs().shard().count();
+        List<CursorRow> old = shards(id);
+        if (!old.isEmpty() && (count == old.size() || count % old.size() != 0)) {
+            return null;
+        }
+        Owner owner = newOwner(tenant, isWriter, count - old.size());
+        old.forEach(shard -> requireNoGap(shard.gap()));
+        delete(old);
+        CursorRow created = null;
+        for (int index = 0; index < count; index++) {
+            CursorRow parent = old.isEmpty() ? null : old.get(index % old.size());
+            CursorClaim claim = index < old.size()
+                    ? new CursorClaim(0, 0, 0, old.get(index).claim().deadLetters())
+                    : CursorClaim.NONE;
+            created = start(
+                    id.with(new Shard(index, count)),
+                    parent == null ? owner : parent.owner(),
+                    claim,
+                    parent == null ? valid(after) : parent.after());
+        }
+        return created;
+    }
+
+    /**
+     * Returns the cursor, if the epoch is current. An epoch from before the last restore is not, because that restore may
+     * have lost some of the consumer's moves.
+     */
+    private CursorRow current(CursorId id, long epoch) {
+        CursorRow cursor = CursorRow.load(rows.table(), id);
+        if (cursor == null || cursor.epoch() != epoch || epoch < Sequences.origin(rows.table())) {
             throw new AbortException(Outcome.Fenced::new);
         }
+        return cursor;
+    }
+
+    private CursorRow move(MoveCursor move, CursorRow cursor) {
         requireNoGap(cursor.isOrphan() ? cursor.gap() : Sequences.gapAt(rows.table(), move.after()));
         if (move.after() <= cursor.after()) {
             throw AbortException.rejecting("the cursor has already passed sequence number " + move.after());
         }
-        return cursor.movedTo(move.after());
+        return cursor.movedTo(move.after(), move.deadLetter());
     }
 
     private static void requireNoGap(@Nullable LogGap gap) {
@@ -127,7 +239,8 @@ final class CursorRules {
      */
     Optional<CursorRow> slowest(String log) {
         return on(log).stream()
-                .filter(cursor -> cursor.owner().holdsRetention())
+                .filter(cursor ->
+                        cursor.owner().holdsRetention() && cursor.id().logs().matches(log))
                 .min(Comparator.comparingLong(CursorRow::after));
     }
 

@@ -3,6 +3,7 @@ package io.cairn.store.logs;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.View;
+import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
@@ -32,13 +33,17 @@ public final class LogView {
     public record LogRecord(String log, long position, long sequence, long timeMillis, Bytes value) {}
 
     /**
-     * The state of a named cursor.
+     * The state of a named cursor, or of one of its shards.
      *
      * @param after the sequence number of the last consumed record
      * @param gap the reason why the cursor cannot continue without missing records, or null if it can continue
      * @param holdsRetention whether this cursor delays the trimming of a log whose retention is set to wait for cursors
      */
-    public record Cursor(CursorId id, long after, @Nullable LogGap gap, boolean holdsRetention) {}
+    public record Cursor(CursorId id, long after, @Nullable LogGap gap, boolean holdsRetention, CursorClaim claim) {
+        private static Cursor of(CursorRow row) {
+            return new Cursor(row.id(), row.after(), row.gap(), row.owner().holdsRetention(), row.claim());
+        }
+    }
 
     /** Returns a log's positions, size and retention. Costs one lookup. */
     public LogInfo info(String name) {
@@ -78,10 +83,12 @@ public final class LogView {
 
     /** Returns all cursors. Their number is bounded. */
     public List<Cursor> cursors() {
-        return CursorRow.all(table.get()).stream()
-                .map(row ->
-                        new Cursor(row.id(), row.after(), row.gap(), row.owner().holdsRetention()))
-                .toList();
+        return CursorRow.all(table.get()).stream().map(Cursor::of).toList();
+    }
+
+    /** Returns the shards of a cursor in order, or an empty list if it does not exist. */
+    public List<Cursor> shards(CursorId cursor) {
+        return CursorRow.shards(table.get(), cursor).stream().map(Cursor::of).toList();
     }
 
     /**

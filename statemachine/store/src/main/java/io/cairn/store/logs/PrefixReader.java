@@ -167,6 +167,7 @@ final class PrefixReader extends LogReader {
         }
         return heads.stream()
                 .map(head -> LogHead.decode(UserDataRows.name(head.getKey()).text(), head.getValue()))
+                .filter(log -> prefix.matches(log.name()))
                 .mapToLong(log -> new SingleLogReader(table, log).beforeNext(after))
                 .min()
                 .orElse(end());

@@ -19,7 +19,16 @@ public final class ReadBudget {
     private volatile @Nullable MachineFailure exceeded;
 
     public ReadBudget(EntryLimit limit) {
-        this.limit = limit.readBytes();
+        this(limit.readBytes());
+    }
+
+    private ReadBudget(long limit) {
+        this.limit = limit;
+    }
+
+    /** Returns a budget for a reader that keeps nothing. */
+    public static ReadBudget unlimited() {
+        return new ReadBudget(Long.MAX_VALUE);
     }
 
     /**

@@ -1,5 +1,7 @@
 package io.cairn.store.model;
 
+import io.cairn.common.Shard;
+
 /**
  * Identifies a named cursor. Cursors with the same name on different logs are independent.
  *
@@ -13,6 +15,11 @@ public record CursorId(LogSelector logs, String name) {
      */
     public CursorId {
         LogInfo.checkName(name);
+    }
+
+    /** Returns the ID of a shard of the same cursor. {@link Shard#ALL} gives the ID that stands for all its shards. */
+    public CursorId with(Shard shard) {
+        return new CursorId(logs.with(shard), name);
     }
 
     public static CursorId read(ByteReader in) {

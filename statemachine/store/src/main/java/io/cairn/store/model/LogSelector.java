@@ -1,14 +1,18 @@
 package io.cairn.store.model;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Shard;
 import io.cairn.statemachine.KeyRange;
 
 /**
  * One log, or all logs whose names begin with a prefix, including those that do not exist yet.
  *
  * @param text the name of the log, or the prefix, which may be empty
+ * @param shard the part of a prefix's logs that is selected
  */
-public record LogSelector(String text, boolean isPrefix) {
+public record LogSelector(String text, boolean isPrefix, Shard shard) {
+    private static final int SHARDED_PREFIX = 2;
+
     /**
      * Validates the name or prefix.
      *
@@ -18,6 +22,9 @@ public record LogSelector(String text, boolean isPrefix) {
         if (!isPrefix || !text.isEmpty()) {
             LogInfo.checkName(text);
         }
+        if (!isPrefix && shard.count() > 1) {
+            throw new IllegalArgumentException("only a prefix has shards");
+        }
     }
 
     public static boolean isValid(String text, boolean isPrefix) {
@@ -25,20 +32,28 @@ public record LogSelector(String text, boolean isPrefix) {
     }
 
     public static LogSelector log(String name) {
-        return new LogSelector(name, false);
+        return new LogSelector(name, false, Shard.ALL);
     }
 
     public static LogSelector prefix(String prefix) {
-        return new LogSelector(prefix, true);
+        return new LogSelector(prefix, true, Shard.ALL);
+    }
+
+    public LogSelector with(Shard other) {
+        return new LogSelector(text, isPrefix, other);
     }
 
     public boolean matches(String log) {
+        return hasName(log) && shard.contains(log);
+    }
+
+    private boolean hasName(String log) {
         return isPrefix ? log.startsWith(text) : log.equals(text);
     }
 
-    /** Returns whether a log can match both selectors. */
+    /** Returns whether a log can match both selectors, regardless of their shards. */
     public boolean overlaps(LogSelector other) {
-        return matches(other.text) || other.matches(text);
+        return hasName(other.text) || other.hasName(text);
     }
 
     /** Returns the keys whose permissions apply to these logs. */
@@ -47,15 +62,23 @@ public record LogSelector(String text, boolean isPrefix) {
     }
 
     public static LogSelector read(ByteReader in) {
-        return new LogSelector(in.readText(), in.readByte() != 0);
+        String text = in.readText();
+        int kind = in.readByte();
+        return new LogSelector(
+                text, kind != 0, kind == SHARDED_PREFIX ? new Shard(in.readByte(), in.readByte()) : Shard.ALL);
     }
 
     public ByteWriter write(ByteWriter out) {
-        return out.writeText(text).writeByte(isPrefix ? 1 : 0);
+        out.writeText(text);
+        return shard.count() == 1
+                ? out.writeByte(isPrefix ? 1 : 0)
+                : out.writeByte(SHARDED_PREFIX).writeByte(shard.index()).writeByte(shard.count());
     }
 
     @Override
     public String toString() {
-        return isPrefix ? text + "*" : text;
+        return text
+                + (isPrefix ? "*" : "")
+                + (shard.count() == 1 ? "" : " (shard " + shard.index() + " of " + shard.count() + ")");
     }
 }

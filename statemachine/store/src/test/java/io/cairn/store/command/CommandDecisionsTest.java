@@ -4,12 +4,14 @@ import static java.util.stream.Collectors.toMap;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Shard;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.cluster.AlarmRules;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.ClusterRules;
 import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
 import java.lang.reflect.RecordComponent;
 import java.util.Arrays;
@@ -33,7 +35,7 @@ class CommandDecisionsTest {
      * NOSPACE and a CORRUPT alarm, whether a {@link WriteSet} fences it, its {@link RequiredPermission}, and the
      * {@link ClusterVersion} that it requires. The sample transaction, user command and session write each contain a
      * put. The last two are wrappers, which are removed before the alarms, the fence and the permission of the inner
-     * command are checked. The sample session write is pipelined.
+     * command are checked. The sample session write is pipelined, the sample move passes a dead letter, and the sample lease is for cursors.
      */
     private static final String DECISIONS = """
             Put                    grows    NOSPACE  CORRUPT  fenced  Execute     6
@@ -44,13 +46,14 @@ class CommandDecisionsTest {
             Retain                 -        -        CORRUPT  fenced  Execute     6
             DeleteLog              -        -        CORRUPT  fenced  Execute     6
             AcquireCursor          -        -        CORRUPT  fenced  Execute     6
-            MoveCursor             -        -        CORRUPT  fenced  Execute     6
+            MoveCursor             -        -        CORRUPT  fenced  Execute     8
+            ClaimCursor            -        -        CORRUPT  fenced  Execute     8
             DeleteCursor           -        -        CORRUPT  fenced  Execute     6
             Submit                 unknown  -        CORRUPT  -       Execute     6
             SubmitAll              unknown  -        CORRUPT  -       Execute     6
             MachineCommand         grows    NOSPACE  CORRUPT  -       Admin       6
             Compact                -        -        CORRUPT  -       Admin       6
-            LeaseGrant             grows    NOSPACE  CORRUPT  -       AnyUser     6
+            LeaseGrant             -        -        CORRUPT  -       AnyUser     8
             LeaseRevoke            -        -        CORRUPT  -       WriteLease  6
             LeaseExpire            -        -        CORRUPT  -       Admin       6
             OpenSession            -        -        -        -       AnyUser     6
@@ -131,6 +134,19 @@ class CommandDecisionsTest {
                 RequiredPermission.of(command).getClass().getSimpleName(),
                 Integer.toString(ClusterVersion.requiredBy(command)));
         assertEquals(rows().get(type.getSimpleName()), actual);
+    }
+
+    @Test
+    void shouldTreatAnOrdinaryLeaseAndMoveAsBefore() {
+        Command grant = new Command.LeaseGrant(1, 1);
+        assertEquals("NOSPACE", during(Alarm.Type.NOSPACE, grant));
+        assertEquals(ClusterVersion.OLDEST, ClusterVersion.requiredBy(grant));
+        CursorId cursor = new CursorId(LogSelector.prefix("logs"), "name");
+        assertEquals(ClusterVersion.OLDEST, ClusterVersion.requiredBy(new Operation.MoveCursor(cursor, 1, 1)));
+        Operation ofShard = new Operation.MoveCursor(cursor.with(new Shard(0, 2)), 1, 1);
+        assertEquals(
+                ClusterVersion.V1_2,
+                ClusterVersion.requiredBy(new Operation.Txn(List.of(), List.of(ofShard), List.of())));
     }
 
     @ParameterizedTest

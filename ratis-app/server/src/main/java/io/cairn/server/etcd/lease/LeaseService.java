@@ -58,14 +58,17 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
         }
         long id = request.getID() == 0 ? ids.next() : request.getID();
         long ttl = Math.max(leases.minTtlSeconds(), request.getTTL());
-        replies.write(Caller.ofCall().propose(context.proposals(), new LeaseGrant(id, ttl)), call, outcome -> {
-            Outcome.Granted granted = (Outcome.Granted) outcome;
-            return LeaseGrantResponse.newBuilder()
-                    .setHeader(context.header(granted.revision()))
-                    .setID(granted.lease().id())
-                    .setTTL(granted.lease().ttlSeconds())
-                    .build();
-        });
+        replies.write(
+                Caller.ofCall().propose(context.proposals(), new LeaseGrant(id, ttl, request.getForCursors())),
+                call,
+                outcome -> {
+                    Outcome.Granted granted = (Outcome.Granted) outcome;
+                    return LeaseGrantResponse.newBuilder()
+                            .setHeader(context.header(granted.revision()))
+                            .setID(granted.lease().id())
+                            .setTTL(granted.lease().ttlSeconds())
+                            .build();
+                });
     }
 
     @Override

@@ -13,6 +13,7 @@ import io.cairn.api.etcd.MaintenanceGrpc.MaintenanceBlockingStub;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.api.etcd.WatchGrpc;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.testkit.ServerAddress;
 import io.grpc.Channel;
 import io.grpc.ConnectivityState;
@@ -86,6 +87,10 @@ public final class PeerClient implements AutoCloseable {
 
     public LeaseGrpc.LeaseBlockingStub leases(Duration timeout) {
         return LeaseGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
+    }
+
+    public LogGrpc.LogBlockingStub logs(Duration timeout) {
+        return LogGrpc.newBlockingStub(channel).withDeadlineAfter(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     public MaintenanceGrpc.MaintenanceBlockingStub maintenance(Duration timeout) {

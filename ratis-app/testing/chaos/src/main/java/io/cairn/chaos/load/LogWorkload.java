@@ -10,20 +10,25 @@ import io.cairn.chaos.load.Workload.Actor;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
+import io.cairn.client.Cursor;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Start;
+import io.cairn.common.Codec;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Function;
+import java.util.stream.Collectors;
 
 /**
  * The clients of four logs. One log keeps all records, one is trimmed, one is the journal of the state machine, and one
  * receives bulk appends. The first log and the journal share a name prefix. Two consumers compete for one cursor, and
- * copy the records under that prefix.
+ * copy the records under that prefix. Two more share the shards of another cursor, and do the same.
  */
 public final class LogWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -45,6 +50,7 @@ public final class LogWorkload {
     private final Random random;
     private final String prefix;
     private final String copies;
+    private final String shardedCopies;
     private final String kept;
     private final String trimmed;
     private final String journal;
@@ -62,6 +68,7 @@ public final class LogWorkload {
         this.random = new Random(seed);
         this.prefix = "run-" + seed + "/";
         this.copies = "copies-" + seed;
+        this.shardedCopies = "sharded-copies-" + seed;
         this.kept = prefix + "kept";
         this.trimmed = "trimmed-" + seed;
         this.bulk = "bulk-" + seed;
@@ -86,6 +93,9 @@ public final class LogWorkload {
         List<Actor> readers = new ArrayList<>(subscribers);
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
+        actors.add(new ShardedConsumer(anywhere(), cluster, prefix, shardedCopies, numbers()));
+        actors.add(new ShardedConsumer(anywhere(), cluster, prefix, shardedCopies, numbers()));
+
         actors.add(new BulkAppender(anywhere(), bulk, numbers()));
         workload.add(actors, readers);
     }
@@ -130,7 +140,9 @@ public final class LogWorkload {
                 List.of(kept, trimmed, journal).forEach(log -> awaitSubscribers(log, readAll(caller, log)));
             }
         }
+        // The other instances have stopped with the writers, because the final checks need a store without leases.
         try (LogCaller caller = anywhere()) {
+            ShardedConsumer.start(caller.client(), prefix, shardedCopies);
             return Await.value(
                             "the prefix and its copies are read",
                             () -> checkPrefix(caller.client()),
@@ -143,16 +155,19 @@ public final class LogWorkload {
     private Optional<List<String>> checkPrefix(CairnClient client) {
         try {
             List<LogRecord> all = client.logs(prefix).read(Start.OLDEST).toList();
-            if (client.logs(prefix).cursors().stream()
-                    .noneMatch(
-                            cursor -> cursor.after() == all.get(all.size() - 1).sequence())) {
+            Set<String> caughtUp = client.logs(prefix).cursors().stream()
+                    .filter(cursor -> cursor.after() == all.get(all.size() - 1).sequence())
+                    .map(Cursor.Info::name)
+                    .collect(Collectors.toSet());
+            if (!caughtUp.containsAll(List.of(PrefixConsumer.CURSOR, ShardedConsumer.CURSOR))) {
                 return Optional.empty();
             }
-            List<String> copied = client.log(copies)
-                    .read(Start.OLDEST)
-                    .map(record -> record.value().text())
-                    .toList();
-            return Optional.of(ledger.check(all, copied, recorder.history().all(LogCall.Append.class)));
+            Function<String, List<String>> read = log ->
+                    client.log(log).typed(Codec.STRING).read(Start.OLDEST).toList();
+            List<String> violations = new ArrayList<>(
+                    ledger.check(all, read.apply(copies), recorder.history().all(LogCall.Append.class)));
+            violations.addAll(ShardedConsumer.check(all, read.apply(shardedCopies)));
+            return Optional.of(violations);
         } catch (CairnException e) {
             return Optional.empty();
         }

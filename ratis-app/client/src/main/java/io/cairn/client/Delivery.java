@@ -1,0 +1,16 @@
+package io.cairn.client;
+
+import io.cairn.common.Preview;
+import java.util.Optional;
+
+/**
+ * One attempt of a {@link CursorConsumer} to process a record.
+ *
+ * @param record the record
+ * @param attempt the number of this attempt, beginning at 1. The cluster stores the number of failed attempts, so the
+ *     count continues after a restart or a takeover.
+ * @param rejection the reason why the cluster rejected the operations of the previous attempt, for example because the
+ *     state machine rejected a command. It is empty if another instance made that attempt.
+ */
+@Preview
+public record Delivery(LogRecord record, int attempt, Optional<CairnException> rejection) {}

@@ -1,0 +1,176 @@
+package io.cairn.client;
+
+import io.cairn.api.log.ClaimCursorRequest;
+import io.cairn.api.log.CursorName;
+import io.cairn.api.log.CursorShard;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.internal.Calls;
+import io.cairn.common.Shard;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The shards that one instance of a consumer holds, and the lease with which it holds them. Each shard has its own
+ * thread, so that a record that waits for a retry delays no other shard. Not thread-safe, except where stated.
+ */
+final class ShardGroup {
+    private record Running(ShardConsumer consumer, Thread thread) {}
+
+    private final ShardConsumer.Settings settings;
+    private final LogSource source;
+    private final Runnable shardEnded;
+    private final Consumer<Throwable> shardFailed;
+    private final Random random = new Random();
+    private final Map<Shard, ShardCursor> cursors = new HashMap<>();
+    private final Map<Shard, Running> running = new ConcurrentHashMap<>();
+    private @Nullable LeaseKeeper lease;
+    private boolean exists;
+    private boolean isNew = true;
+
+    /** Both callbacks run on the thread of a shard. */
+    ShardGroup(ShardConsumer.Settings settings, Runnable shardEnded, Consumer<Throwable> shardFailed) {
+        this.settings = settings;
+        this.source = settings.source();
+        this.shardEnded = shardEnded;
+        this.shardFailed = shardFailed;
+    }
+
+    /**
+     * Starts, stops and requests shards according to the {@link ShardAssignment}.
+     *
+     * @throws CairnException with NOT_FOUND if the cursor was deleted
+     */
+    void rebalance() {
+        if (lease != null && !lease.isAlive() && !leave()) {
+            return;
+        }
+        List<CursorShard> shards = shards();
+        LeaseKeeper held = lease != null
+                ? lease
+                : source.calls.leases().keepForCursors(settings.options().leaseSeconds());
+        lease = held;
+        ShardAssignment assignment = ShardAssignment.of(shards, held.id(), isNew, random);
+        running.forEach((shard, one) -> {
+            if (shard.count() != shards.size() || !assignment.acquire().contains(shard.index())) {
+                one.consumer().stop();
+            }
+        });
+        for (int index = 0; index < shards.size(); index++) {
+            Shard shard = new Shard(index, shards.size());
+            if (running.containsKey(shard)) {
+                continue;
+            }
+            if (assignment.acquire().contains(index)) {
+                start(shard, held);
+            } else if (assignment.request().contains(index)) {
+                cursor(shard).request(held.id());
+            } else if (shards.get(index).getHolder() == held.id()) {
+                cursor(shard).release(held.id());
+            }
+        }
+        isNew = false;
+    }
+
+    /** Creates the cursor only once. If it were recreated after a deletion, all records would take effect again. */
+    private List<CursorShard> shards() {
+        CursorName name = ShardCursor.name(
+                source, settings.cursor(), new Shard(0, settings.options().shards()));
+        List<CursorShard> shards = Calls.await(source.calls.shards(name));
+        if (!exists && shards.size() < settings.options().shards()) {
+            long after =
+                    shards.isEmpty() ? source.sequenceBefore(settings.options().start()) : 0;
+            source.calls.claim(ClaimCursorRequest.newBuilder().setCursor(name).setCreateAfter(after));
+            exists = true;
+            shards = Calls.await(source.calls.shards(name));
+        }
+        exists = true;
+        if (shards.isEmpty()) {
+            throw new CairnException(
+                    Kind.NOT_FOUND,
+                    CairnException.Applied.NO,
+                    "the cursor " + settings.cursor() + " was deleted",
+                    null);
+        }
+        return shards;
+    }
+
+    private ShardCursor cursor(Shard shard) {
+        return cursors.computeIfAbsent(shard, same -> new ShardCursor(source, settings.cursor(), shard));
+    }
+
+    private void start(Shard shard, LeaseKeeper held) {
+        ShardConsumer consumer = new ShardConsumer(settings, cursor(shard), held);
+        Thread thread =
+                new Thread(() -> run(shard, consumer), "cairn-consumer-" + settings.cursor() + "-" + shard.index());
+        running.put(shard, new Running(consumer, thread));
+        thread.start();
+    }
+
+    private void run(Shard shard, ShardConsumer consumer) {
+        try {
+            consumer.run();
+        } catch (RuntimeException | Error e) {
+            shardFailed.accept(e);
+        } finally {
+            running.remove(shard);
+            if (consumer.wasStopped()) {
+                shardEnded.run();
+            }
+        }
+    }
+
+    /** Stops all shards. Once they have ended, revokes the lease, which releases them, and returns true. */
+    boolean leave() {
+        stop();
+        LeaseKeeper held = lease;
+        if (!running.isEmpty()) {
+            return false;
+        }
+        if (held != null) {
+            held.close();
+            revoke(held.id());
+            lease = null;
+        }
+        return true;
+    }
+
+    private void revoke(long id) {
+        try {
+            source.calls.leases().revoke(id);
+        } catch (CairnException e) {
+            if (e.kind() != Kind.NOT_FOUND) {
+                throw e;
+            }
+        }
+    }
+
+    /** Thread-safe. */
+    void stop() {
+        running.values().forEach(one -> one.consumer().stop());
+    }
+
+    /** Interrupts the handlers, and lets the lease expire. */
+    void abandon() {
+        running.values().forEach(one -> one.thread().interrupt());
+        if (lease != null) {
+            lease.close();
+        }
+    }
+
+    /** Thread-safe. */
+    int activeShards() {
+        return (int) running.values().stream()
+                .filter(one -> one.consumer().isActive())
+                .count();
+    }
+
+    /** Returns whether the calling thread is that of a shard. Thread-safe. */
+    boolean isOwnThread() {
+        return running.values().stream().anyMatch(one -> one.thread().equals(Thread.currentThread()));
+    }
+}

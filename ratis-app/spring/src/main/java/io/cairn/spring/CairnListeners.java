@@ -1,0 +1,138 @@
+package io.cairn.spring;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.ConsumerOptions;
+import io.cairn.client.CursorConsumer;
+import io.cairn.client.LogSource;
+import io.cairn.common.Preview;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Supplier;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+
+/**
+ * The bean that runs a consumer for each method with a {@link CairnListener}. The consumers start after all other beans,
+ * and stop together before them. Thread-safe.
+ *
+ * <pre>{@code
+ * listeners.consumers("billing").forEach(CursorConsumer::pause);
+ * }</pre>
+ */
+@Preview
+public final class CairnListeners implements SmartLifecycle {
+    private record Listener(String cursor, Supplier<CursorConsumer> start) {}
+
+    private record Running(String cursor, CursorConsumer consumer) {}
+
+    private final ConfigurableApplicationContext context;
+    private final List<Running> consumers = new CopyOnWriteArrayList<>();
+    private volatile boolean running;
+
+    CairnListeners(ConfigurableApplicationContext context) {
+        this.context = context;
+    }
+
+    /** Returns the consumers of the listeners with this cursor name. The list is empty for a disabled listener. */
+    public List<CursorConsumer> consumers(String cursor) {
+        return consumers.stream()
+                .filter(one -> one.cursor().equals(cursor))
+                .map(Running::consumer)
+                .toList();
+    }
+
+    /** Returns why consumers have stopped while the application is running, by the name of their cursor. */
+    Map<String, String> failures() {
+        Map<String, String> failures = new TreeMap<>();
+        for (Running one : consumers) {
+            CompletableFuture<Void> stopped = one.consumer().stopped();
+            if (running && stopped.isDone()) {
+                failures.put(
+                        one.cursor(),
+                        stopped.handle((closed, failure) ->
+                                        failure == null ? "closed" : String.valueOf(failure.getCause()))
+                                .join());
+            }
+        }
+        return failures;
+    }
+
+    /** Validates all listeners before starting any, so that an invalid listener leaves no consumer that keeps the JVM running. */
+    @Override
+    public synchronized void start() {
+        List<Listener> listeners = new ArrayList<>();
+        for (String name : context.getBeanDefinitionNames()) {
+            // The type of a bean behind an interface proxy lacks the annotations of its class.
+            Class<?> type = AutoProxyUtils.determineTargetClass(context.getBeanFactory(), name);
+            if (type != null
+                    && !ScopedProxyUtils.isScopedTarget(name)
+                    && AnnotationUtils.isCandidateClass(type, CairnListener.class)) {
+                MethodIntrospector.MetadataLookup<CairnListener> annotation =
+                        method -> AnnotatedElementUtils.findMergedAnnotation(method, CairnListener.class);
+                MethodIntrospector.selectMethods(type, annotation)
+                        .forEach((method, listener) ->
+                                prepare(name, method, listener).ifPresent(listeners::add));
+            }
+        }
+        running = true;
+        try {
+            listeners.forEach(listener -> consumers.add(
+                    new Running(listener.cursor(), listener.start().get())));
+        } catch (RuntimeException invalidOptions) {
+            stop();
+            throw invalidOptions;
+        }
+    }
+
+    private Optional<Listener> prepare(String bean, Method declared, CairnListener listener) {
+        ListenerMethod method = new ListenerMethod(context, context.getBean(bean), declared);
+        method.require(listener.log().isEmpty() != listener.prefix().isEmpty(), "must have either a log or a prefix");
+        CairnClient client = context.getBean(CairnClient.class);
+        LogSource source = listener.log().isEmpty()
+                ? client.logs(resolve(listener.prefix()))
+                : client.log(resolve(listener.log()));
+        String cursor = resolve(listener.cursor());
+        ConsumerOptions options = listener.options().isEmpty()
+                ? ConsumerOptions.DEFAULTS
+                : context.getBean(resolve(listener.options()), ConsumerOptions.class);
+        boolean enabled = true;
+        for (ListenerProperties properties : ListenerProperties.of(context.getEnvironment(), cursor)) {
+            options = properties.applyTo(options);
+            enabled = Objects.requireNonNullElse(properties.enabled(), enabled);
+        }
+        // A number of shards for all listeners must not break those of a single log.
+        ConsumerOptions effective = listener.log().isEmpty() ? options : options.shards(1);
+        return enabled
+                ? Optional.of(new Listener(cursor, () -> method.consume(source, cursor, effective)))
+                : Optional.empty();
+    }
+
+    private String resolve(String text) {
+        return context.getEnvironment().resolveRequiredPlaceholders(text);
+    }
+
+    @Override
+    public synchronized void stop() {
+        running = false;
+        consumers.forEach(one -> one.consumer().stop());
+        consumers.forEach(one -> one.consumer().close());
+        consumers.clear();
+    }
+
+    @Override
+    public boolean isRunning() {
+        return running;
+    }
+}
