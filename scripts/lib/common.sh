@@ -113,10 +113,10 @@ readonly MAVEN_FLAGS=(-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=192m -XX
 readonly FIRST_BUILD_FLAGS=(-XX:TieredStopAtLevel=4 "${INLINING[@]}")
 
 require_build() {
-  local jars=("$CAIRN_DIST"/lib/cairn-server-*.jar)
-  [[ -e ${jars[0]} ]] || die "Cairn is not built yet; run scripts/start-cluster.sh, or: mvn -q -DskipTests package"
+  local servers=("$CAIRN_DIST"/lib/cairn-server-*.jar)
+  [[ -e ${servers[0]} ]] || die "Cairn is not built yet; run scripts/start-cluster.sh, or: mvn -q -DskipTests package"
   # The JVM would mix the classes of both releases.
-  ((${#jars[@]} == 1)) || die "$CAIRN_DIST/lib contains several releases (${jars[*]##*/}); delete that directory, and unpack or build the release again" 2
+  ((${#servers[@]} == 1)) || die "$CAIRN_DIST/lib contains several releases (${servers[*]##*/}); delete that directory, and unpack or build the release again" 2
 }
 
 sources_are_newer() {

@@ -1,6 +1,5 @@
 package io.cairn.consensus.ratis.workaround;
 
-import io.cairn.consensus.raft.CommitListener;
 import io.cairn.consensus.raft.PurgeLimit;
 import io.cairn.consensus.raft.SnapshotInstaller;
 import io.cairn.consensus.ratis.convert.RaftIds;
@@ -31,7 +30,7 @@ public final class InstallRequests {
     private final CheckedRunnable<IOException> install;
     private final AtomicReference<@Nullable Fetch> pending = new AtomicReference<>();
 
-    /** @param install closes the log, calls {@link CommitListener#install}, and opens the log again */
+    /** @param install closes the log, installs the snapshot, and opens the log again */
     public InstallRequests(PurgeLimit purgeLimit, SnapshotInstaller installer, CheckedRunnable<IOException> install) {
         this.purgeLimit = purgeLimit;
         this.installer = installer;
