@@ -5,6 +5,7 @@
 #   --quick   run the fast unit tests and one three-peer cluster test. This needs only a JDK and Maven, and can run
 #             alongside a local cluster.
 #   --all     run the default tests, and then every part of the long tier
+#   --parts   print the names of these parts
 # The parts of the long tier, which need root:
 #   peers         the slow tests with peer processes: partitions, membership, clocks, leases, TLS
 #   storage       the slow storage tests with peer processes: crashes, full disks, corruption, snapshots, restores
@@ -103,7 +104,7 @@ test_group() {
 
 first_group() {
   test_group 1 "$FIRST_GROUP"
-  script_tests formats programs jvm-flags
+  script_tests formats programs jvm-flags long-tier
 }
 
 second_group() { test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance"; }
@@ -198,6 +199,7 @@ long_tier() {
 
 case "$*" in
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
+  --parts) say "${PARTS[*]}"; exit 0 ;;
   '' | --quick | --all) ;;
   *)
     for part in "$@"; do
