@@ -98,11 +98,9 @@ resolved() { for alert in $(alerts_of "$row"); do eventually is_resolved "$alert
 # delay_syncs NAME DELAY
 delay_syncs() { run strace strace -f -qq -o /dev/null -p "${pid[$1]}" -e trace=fsync,fdatasync -e "inject=fsync,fdatasync:delay_enter=$2"; }
 
-keep_writing() { while sleep 0.2; do curl -s -m 2 127.0.1.1:2379/v3/kv/put -d '{"key": "aw=="}' || true; done; }
+keep_writing() { while sleep 0.2; do curl -s -m 2 -o /dev/null 127.0.1.1:2379/v3/kv/put -d '{"key": "aw=="}' || true; done; }
 
 append_megabyte() { curl -sf -o /dev/null -H Expect: 127.0.1.1:2379/v3/log/append -d @append.json; }
-
-has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
 
 # certify NAME OFFSET: creates a CA that is valid for a day from this offset in seconds, and a certificate for n5 that is
 # valid for a year.
@@ -199,9 +197,8 @@ eventually append_megabyte
 cairn snapshot create n2 >/dev/null
 for file in n2/store/live-*/*.blob; do printf corrupt | dd of="$file" bs=1 seek=5000 conv=notrunc status=none; done
 expect_failure "a backup from the corrupt peer" corrupt cairn --endpoints=127.0.1.2:2379 backup save backups
-eventually has_ended n2
-restart n2
 fires
+eventually is_ready n2
 expect "a backup after the repair" . cairn --endpoints=127.0.1.2:2379 backup save backups
 
 fault "All peers are down"

@@ -63,7 +63,7 @@ class CheckCommandIT {
     }
 
     @Test
-    void shouldTellBadDataFromAnIncompleteCheck() {
+    void shouldDistinguishBadDataFromAnIncompleteCheck() {
         assertEquals(
                 21, check(Result.CONFIRMED, Result.CONFIRMED, Result.ABSENT).exitCode());
         assertEquals(

@@ -344,7 +344,7 @@ class ClusterCommandsIT {
     }
 
     @Test
-    void shouldSayThatAnOlderPeerCannotPlan() {
+    void shouldReportThatAnOlderPeerCannotPlan() {
         CommandLineRun run = at(0, "member", "promote", "n1", "--plan");
         assertEquals(1, run.exitCode());
         assertTrue(

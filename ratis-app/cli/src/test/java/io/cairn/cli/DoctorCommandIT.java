@@ -73,7 +73,7 @@ class DoctorCommandIT {
     }
 
     @Test
-    void shouldAskAgainForAMemberListThatItMissed() {
+    void shouldRequestAMemberListThatItMissedAgain() {
         cluster.missOneMemberList();
 
         assertThat(rules(Follower.State.NO_SPACE, stalls(0, 1, 0))).containsExactly("disk_low");

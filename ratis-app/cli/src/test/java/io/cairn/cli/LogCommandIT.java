@@ -186,7 +186,7 @@ class LogCommandIT {
     }
 
     @Test
-    void shouldTellFailuresApartByExitCode() {
+    void shouldDistinguishFailuresByExitCode() {
         out("", "append l a b");
         out("", "trim l --before=2");
 

@@ -93,7 +93,7 @@ class MachineCommandsIT {
     }
 
     @Test
-    void shouldTellARejectionFromOtherFailures() {
+    void shouldDistinguishARejectionFromOtherFailures() {
         failures.add(Status.FAILED_PRECONDITION.withDescription("cairn: rejected: ana has only 6"));
         failures.add(Status.INTERNAL.withDescription("who knows"));
 
@@ -104,7 +104,7 @@ class MachineCommandsIT {
     }
 
     @Test
-    void shouldRefuseAConsistencyAsGetDoes() {
+    void shouldRejectAConsistencyAsGetDoes() {
         for (String flag : List.of("--consistency=x", "--max-staleness=1s")) {
             CommandLineRun get = run("get a " + flag);
             CommandLineRun query = run("query a " + flag);

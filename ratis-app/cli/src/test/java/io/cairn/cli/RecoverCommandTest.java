@@ -43,7 +43,7 @@ class RecoverCommandTest {
     }
 
     @Test
-    void shouldPrintTheRefusalOfATool(@TempDir Path directory) {
+    void shouldPrintTheRejectionOfATool(@TempDir Path directory) {
         CommandLineRun run = CommandLineRun.of("recover", "inspect", directory.toString());
 
         assertTrue(run.err().contains("is not the data directory of a peer"), run.err());
@@ -51,7 +51,7 @@ class RecoverCommandTest {
     }
 
     @Test
-    void shouldRefuseTheFutureAndAMomentOfASnapshotFile(@TempDir Path directory) throws IOException {
+    void shouldRejectTheFutureAndAPointInTimeOfASnapshotFile(@TempDir Path directory) throws IOException {
         Path file = Files.createFile(directory.resolve("etcd.db"));
         for (List<String> args : List.of(
                 List.of(directory.toString(), "--at=2999-01-01T00:00:00Z", "is in the future"),

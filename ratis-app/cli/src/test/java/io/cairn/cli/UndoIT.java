@@ -315,7 +315,7 @@ class UndoIT {
     }
 
     @Test
-    void shouldRefuseBadInputAndChangeNothing() {
+    void shouldRejectBadInputAndChangeNothing() {
         long now = put("a/k", "v");
 
         assertFails("revision " + (now + 1) + " is in the future; the cluster is at " + now, "undo " + (now + 1));

@@ -2,6 +2,7 @@ package io.cairn.client;
 
 import io.cairn.common.Preview;
 import io.cairn.common.Shard;
+import io.cairn.common.concurrent.Backoff;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.function.Consumer;
@@ -166,6 +167,6 @@ public final class ConsumerOptions {
      * @param failures the number of consecutive failed attempts, at least 1
      */
     Duration backoff(int failures) {
-        return Duration.ofNanos((long) (values.maxBackoff.toNanos() * Math.min(1, Math.pow(2, failures - 1) / 50)));
+        return Backoff.delay(values.maxBackoff.dividedBy(50), values.maxBackoff, failures);
     }
 }

@@ -136,7 +136,7 @@ class LeaderSearchIT {
     }
 
     @Test
-    void shouldAskNobodyAfterAFewAppends() {
+    void shouldQueryNoPeerAfterAFewAppends() {
         IntStream.range(0, 20).forEach(i -> append());
 
         assertEquals(0, statuses.get());

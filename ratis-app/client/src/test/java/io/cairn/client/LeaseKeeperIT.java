@@ -189,7 +189,7 @@ class LeaseKeeperIT {
 
     /** Simulates a pause of the whole process, during which none of its timers fire. */
     @Test
-    void shouldKnowAtOnceThatItWasPausedForTooLong() {
+    void shouldKnowImmediatelyThatItWasPausedForTooLong() {
         Virtual time = new Virtual();
         CompletableFuture<Lease> response = new CompletableFuture<>();
         LeaseKeeper keeper = new LeaseKeeper(() -> response, 77, 48, time.nanos(), time, Runnable::run);

@@ -33,7 +33,7 @@ final class HostPortTest {
     }
 
     @Test
-    void shouldRefuseWhatCannotBeAnAddress() {
+    void shouldRejectWhatCannotBeAnAddress() {
         assertThrows(IllegalArgumentException.class, () -> new HostPort("", 1));
         assertThrows(IllegalArgumentException.class, () -> new HostPort("h", 65536));
     }

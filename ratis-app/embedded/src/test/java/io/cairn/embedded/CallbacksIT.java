@@ -186,7 +186,7 @@ class CallbacksIT {
     }
 
     @Test
-    void shouldSayThatACommandWasAppliedIfItsResultCannotBeDecoded() {
+    void shouldReportThatACommandWasAppliedIfItsResultCannotBeDecoded() {
         Codec<Boolean> wrong = Codec.text(String::valueOf, text -> {
             throw new IllegalArgumentException("not a boolean");
         });

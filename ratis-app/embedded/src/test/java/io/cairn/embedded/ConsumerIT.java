@@ -138,7 +138,7 @@ class ConsumerIT {
     }
 
     @Test
-    void shouldTellAWaitingConsumerOfATakeoverAResetAndADeletion() {
+    void shouldNotifyAWaitingConsumerOfATakeoverAResetAndADeletion() {
         Log log = log("waiting");
         try (Cursor taken = log.cursor("taken");
                 Cursor reset = log.cursor("reset");

@@ -104,7 +104,7 @@ class MachineCallsIT {
     }
 
     @Test
-    void shouldSurviveBadCallsAndRefuseThoseWithoutPermission() throws Exception {
+    void shouldSurviveBadCallsAndRejectThoseWithoutPermission() throws Exception {
         try (CairnCluster cluster = CairnCluster.builder()
                         .peers(1)
                         .stateMachine(new Awkward())

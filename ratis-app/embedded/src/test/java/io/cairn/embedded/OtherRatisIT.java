@@ -37,7 +37,7 @@ class OtherRatisIT {
     @ParameterizedTest
     @ValueSource(
             strings = {"org/apache/ratis/server/impl/RaftServerImpl.class", "org/apache/ratis/util/Timestamp.class"})
-    void shouldRefuseToStartInOneLineAndCreateNothing(String classOfTheModule) throws Exception {
+    void shouldRejectToStartInOneLineAndCreateNothing(String classOfTheModule) throws Exception {
         URL other = jarOfVersion("3.4.0", classOfTheModule);
         List<URL> classPath = new ArrayList<>(List.of(other));
         for (String entry : System.getProperty("java.class.path").split(File.pathSeparator)) {

@@ -77,7 +77,7 @@ class PeerLifeIT {
     }
 
     @Test
-    void shouldTellALeaderThatItIsCutOff() throws Exception {
+    void shouldNotifyALeaderThatItIsCutOff() throws Exception {
         BlockingQueue<Boolean> leads = new LinkedBlockingQueue<>();
         withTwoPeers(leads, (first, second) -> {
             first.faults().refuse(sender -> true);
@@ -88,7 +88,7 @@ class PeerLifeIT {
     }
 
     @Test
-    void shouldRefuseAMemberOfALargerClusterWithoutAPeerPort() throws Exception {
+    void shouldRejectAMemberOfALargerClusterWithoutAPeerPort() throws Exception {
         withTwoPeers(new LinkedBlockingQueue<>(), (first, second) -> {});
 
         String refusal =
@@ -123,7 +123,7 @@ class PeerLifeIT {
     }
 
     @Test
-    void shouldRefuseToStartAPeerOfAClosedCluster() {
+    void shouldRejectToStartAPeerOfAClosedCluster() {
         CairnCluster cluster =
                 CairnCluster.builder().setting("election-timeout", "200ms").start();
         cluster.close();

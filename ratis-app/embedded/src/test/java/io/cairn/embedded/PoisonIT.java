@@ -161,7 +161,7 @@ class PoisonIT {
     }
 
     @Test
-    void shouldRefuseToServeAfterAReplayWithAnotherEffect() throws Exception {
+    void shouldRejectToServeAfterAReplayWithAnotherEffect() throws Exception {
         CairnPeer.Builder member = members("n1").get(0);
         CairnPeer before = start(member.stateMachine(new Counter()));
         before.awaitReady(Await.LONG);

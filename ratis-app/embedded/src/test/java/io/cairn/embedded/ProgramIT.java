@@ -58,7 +58,7 @@ class ProgramIT {
     }
 
     @Test
-    void shouldRunWithoutAPortUntilItsPeerStopsAndSayWhyWithoutALoggingBackend() throws Exception {
+    void shouldRunWithoutAPortUntilItsPeerStopsAndReportWhyWithoutALoggingBackend() throws Exception {
         try (ChildProcess program =
                 start(ReturnsFromMain.class, "-Dslf4j.provider=" + NOP_FallbackServiceProvider.class.getName())) {
             Await.until("main returns", () -> !program.alive() || output().contains("main has returned"));
@@ -101,7 +101,7 @@ class ProgramIT {
     }
 
     @Test
-    void shouldLeaveALevelThatTheProgramGaveRatis() {
+    void shouldLeaveALevelThatTheApplicationGaveRatis() {
         var ratis = (ch.qos.logback.classic.Logger) LoggerFactory.getLogger("org.apache.ratis");
         ratis.setLevel(Level.INFO);
         try {

@@ -26,7 +26,7 @@ class RepairIT {
     Path directory;
 
     @Test
-    void shouldStopWhenDamagedAndBeRepairedByItsNextStart() throws Exception {
+    void shouldStopWhenCorruptAndBeRepairedAtTheNextStartup() throws Exception {
         try (CairnCluster cluster =
                         CairnCluster.builder().peers(3).dataDirectory(directory).start();
                 CairnClient client =

@@ -201,7 +201,7 @@ class SharedConsumerIT {
     }
 
     @Test
-    void shouldTellTheHandlerOfARejectionAndAcceptItsFinalError() throws InterruptedException {
+    void shouldNotifyTheHandlerOfARejectionAndAcceptItsFinalError() throws InterruptedException {
         Log log = client.log("final");
         log.append("before the start");
         CursorConsumer consumer = log.consume(

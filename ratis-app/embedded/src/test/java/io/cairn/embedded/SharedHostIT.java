@@ -98,7 +98,7 @@ class SharedHostIT {
     }
 
     @Test
-    void shouldLeaveTheProgramAsItWas() throws Exception {
+    void shouldLeaveTheApplicationAsItWas() throws Exception {
         UncaughtExceptionHandler own = (thread, failure) -> {};
         Thread.setDefaultUncaughtExceptionHandler(own);
         try {

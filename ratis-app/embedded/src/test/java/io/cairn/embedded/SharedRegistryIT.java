@@ -55,7 +55,7 @@ class SharedRegistryIT {
     }
 
     @Test
-    void shouldShowTheSameMetricsAfterARestartAndLeaveOnlyThoseOfTheProgram() throws Exception {
+    void shouldShowTheSameMetricsAfterARestartAndLeaveOnlyThoseOfTheApplication() throws Exception {
         registry.counter("orders").inc();
         registry.timer("etcd_server_has_leader");
         CairnPeer.Builder builder = peer("n1", "n1");
@@ -92,7 +92,7 @@ class SharedRegistryIT {
     }
 
     @Test
-    void shouldKeepPeersApartAndRefuseASecondOfTheSameName() throws Exception {
+    void shouldKeepPeersApartAndRejectASecondOfTheSameName() throws Exception {
         try (CairnPeer first = peer("n1", "a").start()) {
             first.awaitReady(Await.LONG);
             try (CairnPeer second = peer("n2", "b").start()) {

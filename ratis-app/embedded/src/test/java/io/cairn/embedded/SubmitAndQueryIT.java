@@ -95,7 +95,7 @@ class SubmitAndQueryIT {
     }
 
     @Test
-    void shouldSayWhetherACommandMayHaveBeenApplied() {
+    void shouldReportWhetherACommandMayHaveBeenApplied() {
         MachineCalls submits = MachineCalls.submits(
                 new MetricRegistry(), new AsyncCalls(new CallbackExecutor("test"), Await.LONG, MachineCalls::closed));
         Map<Reason, Applied> sent = Map.of(

@@ -161,7 +161,7 @@ class LocksIT {
     }
 
     @Test
-    void shouldQueueAgainWhenItLostItsPlace(CairnClient client) throws Exception {
+    void shouldQueueAgainWhenItLostItsPosition(CairnClient client) throws Exception {
         HeldLock lock = Locks.of(client).ttl(TTL).acquire("place");
         FutureTask<HeldLock> waiter = start(() -> Locks.of(client).ttl(TTL).acquire("place"));
         awaitQueue(client, "place", 2);

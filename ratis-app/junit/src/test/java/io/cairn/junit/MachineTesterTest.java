@@ -216,7 +216,7 @@ class MachineTesterTest {
     }
 
     @Test
-    void shouldSayWhatAFactoryMustNotCapture() {
+    void shouldReportWhatAFactoryMustNotCapture() {
         Thread thread = Thread.currentThread();
         assertTrue(assertThrows(
                         IllegalArgumentException.class,

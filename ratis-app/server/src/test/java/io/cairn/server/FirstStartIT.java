@@ -41,7 +41,7 @@ class FirstStartIT {
     }
 
     @Test
-    void shouldLeaveADirectoryOfEtcdUntouchedAndSayHowToImportIt() throws Exception {
+    void shouldLeaveADirectoryOfEtcdUntouchedAndReportHowToImportIt() throws Exception {
         Files.createDirectories(data.resolve("member/wal"));
         Files.setPosixFilePermissions(data, PosixFilePermissions.fromString("rwxr-x---"));
 

@@ -28,7 +28,7 @@ final class PortCheckIT {
     }
 
     @Test
-    void shouldRefuseOneAddressForTwoUrls() throws Exception {
+    void shouldRejectOneAddressForTwoUrls() throws Exception {
         PeerConfig config = listeningOn("https://127.0.0.1:" + first, "http://127.0.0.1:" + first);
         String why = assertThrows(StartRefusedException.class, () -> PortCheck.require(config))
                 .getMessage();
@@ -36,7 +36,7 @@ final class PortCheckIT {
     }
 
     @Test
-    void shouldSayThatAnAddressIsNotOfThisMachine() throws Exception {
+    void shouldReportThatAnAddressIsNotOfThisHost() throws Exception {
         PeerConfig config = listeningOn("https://192.0.2.1:" + first);
         String why = assertThrows(StartRefusedException.class, () -> PortCheck.require(config))
                 .getMessage();

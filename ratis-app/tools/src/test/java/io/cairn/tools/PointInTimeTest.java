@@ -54,7 +54,7 @@ class PointInTimeTest {
         99999999999999999999 | is not a point in time
         -5                   | duration
         """)
-    void shouldRefuse(String text, String reason) {
+    void shouldReject(String text, String reason) {
         String message = assertThrows(IllegalArgumentException.class, () -> PointInTime.parse(text, CLOCK))
                 .getMessage();
 

@@ -165,7 +165,7 @@ class GeneratedTypesTest {
     }
 
     @Test
-    void shouldBringBackEveryValueOrRefuseItsType(@TempDir Path directory) throws Exception {
+    void shouldRoundTripEveryValueOrRejectItsType(@TempDir Path directory) throws Exception {
         System.out.println("-Dcairn.seed=" + seed);
         List<Type> types = Stream.generate(() -> random.nextBoolean() ? record(DEPTH, "") : variants(DEPTH - 1))
                 .limit(TYPES)

@@ -134,7 +134,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void shouldRefuseATypeThatWouldNotComeBackAndNameTheComponent() {
+    void shouldRejectATypeThatWouldNotRoundTripAndNameTheComponent() {
         assertRefused("Price.amount as JSON: the field Hidden.cents would be lost", () -> JsonCodec.of(Price.class));
         assertRefused("OwnedList.owner", () -> JsonCodec.of(OwnedList.class));
         assertRefused("Job.task", () -> JsonCodec.of(Job.class));
@@ -145,7 +145,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void shouldRefuseAValueThatWouldComeBackAsAnotherClass() {
+    void shouldRejectAValueThatWouldBeDecodedAsAnotherClass() {
         JsonCodec<Holder> codec = JsonCodec.of(Holder.class);
         Bean bean = new Bean();
         bean.setName("plain");
@@ -169,7 +169,7 @@ class JsonCodecTest {
     }
 
     @Test
-    void shouldTellVariantsApartByTheirDeclaredNames() {
+    void shouldDistinguishVariantsByTheirDeclaredNames() {
         assertKept(Named.class, new Sale.Create(1));
         assertKept(Named.class, new Return.Create(1));
     }

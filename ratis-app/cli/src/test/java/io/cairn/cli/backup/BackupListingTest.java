@@ -55,7 +55,7 @@ class BackupListingTest {
     }
 
     @Test
-    void shouldNameADamagedFileOfTheArchive() throws IOException {
+    void shouldNameACorruptFileOfTheArchive() throws IOException {
         SampleBackups.at(directory, 10, Instant.ofEpochSecond(10));
         Archive archive = new DirectoryBackups(directory).archive(SampleBackups.CLUSTER);
         archive.add(SampleArchive.entries(11, 12));
@@ -71,7 +71,7 @@ class BackupListingTest {
     }
 
     @Test
-    void shouldListADamagedBackupWithItsProblem() throws IOException {
+    void shouldListACorruptBackupWithItsProblem() throws IOException {
         Path backup = SampleBackups.make(directory, FIRST, 7, List.of("a"));
         for (String file : List.of("files/a", "verified", "state", "manifest")) {
             Files.writeString(backup.resolve(file), "x", StandardOpenOption.APPEND);

@@ -74,7 +74,7 @@ class LeaseKeepAliveTest {
     }
 
     @Test
-    void shouldFailAtOnceWhenItNeverReachedTheCluster() throws Exception {
+    void shouldFailImmediatelyWhenItNeverReachedTheCluster() throws Exception {
         CairnException down = down();
         CairnException why = LeaseCommand.KeepAlive.keep(
                 () -> {

@@ -119,7 +119,7 @@ class BackupWriterIT {
     }
 
     @Test
-    void shouldNotLinkWhatWasDamagedSince() throws Exception {
+    void shouldNotLinkWhatWasCorruptSince() throws Exception {
         FileSum table = file("000007.sst", "good");
         BackupSaved first = save(head(5, table), data("good"), proof());
         Files.write(first.directory().resolve("files/000007.sst"), bytes("goot"));

@@ -29,7 +29,7 @@ class CallQueueTest {
     }
 
     @Test
-    void shouldSendSomeQueueMoreAndRefuseTheRest() {
+    void shouldSendSomeQueueMoreAndRejectTheRest() {
         List<Integer> numbers = IntStream.range(0, CallQueue.IN_FLIGHT_MAX + CallQueue.WAITING_MAX)
                 .boxed()
                 .toList();

@@ -5,6 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
@@ -50,6 +51,11 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
             }
             total += file.size();
         }
+    }
+
+    /** Returns when the snapshot was created, by the clock of the peer that created it. */
+    public Instant created() {
+        return Instant.ofEpochMilli(info.createdMillis());
     }
 
     /** Returns the total size of the files. */
@@ -114,6 +120,11 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
             if (size < 0) {
                 throw new IllegalArgumentException(name + ": size " + size);
             }
+        }
+
+        /** Returns the path of this file in the directory of a snapshot or backup. */
+        public Path in(Path snapshot) {
+            return snapshot.resolve(FILES).resolve(name);
         }
 
         /** Sanitizes an untrusted name for a one-line message. */

@@ -93,7 +93,7 @@ class AsyncCallsTest {
     }
 
     @Test
-    void shouldDrainWritesButNotReadsAndRefuseLaterCalls() {
+    void shouldDrainWritesButNotReadsAndRejectLaterCalls() {
         CompletableFuture<Integer> call = new CompletableFuture<>();
         CompletableFuture<Integer> result = write(call);
         calls.start(false, CompletableFuture::new, Function.identity());

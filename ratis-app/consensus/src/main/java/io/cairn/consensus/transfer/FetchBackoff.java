@@ -1,5 +1,6 @@
 package io.cairn.consensus.transfer;
 
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -25,7 +26,7 @@ final class FetchBackoff {
     /** The failures are reported to operators once this many attempts in a row have failed. */
     private static final int FAILURES_REPORTED = 3;
 
-    private record Failures(long leader, int count, Duration delay, long lastNanos, String reason) {}
+    private record Failures(long leader, int count, long lastNanos, String reason) {}
 
     private final Clock clock;
     private volatile @Nullable Failures failures;
@@ -48,18 +49,13 @@ final class FetchBackoff {
     /** Returns whether the next attempt must still wait. */
     boolean isWaiting() {
         Failures last = failures;
-        return last != null && since(last).compareTo(last.delay) < 0;
+        return last != null && since(last).compareTo(Backoff.delay(DELAY_MIN, DELAY_MAX, last.count)) < 0;
     }
 
     void failed(long leader, String reason) {
         Failures last = failures;
-        Duration delay = last == null ? DELAY_MIN : last.delay.multipliedBy(2);
-        failures = new Failures(
-                leader,
-                last == null ? 1 : last.count + 1,
-                delay.compareTo(DELAY_MAX) < 0 ? delay : DELAY_MAX,
-                clock.nanoTime(),
-                reason);
+
+        failures = new Failures(leader, last == null ? 1 : last.count + 1, clock.nanoTime(), reason);
     }
 
     void succeeded() {

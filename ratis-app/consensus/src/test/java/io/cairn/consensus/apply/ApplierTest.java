@@ -119,7 +119,7 @@ class ApplierTest {
     }
 
     @Test
-    void shouldTellTheProposerOfItsOwnBatchesAndWakeFollowersForOthers() {
+    void shouldNotifyTheProposerOfItsOwnBatchesAndWakeFollowersForOthers() {
         entries.told.clear();
         applier.apply(entries.next(), new Entry(0, List.of(own(7, 99, 1))), 1);
         assertEquals(List.of("leases 2", "own 1 Executed", "term 1"), entries.told);
@@ -180,7 +180,7 @@ class ApplierTest {
     }
 
     @Test
-    void shouldReportASnapshotOnlyWhenAskedAndNeverLess() {
+    void shouldReportASnapshotOnlyOnRequestAndNeverLess() {
         assertEquals(EntryId.START, applier.purgeLimit().report());
         entries.progress().purgeLimit().raise(at(5));
         assertEquals(EntryId.START, applier.purgeLimit().reported(), "not before the log asks");

@@ -45,7 +45,7 @@ class JoinProgressTest {
     }
 
     @Test
-    void shouldReturnAtOnceWhenTheIndexIsApplied() throws Exception {
+    void shouldReturnImmediatelyWhenTheIndexIsApplied() throws Exception {
         new JoinProgress(new AppliedIndex(), () -> 0, () -> false, time).await(0);
         assertEquals(start, time.nanoTime());
     }

@@ -95,7 +95,7 @@ class DataDirectoryTest {
     /** A process loses its lock on a file when it closes any descriptor of that file. */
     @Test
     @EnabledOnOs(OS.LINUX)
-    void shouldStayLockedAfterThisProcessWasRefused() throws Exception {
+    void shouldStayLockedAfterThisProcessWasRejected() throws Exception {
         DataDirectory running = open("n1", "t");
         try (running) {
             refusal("n1", "t");
@@ -216,7 +216,7 @@ class DataDirectoryTest {
     }
 
     @Test
-    void shouldRefuseTheDirectoryOfAnUnreleasedBuildWithoutTouchingIt() throws Exception {
+    void shouldRejectTheDirectoryOfAnUnreleasedBuildWithoutTouchingIt() throws Exception {
         Path identity = Files.createDirectory(folder.resolve("n1")).resolve(IdentityFile.NAME);
         Files.writeString(identity, "name=n1\nformat=1\n");
 

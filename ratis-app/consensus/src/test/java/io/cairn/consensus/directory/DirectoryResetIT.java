@@ -78,7 +78,7 @@ class DirectoryResetIT {
     }
 
     @Test
-    void shouldRejectTheFilesOfAnotherProgram() throws Exception {
+    void shouldRejectTheFilesOfAnotherApplication() throws Exception {
         Files.createDirectories(data.resolve("member/wal"));
         Files.createDirectories(data.resolve("raft"));
         assertTrue(refusedReset(CLUSTER).contains("holds no data of a peer"));

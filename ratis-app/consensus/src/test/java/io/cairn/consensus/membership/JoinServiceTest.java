@@ -157,7 +157,7 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldGiveAnInvitedPeerItsPlaceAndAVote() {
+    void shouldAdmitAnInvitedPeerAndMakeItAVoter() {
         invite(false);
         assertEquals(Refusal.Reason.TAKEN, refusal(invited(7, "n4", Step.LISTEN)), "not claimed yet");
         handle(invited(7, "n4", Step.CLAIM));
@@ -234,7 +234,7 @@ class JoinServiceTest {
 
     @ParameterizedTest
     @EnumSource(names = {"LISTEN", "VOTE"})
-    void shouldRefuseAJoinerWithOneMembersNameAndAnothersAddress(Step step) {
+    void shouldRejectAJoinerWithOneMembersNameAndAnothersAddress(Step step) {
         PeerRefusalException refusal =
                 assertThrows(PeerRefusalException.class, () -> handle(request("n3", NEW, "h:2", step)));
         assertEquals(Refusal.Reason.TAKEN, refusal.reason());
@@ -335,7 +335,7 @@ class JoinServiceTest {
 
     /** The leader failed after it had added the joiner as a learner, but before it promoted the joiner. */
     @Test
-    void shouldPromoteAJoinerThatWasToldThatItReplacesAVoter() {
+    void shouldPromoteAJoinerThatIsDesignatedToReplaceAVoter() {
         boolean told = handle(request("n3", NEW, "h:3", Step.LISTEN)).getJoin().getReplacesVoter();
         raft.reconfigured.clear();
         raft.configuration = new Configuration(List.of(N1, N2, joiner(false)), List.of());
@@ -374,7 +374,7 @@ class JoinServiceTest {
     }
 
     @Test
-    void shouldReplaceAMemberAtOnceWhenTheJoinerRespondsAtItsAddress() {
+    void shouldReplaceAMemberImmediatelyWhenTheJoinerRespondsAtItsAddress() {
         raft.silentMillis.put(3L, 1L);
         raft.replication.put(3L, ReplicationState.UNREACHABLE);
 

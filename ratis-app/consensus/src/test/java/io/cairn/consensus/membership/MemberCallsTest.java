@@ -149,7 +149,7 @@ class MemberCallsTest {
     }
 
     @Test
-    void shouldReturnTheLeadersPlanWithItsRefusal() {
+    void shouldReturnTheLeadersPlanWithItsRejection() {
         MemberChangeException refusal = new MemberChangeException(MemberChangeException.Reason.UNHEALTHY, "n2 is down");
         Plan planned = new Plan(List.of("n3 is removed"), List.of(new Quorum(3, 2), new Quorum(2, 1)), refusal);
         responses.add(CompletableFuture.completedFuture(

@@ -373,7 +373,7 @@ class MemberChangeExecutorTest {
     }
 
     @Test
-    void shouldNotAddAReplacementThatCouldNotTakeItsPlace() {
+    void shouldNotAddAReplacementThatCouldNotTakeOver() {
         assertRejected(Reason.NOT_FOUND, replacement(45, 7));
         have(N1);
         assertEquals(

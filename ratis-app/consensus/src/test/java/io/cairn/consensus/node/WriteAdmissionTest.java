@@ -46,7 +46,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void shouldHoldWritesWhileTheLogIsFullAndRefuseThemWhenThatLastsTooLong() {
+    void shouldHoldWritesWhileTheLogIsFullAndRejectThemWhenThatLastsTooLong() {
         raftLogFull = true;
         assertNull(gate.rejection(PUT), "a snapshot may be under way");
         assertEquals(Reason.NO_SPACE, gate.hold());
@@ -95,7 +95,7 @@ class WriteAdmissionTest {
     }
 
     @Test
-    void shouldSayThatItIsNotReadyWhileItIsBehind() {
+    void shouldReportThatItIsNotReadyWhileItIsBehind() {
         committed = applied + 1000;
         assertLag(1000);
         assertEquals("", LocalReplica.lagReason(lag.entries()));

@@ -62,7 +62,7 @@ class ForwarderTest {
 
     @ParameterizedTest
     @EnumSource(names = {"NOT_LEADER", "WRONG_TERM", "NOT_READY", "TOO_BUSY"})
-    void shouldPauseAfterARefusal(Refusal.Reason reason) throws Exception {
+    void shouldPauseAfterARejection(Refusal.Reason reason) throws Exception {
         assertEquals(ProposalLimits.RETRY_AFTER, pauseAfter(copy -> refuse(copy, reason)));
     }
 
@@ -98,7 +98,7 @@ class ForwarderTest {
     }
 
     @Test
-    void shouldNotSendInABusyLoopToALeaderThatRefuses() throws Exception {
+    void shouldNotSendInABusyLoopToALeaderThatRejects() throws Exception {
         Proposer proposer = peer.create(Admissions.unless(() -> null));
         proposer.start();
         proposer.propose(PUT);

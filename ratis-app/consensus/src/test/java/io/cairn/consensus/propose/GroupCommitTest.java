@@ -129,7 +129,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldAppendAtOnceWhenNothingIsInFlight() throws Exception {
+    void shouldAppendImmediatelyWhenNothingIsInFlight() throws Exception {
         assertTrue(append(5, batch(2, 1)).isDone());
         assertEquals(
                 new Entry(77, List.of(batch(2, 1))),
@@ -210,7 +210,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldSendFullEntriesAtOnceUpToTheBytesOfTheWindow() {
+    void shouldSendFullEntriesImmediatelyUpToTheBytesOfTheWindow() {
         log.roundTrip = Duration.ofMillis(50);
 
         IntStream.range(0, Pipelining.DEPTH_MAX).forEach(i -> append(5, batch(1, 2 << 20)));
@@ -230,7 +230,7 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldNotCountAPredecessorThatTheLogRefusedOrThatIsOfAnEarlierTerm() {
+    void shouldNotCountAPredecessorThatTheLogRejectedOrThatIsOfAnEarlierTerm() {
         appendAfter(0, 1);
         log.term++;
         log.refusal = RefusedException.Reason.NOT_READY;
@@ -387,14 +387,14 @@ class GroupCommitTest {
     }
 
     @Test
-    void shouldRefuseABatchWhileTheTimeIsNotKnown() {
+    void shouldRejectABatchWhileTheTimeIsNotKnown() {
         clusterMillis = OptionalLong.empty();
 
         assertRefused(RefusedException.Reason.NOT_READY, append(5, batch(1, 1)));
     }
 
     @Test
-    void shouldPassOnTheLogsRefusalAndContinue() {
+    void shouldPassOnTheLogsRejectionAndContinue() {
         log.refusal = RefusedException.Reason.NOT_READY;
         assertRefused(RefusedException.Reason.NOT_READY, append(5, batch(1, 1)));
         log.refusal = null;
@@ -434,7 +434,7 @@ class GroupCommitTest {
 
     /** Terms change while several threads append. */
     @Test
-    void shouldForgetNoBatchWhenTwoTermsTakeAtOnce() throws Exception {
+    void shouldForgetNoBatchWhenTwoTermsTakeConcurrently() throws Exception {
         int threads = 3;
         RestlessLog restless = new RestlessLog();
         GroupCommit racing = new GroupCommit(

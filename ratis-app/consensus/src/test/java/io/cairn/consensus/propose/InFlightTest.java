@@ -67,7 +67,7 @@ class InFlightTest {
     }
 
     @Test
-    void shouldTellClientsThatTheyWaitedTooLongButStayInFlight() {
+    void shouldNotifyClientsThatTheyWaitedTooLongButStayInFlight() {
         inFlight.failed(inFlight.sending(5));
         inFlight.expire(99);
         assertFalse(client.outcome().isDone());

@@ -94,7 +94,7 @@ class ProposeServiceTest {
         "TOO_BUSY, TOO_BUSY",
         "TOO_LARGE, INVALID"
     })
-    void shouldSayWhyTheLogDidNotTakeIt(RefusedException.Reason why, Refusal.Reason told) throws Exception {
+    void shouldReportWhyTheLogDidNotTakeIt(RefusedException.Reason why, Refusal.Reason told) throws Exception {
         raft.refusal = why;
         assertEquals(told, propose(good()).getRefusal().getReason());
     }

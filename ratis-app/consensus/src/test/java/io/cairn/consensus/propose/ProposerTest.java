@@ -224,7 +224,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldSendAgainWhenAForwardFailedOrWasRefused() throws Exception {
+    void shouldSendAgainWhenAForwardFailedOrWasRejected() throws Exception {
         lead(5, 2);
         proposer.start();
         put("a");
@@ -268,7 +268,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldTryAgainWhenItsOwnLogRefuses() throws Exception {
+    void shouldTryAgainWhenItsOwnLogRejects() throws Exception {
         raft.refusal = RefusedException.Reason.NOT_READY;
         lead(5, SELF);
         proposer.start();
@@ -392,7 +392,7 @@ class ProposerTest {
     }
 
     @Test
-    void shouldSendANearbyLeaderTheReturningClientsAtOnceAndOthersAtIntervals() throws Exception {
+    void shouldSendANearbyLeaderTheReturningClientsImmediatelyAndOthersAtIntervals() throws Exception {
         respondNearby(2);
         put("a");
         assertNull(after(Duration.ZERO, raft.appended), "one of two is back");

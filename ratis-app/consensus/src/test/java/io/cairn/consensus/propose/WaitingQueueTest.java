@@ -134,7 +134,7 @@ class WaitingQueueTest {
 
     @ParameterizedTest
     @ValueSource(ints = {1, 64 << 10})
-    void shouldRefuseTheLongestBacklogWhenFullOfCommandsOfThisSize(int bytes) {
+    void shouldRejectTheLongestBacklogWhenFullOfCommandsOfThisSize(int bytes) {
         PendingCommand newest = add(user("flooder"), bytes);
         for (PendingCommand next = newest; !next.outcome().isDone(); next = add(user("flooder"), bytes)) {
             newest = next;

@@ -110,7 +110,7 @@ class LateVoterIT {
      * A leader sets the shutdown flag in its reply if the candidate is a learner whose promotion was never committed.
      */
     @Test
-    void shouldNotShutDownBecauseAReplySaysSo() throws Exception {
+    void shouldNotShutDownBecauseAReplyDemandsIt() throws Exception {
         assertElectedDespite(reply -> reply.setShouldShutdown(true));
     }
 

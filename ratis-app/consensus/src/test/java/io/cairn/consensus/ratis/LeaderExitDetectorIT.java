@@ -84,7 +84,7 @@ class LeaderExitDetectorIT {
     }
 
     @Test
-    void shouldReportALeaderThatRefusesTwice() throws InterruptedException {
+    void shouldReportALeaderThatRejectsTwice() throws InterruptedException {
         assertEquals(List.of(PEER), probed(List.of(false, true, true).iterator()));
     }
 

@@ -146,7 +146,7 @@ class RaftCallGuardIT {
     }
 
     @Test
-    void shouldRefuseAnInstallByALeaderOfAnOlderTerm() {
+    void shouldRejectAnInstallByALeaderOfAnOlderTerm() {
         server.acceptRaftCalls();
         send(RpcMethod.HEARTBEAT);
         assertRefused("term 4", RpcMethod.INSTALL_SNAPSHOT, OWN, TERM - 1);

@@ -115,7 +115,7 @@ class RatisLogIT {
 
     /** Another peer may send a proposal too early. That must not terminate the thread that handles it. */
     @Test
-    void shouldRefuseProposalsWhileThereIsNoCluster(@TempDir Path other) throws IOException {
+    void shouldRejectProposalsWhileThereIsNoCluster(@TempDir Path other) throws IOException {
         RatisServer.Options options = new RatisServer.Options(other, 2, "127.0.0.1", Ports.free(), ELECTION_TIMEOUT);
         try (RatisServer early = RatisServer.open(options, delivered.connections(), 0, Configuration.EMPTY)) {
             RefusedException refused = assertThrows(
@@ -126,7 +126,7 @@ class RatisLogIT {
 
     /** A proposal for another term must neither get into the log nor cost this peer its leadership. */
     @Test
-    void shouldRefuseAProposalForAnotherTermAndContinueLeading() throws Exception {
+    void shouldRejectAProposalForAnotherTermAndContinueLeading() throws Exception {
         long term = server.raft().term();
         long end = server.raft().lastIndex();
         byte[] bytes = BatchCodec.encode(batch(1));
@@ -138,7 +138,7 @@ class RatisLogIT {
     }
 
     @Test
-    void shouldRefuseABatchThatIsTooLargeAndContinueLeading() throws Exception {
+    void shouldRejectABatchThatIsTooLargeAndContinueLeading() throws Exception {
         long term = server.raft().term();
         assertEquals(RefusedException.Reason.TOO_LARGE, refusal(term, new byte[RatisLog.ENTRY_BYTES_MAX + 1]));
         append(1);
@@ -147,7 +147,7 @@ class RatisLogIT {
 
     /** The caller retries after this rejection, so the rejected change must never take effect later. */
     @Test
-    void shouldRefuseToChangeAConfigurationThatItDoesNotHave() {
+    void shouldRejectToChangeAConfigurationThatItDoesNotHave() {
         Configuration other = new Configuration(
                 List.of(new Participant(1, "127.0.0.1:1", true), new Participant(7, "127.0.0.1:7", true)), List.of());
         Configuration now = server.raft().configuration();
@@ -175,7 +175,7 @@ class RatisLogIT {
     }
 
     @Test
-    void shouldRefuseToChangeTwoVotersAtOnce() {
+    void shouldRejectToChangeTwoVotersConcurrently() {
         Configuration now = server.raft().configuration();
         List<Participant> swapped = List.of(new Participant(7, "127.0.0.1:7", true));
         assertThrows(IllegalArgumentException.class, () -> server.raft().reconfigure(now, swapped));

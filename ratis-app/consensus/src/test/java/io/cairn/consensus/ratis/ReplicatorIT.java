@@ -324,7 +324,7 @@ class ReplicatorIT {
     }
 
     @Test
-    void shouldSayWhyAFollowerCannotTakeTheNextEntry() throws Exception {
+    void shouldReportWhyAFollowerCannotTakeTheNextEntry() throws Exception {
         assertEquals(ReplicationState.IN_SYNC, server.raft().replication(1));
         assertEquals(ReplicationState.IN_SYNC, server.raft().replication(FOLLOWER));
         assertEquals(ReplicationState.UNKNOWN, server.raft().replication(FOLLOWER + 1));

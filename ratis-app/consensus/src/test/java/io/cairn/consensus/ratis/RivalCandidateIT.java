@@ -70,7 +70,7 @@ class RivalCandidateIT {
     }
 
     @Test
-    void shouldAskForVotesOnlyAfterTheRivalHadItsTurn() throws Exception {
+    void shouldRequestVotesOnlyAfterTheRivalHadItsTurn() throws Exception {
         Equal rival = new Equal();
         against(rival, server -> {
             long waited = rival.asked.get(60, TimeUnit.SECONDS) - rival.stood.get(60, TimeUnit.SECONDS);

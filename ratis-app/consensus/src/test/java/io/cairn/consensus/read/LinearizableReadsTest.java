@@ -144,7 +144,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void shouldAskTheNextLeaderWhenTheIndexOfTheLastIsNotReached() throws Exception {
+    void shouldQueryTheNextLeaderWhenTheIndexOfTheLastIsNotReached() throws Exception {
         CompletableFuture<Long> read = reads.linearizable();
         answer(transport.next(), applied.last() + 5);
         time.advance(ReadLimits.POLL_INTERVAL);
@@ -159,7 +159,7 @@ class LinearizableReadsTest {
 
     /** For example, the host of the former leader has lost power, so the call would fail only at its timeout. */
     @Test
-    void shouldAskTheNextLeaderWithoutWaitingForTheResponseOfTheLast() throws Exception {
+    void shouldQueryTheNextLeaderWithoutWaitingForTheResponseOfTheLast() throws Exception {
         CompletableFuture<Long> sent = reads.linearizable();
         Sent unanswered = transport.next();
         CompletableFuture<Long> queued = reads.linearizable();
@@ -296,7 +296,7 @@ class LinearizableReadsTest {
     }
 
     @Test
-    void shouldAskTheLeaderOnlyWhenTheLastProofIsOlderThanAReaderAllows() throws Exception {
+    void shouldQueryTheLeaderOnlyWhenTheLastProofIsOlderThanAReaderAllows() throws Exception {
         CompletableFuture<Long> first = reads.fresh(Duration.ofHours(1));
         answer(transport.next(), applied.last());
         first.get(60, TimeUnit.SECONDS);

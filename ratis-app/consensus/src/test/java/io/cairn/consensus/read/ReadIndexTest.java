@@ -73,7 +73,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void shouldAskOnlyAfterItReadTermThenReadinessThenCommit() throws Exception {
+    void shouldQueryOnlyAfterItReadTermThenReadinessThenCommit() throws Exception {
         List<Integer> sentBeforeCommit = new ArrayList<>();
         raft.whenAskedForCommit = () -> sentBeforeCommit.add(transport.sent.size());
         CompletableFuture<Long> index = barrier.index();
@@ -99,7 +99,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void shouldTakeTheTermOfAFollowerThatAsksForItsAnswer() throws Exception {
+    void shouldAdoptTheTermInTheRequestOfAFollower() throws Exception {
         assertEquals(applied.last(), barrier.index(2, TERM).get(60, TimeUnit.SECONDS));
         assertTrue(transport.sent.isEmpty(), "it and the leader are a majority of three");
         assertEquals(List.of("term", "ready", "commit", "term"), raft.asked);
@@ -107,7 +107,7 @@ class ReadIndexTest {
 
     @ParameterizedTest(name = "peer {0} in term {1}")
     @CsvSource({"2, 4", "2, 6", "2, 0", "9, 5"})
-    void shouldAskTheOthersWhenWhoAsksProvesNothing(long asker, long itsTerm) throws Exception {
+    void shouldQueryTheOthersWhenTheRequesterProvesNothing(long asker, long itsTerm) throws Exception {
         CompletableFuture<Long> index = barrier.index(asker, itsTerm);
         assertFalse(index.isDone());
         answer(transport.next(), TERM);
@@ -115,7 +115,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void shouldAskTheOthersWhenItsTermGoesByWhileAFollowerAsks() {
+    void shouldQueryTheOthersWhenItsTermEndsDuringAFollowersRequest() {
         raft.whenAskedForCommit = () -> raft.term = TERM + 1;
         CompletableFuture<Long> index = barrier.index(2, TERM);
         assertFalse(index.isDone());
@@ -194,7 +194,7 @@ class ReadIndexTest {
     }
 
     @Test
-    void shouldRefuseWhileItIsNotReady() {
+    void shouldRejectWhileItIsNotReady() {
         raft.ready = false;
         assertEquals(UnavailableException.Reason.NO_LEADER, failure(barrier.index()));
         assertTrue(transport.sent.isEmpty());

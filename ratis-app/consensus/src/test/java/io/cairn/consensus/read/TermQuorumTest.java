@@ -82,7 +82,7 @@ class TermQuorumTest {
     }
 
     @Test
-    void shouldAskEveryOtherVoterOfBothHalvesOnce() {
+    void shouldQueryEveryOtherVoterOfBothHalvesOnce() {
         assertEquals(Set.of(2L, 3L, 4L), Set.copyOf(tally("124-5", "123-6").others(SELF)));
         assertEquals(3, tally("124-5", "123-6").others(SELF).size());
     }

@@ -249,7 +249,7 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldRefuseWhenOnlyTheLogIsGone() throws Exception {
+    void shouldRejectWhenOnlyTheLogIsGone() throws Exception {
         storeAt(9, 5);
         refuses("it has lost its votes and acknowledged entries");
     }
@@ -282,7 +282,7 @@ class OpenedStateTest {
 
     /** RocksDB would open the snapshot. Only the manifest's checksums reveal the corruption. */
     @Test
-    void shouldRefuseToRebuildFromACorruptSnapshot() throws Exception {
+    void shouldRejectToRebuildFromACorruptSnapshot() throws Exception {
         storeAt(9, 9);
         deleteStore();
         logFrom(8, 1);

@@ -100,7 +100,7 @@ class QuietFollowersTest {
     }
 
     @Test
-    void shouldTellAFollowerOfCommitsSoonAndOneWithReadersSooner() {
+    void shouldNotifyAFollowerOfCommitsSoonAndOneWithReadersSooner() {
         read(followers.get(0));
         Duration slowest = Duration.ZERO;
         for (int i = 0; i < WRITES; i++) {

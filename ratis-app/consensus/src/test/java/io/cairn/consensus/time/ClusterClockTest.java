@@ -90,7 +90,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void shouldNotKnowTheTimeUntilAMajorityHasToldIt() {
+    void shouldNotKnowTheTimeUntilAMajorityHasReportedIt() {
         voters(YEAR, 0, 0);
         errors.keySet().retainAll(Set.of(1L));
         clock.start();

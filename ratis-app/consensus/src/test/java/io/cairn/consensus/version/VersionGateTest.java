@@ -41,7 +41,7 @@ class VersionGateTest {
     }
 
     @Test
-    void shouldRefuseACommandOfAHigherVersion() {
+    void shouldRejectACommandOfAHigherVersion() {
         CompletableFuture<Outcome> outcome = gate.propose(TRIM);
         read.complete(1L);
         assertEquals(UnavailableException.Reason.NOT_FINALIZED, refusal(outcome));

@@ -185,7 +185,7 @@ class LogReplicaIT {
 
     @Test
     @Tag("slow")
-    void shouldSnapshotAndTrimByThemselvesWhileTwoWritersCompete() {
+    void shouldSnapshotAndTrimAutomaticallyWhileTwoWritersCompete() {
         try (LogReplica<Words> one = LogReplica.open(client, name, Words::new, EAGER);
                 LogReplica<Words> other = LogReplica.open(client, name, Words::new, EAGER)) {
             AtomicInteger appended = new AtomicInteger();
@@ -207,7 +207,7 @@ class LogReplicaIT {
     }
 
     @Test
-    void shouldFinishASnapshotInAProgramThatClosesAtOnce() {
+    void shouldFinishASnapshotInAnApplicationThatClosesImmediately() {
         log.append(Collections.nCopies(20, Bytes.utf8("x".repeat(60_000))));
         LogReplica.open(client, name, Words::new).close();
         assertEquals(List.of(21L, 0L), snapshotPositions());
@@ -262,7 +262,7 @@ class LogReplicaIT {
 
     @Test
     @Tag("slow")
-    void shouldFallBackFromADamagedSnapshotAndOverwriteThatOne() {
+    void shouldFallBackFromACorruptSnapshotAndOverwriteThatOne() {
         snapshotAfter("a", "b");
         SnapshotLog newest = snapshots.survey().get(0);
         List<Bytes> loadsButIsWrong = List.of(Bytes.copyOf(new byte[Integer.BYTES]));
@@ -315,7 +315,7 @@ class LogReplicaIT {
     }
 
     @Test
-    void shouldSayThatACommandWasAppliedIfASnapshotSkipsIt() {
+    void shouldReportThatACommandWasAppliedIfASnapshotSkipsIt() {
         ReplicaState<Words> local = new ReplicaState<>(name, snapshots.restore());
         assertFails(
                 Kind.RESPONSE_LOST,
@@ -401,7 +401,7 @@ class LogReplicaIT {
     }
 
     @Test
-    void shouldRefuseTheLogAndTheSnapshotOfAnotherClass() {
+    void shouldRejectTheLogAndTheSnapshotOfAnotherClass() {
         Supplier<Words> other = () -> new Words() {
             @Override
             public String name() {
@@ -444,7 +444,7 @@ class LogReplicaIT {
     }
 
     @Test
-    void shouldRefuseCallsFromAQueryAndAfterCloseAndEndItsThreads() {
+    void shouldRejectCallsFromAQueryAndAfterCloseAndTerminateItsThreads() {
         LogReplica<Words> replica = LogReplica.open(client, name, Words::new);
         assertThrows(IllegalStateException.class, () -> replica.read(words -> replica.submit("a")));
         replica.close();
@@ -530,7 +530,7 @@ class LogReplicaIT {
         }
     }
 
-    /** The faster {@link #shouldFinishASnapshotInAProgramThatClosesAtOnce} also covers a snapshot of several pieces. */
+    /** The faster {@link #shouldFinishASnapshotInAnApplicationThatClosesImmediately} also covers a snapshot of several pieces. */
     @Test
     @Tag("slow")
     void shouldRestartFromASnapshotOf100Megabytes() {

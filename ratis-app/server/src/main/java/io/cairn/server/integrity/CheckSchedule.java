@@ -1,5 +1,6 @@
 package io.cairn.server.integrity;
 
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.store.model.CheckStatus;
 import java.time.Duration;
@@ -25,9 +26,6 @@ final class CheckSchedule {
      * their data.
      */
     static final Duration COPY_DELAY = Duration.ofMinutes(1);
-
-    /** The maximum number of times that {@link #RETRY_DELAY} is doubled, which prevents an overflow. */
-    private static final int DOUBLINGS_MAX = 20;
 
     private final CorruptionChecks settings;
     private final Clock clock;
@@ -87,8 +85,8 @@ final class CheckSchedule {
         copiedAt = clock.nanoTime();
     }
 
-    private static Duration retryDelay(CheckStatus status) {
-        return RETRY_DELAY.multipliedBy(1L << Math.min(status.incomplete() - 1, DOUBLINGS_MAX));
+    private Duration retryDelay(CheckStatus status) {
+        return Backoff.delay(RETRY_DELAY, settings.interval(), status.incomplete());
     }
 
     /** Returns whether the interval has elapsed. A zero interval never elapses. */

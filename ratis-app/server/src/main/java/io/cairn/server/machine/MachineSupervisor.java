@@ -3,6 +3,7 @@ package io.cairn.server.machine;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.WarningThrottle;
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.StartRefusedException;
@@ -16,8 +17,6 @@ import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
 import java.io.IOException;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -130,7 +129,9 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
      */
     private boolean awaitVoters(long index) {
         VoterProgress.State state = peer.voters().of(index);
-        for (Duration pause = LEARNER_PAUSE_MIN; state == VoterProgress.State.PENDING; pause = doubled(pause)) {
+        Backoff backoff = new Backoff(LEARNER_PAUSE_MIN, POLL_INTERVAL);
+        while (state == VoterProgress.State.PENDING) {
+            Duration pause = backoff.next();
             // A learner that starts while the voters are down must still open its client port.
             awaitsOperator = pause.equals(POLL_INTERVAL);
             pause(pause);
@@ -138,10 +139,6 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
         }
         awaitsOperator = false;
         return state == VoterProgress.State.RUNNABLE;
-    }
-
-    private static Duration doubled(Duration pause) {
-        return Collections.min(List.of(pause.multipliedBy(2), POLL_INTERVAL));
     }
 
     /** Returns null if the attempt has a result, and otherwise describes the stall. */

@@ -27,7 +27,7 @@ final class MemoryLimitTest {
     }
 
     @Test
-    void shouldTakeAQuarterOfTheHeapOfAProgramWithinBounds() {
+    void shouldTakeAQuarterOfTheHeapOfAnApplicationWithinBounds() {
         assertEquals(
                 96 * MIB, MemoryPlan.of(MemoryPlan.limitInSharedHeap(128 * MIB)).heapBytes());
         assertEquals(

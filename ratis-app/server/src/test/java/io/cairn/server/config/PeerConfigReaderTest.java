@@ -74,7 +74,7 @@ final class PeerConfigReaderTest {
     }
 
     @Test
-    void shouldDeriveWhatWasNotSaid() throws ConfigException {
+    void shouldDeriveWhatWasNotSpecified() throws ConfigException {
         PeerConfig config = PeerConfigReader.read(
                 new String[] {"--name", "x", "--listen-peer-urls", "http://[::1]:4000"},
                 Map.of("CAIRN_DATA", "/var/cairn"),
@@ -155,7 +155,7 @@ final class PeerConfigReaderTest {
     }
 
     @Test
-    void shouldPrintNeitherHelpNorVersionUnlessAsked() {
+    void shouldPrintNeitherHelpNorVersionUnlessRequested() {
         assertTrue(PeerConfigReader.helpOrVersion(new String[] {"--name=a"}).isEmpty());
     }
 

@@ -454,7 +454,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldReportTheCommandOnTheOthersEvenIfTheDivergedPeerStopsBeforeTheyAsk() throws IOException {
+    void shouldReportTheCommandOnTheOthersEvenIfTheDivergedPeerStopsBeforeTheyQueryIt() throws IOException {
         cluster(3, 0);
         node(2).silent = true;
         divergeByMachine(2L);

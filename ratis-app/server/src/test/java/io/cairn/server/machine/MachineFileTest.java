@@ -67,7 +67,7 @@ class MachineFileTest {
     }
 
     @Test
-    void shouldSayWhatIsWrongWithAFile() throws IOException {
+    void shouldReportWhatIsWrongWithAFile() throws IOException {
         assertRefused("there is no such file", directory.resolve("missing.jar"));
         assertRefused("neither a jar", Files.writeString(directory.resolve("text.jar"), "text"));
         assertRefused("has no class that implements", jar(Map.of("readme", new byte[1])));

@@ -224,7 +224,7 @@ class MachineSupervisorTest {
     }
 
     @Test
-    void shouldRunOnALearnerAllThatOneVoterHasPassedWithoutAskingAgain() throws Exception {
+    void shouldRunOnALearnerAllThatOneVoterHasPassedWithoutQueryingAgain() throws Exception {
         voters = Set.of(2L, 3L);
         others.put(2L, MachineReport.newBuilder().setPassed(INDEX + 1).build());
         assertInstanceOf(Outcome.MachineResult.class, submit());

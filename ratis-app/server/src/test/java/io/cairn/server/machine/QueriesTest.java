@@ -106,7 +106,7 @@ class QueriesTest {
     }
 
     @Test
-    void shouldRunFourAtATimeAndGiveAwayThePlaceOfOneThatTimesOut() throws ExecutionException {
+    void shouldRunFourAtATimeAndFreeTheSlotOfOneThatTimesOut() throws ExecutionException {
         List<CompletableFuture<Outcome>> slow = new ArrayList<>();
         for (int i = 0; i < 4; i++) {
             slow.add(block("ana", "slow" + i));

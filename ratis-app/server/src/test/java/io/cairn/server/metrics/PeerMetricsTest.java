@@ -116,7 +116,7 @@ class PeerMetricsTest {
     }
 
     @Test
-    void shouldCountLeasesAndNotWhatWasRefused() {
+    void shouldCountLeasesAndNotWhatWasRejected() {
         KvCounts counts = new KvCounts(registry);
         counts.add(new Outcome.Granted(2, new Lease(5, 60, 1)));
         counts.add(new Outcome.Granted(2, new Lease(6, 60, 1)));

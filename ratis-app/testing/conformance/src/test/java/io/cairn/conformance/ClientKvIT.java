@@ -112,7 +112,7 @@ class ClientKvIT {
 
     @ParameterizedTest
     @MethodSource("both")
-    void shouldWriteMoreAtOnceThanMayBeInFlight(String server) {
+    void shouldWriteMoreConcurrentlyThanMayBeInFlight(String server) {
         try (CairnClient client = client(server).build()) {
             Stream.generate(() -> client.kv().async().put("many", ""))
                     .limit(600)

@@ -29,7 +29,7 @@ class ClientHistoryTest {
     }
 
     @Test
-    void shouldReportAnotherKeyInThePlaceOfAnAcknowledgedOne() {
+    void shouldReportAnotherKeyInsteadOfAnAcknowledgedOne() {
         history.written("n1", history.latest(), "a", 2);
         history.read("n2", history.latest(), 2, Map.of(2L, "b"));
         expectViolation("two histories");

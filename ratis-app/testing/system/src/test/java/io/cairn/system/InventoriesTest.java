@@ -82,13 +82,13 @@ class InventoriesTest {
     }
 
     @Test
-    void shouldSayOfEachCommandWhatSuccessMeans() throws IOException {
+    void shouldDocumentWhatSuccessMeansForEachCommand() throws IOException {
         assertThat(listed("Commands"))
                 .containsExactlyInAnyOrderElementsOf(commands(Subcommands.ALL).toList());
     }
 
     @Test
-    void shouldSayOfEachEndpointWhatSuccessMeans() throws IOException {
+    void shouldDocumentWhatSuccessMeansForEachEndpoint() throws IOException {
         String pages = Files.readString(
                 Checkout.ROOT.resolve("ratis-app/server/src/main/java/io/cairn/server/port/http/HttpEndpoints.java"));
         Stream<String> paths = Pattern.compile("\\.put\\(\\s*\"(/[^\"]*)\"")
@@ -108,7 +108,7 @@ class InventoriesTest {
     }
 
     @Test
-    void shouldSayHowClientsShareEachLimit() throws IOException {
+    void shouldReportHowClientsShareEachLimit() throws IOException {
         for (String limit : LIMITS) {
             // A pattern without a match refers to something that was renamed, and would check nothing.
             assertThat(classesWith(Pattern.compile(limit), SERVER_MODULE.asPredicate()))
@@ -119,7 +119,7 @@ class InventoriesTest {
     }
 
     @Test
-    void shouldSayWhatDecidesTheSecurityOfEachConnection() throws IOException {
+    void shouldReportWhatDecidesTheSecurityOfEachConnection() throws IOException {
         assertThat(listed("Connections"))
                 .containsExactlyInAnyOrderElementsOf(
                         classesWith(CONNECTION, path -> !path.startsWith("ratis-app/testing/")));

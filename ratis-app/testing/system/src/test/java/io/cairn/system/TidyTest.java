@@ -67,7 +67,7 @@ class TidyTest {
     }
 
     @Test
-    void shouldGiveClassesNamesThatSaySomething() throws IOException {
+    void shouldGiveClassesDescriptiveNames() throws IOException {
         assertEquals(
                 List.of(),
                 having(
@@ -86,7 +86,7 @@ class TidyTest {
     }
 
     @Test
-    void shouldNameNoPlaceOfOneMachine() throws IOException {
+    void shouldNameNoPathOfOneHost() throws IOException {
         assertEquals(
                 List.of(),
                 having(
@@ -95,7 +95,7 @@ class TidyTest {
     }
 
     @Test
-    void shouldSayInEveryPackageThatNullIsMarked() throws IOException {
+    void shouldMarkEveryPackageAsNullMarked() throws IOException {
         List<Path> without = new ArrayList<>();
         for (Path file : sources("src/main/java")) {
             Path info = file.resolveSibling("package-info.java");

@@ -2,6 +2,7 @@ package io.cairn.tools.backup;
 
 import io.cairn.client.CairnException;
 import io.cairn.common.GoDuration;
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.storage.Archive;
@@ -140,15 +141,14 @@ final class BackupLoop {
 
     /** Runs until interrupted, retrying failures. */
     void run() throws InterruptedException {
-        Duration retry = RETRY_MIN;
+        Backoff backoff = new Backoff(RETRY_MIN, RETRY_MAX);
         while (true) {
             try {
                 BackupInventory backups = round(Duration.ZERO);
-                retry = RETRY_MIN;
+                backoff.reset();
                 awaitNext(backups);
             } catch (IOException | CairnException | ToolException e) {
-                backOff(e, retry);
-                retry = min(retry.multipliedBy(2), RETRY_MAX);
+                backOff(e, backoff.next());
             }
         }
     }
@@ -171,7 +171,7 @@ final class BackupLoop {
                 if (attempt == ONCE_ATTEMPTS || e instanceof CairnException call && !call.isTransient()) {
                     throw e;
                 }
-                backOff(e, ONCE_RETRY_MIN.multipliedBy(1L << (attempt - 1)));
+                backOff(e, Backoff.delay(ONCE_RETRY_MIN, RETRY_MAX, attempt));
             }
         }
     }

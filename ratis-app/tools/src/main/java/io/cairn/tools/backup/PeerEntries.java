@@ -3,6 +3,7 @@ package io.cairn.tools.backup;
 import com.google.protobuf.InvalidProtocolBufferException;
 import io.cairn.api.admin.CommittedEntries;
 import io.cairn.client.CairnException;
+import io.cairn.common.concurrent.Backoff;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
@@ -29,7 +30,7 @@ final class PeerEntries implements Archiver.Source {
     private final List<String> endpoints;
     private final Call call;
     private int current;
-    private Duration timeout = TIMEOUT_MIN;
+    private long timeouts;
 
     PeerEntries(List<String> endpoints, Call call) {
         this.endpoints = endpoints;
@@ -47,7 +48,7 @@ final class PeerEntries implements Archiver.Source {
             int peer = (start + i) % endpoints.size();
             try {
                 CommittedEntries page = CommittedEntries.parseFrom(
-                        call.read(endpoints.get(peer), clusterId, firstIndex, progress, timeout));
+                        call.read(endpoints.get(peer), clusterId, firstIndex, progress, timeout()));
                 if (best == null || (page.getClusterId() == clusterId && page.getFirstIndex() < best.getFirstIndex())) {
                     best = page;
                     current = peer;
@@ -58,11 +59,14 @@ final class PeerEntries implements Archiver.Source {
             }
         }
         if (best == null) {
-            Duration longer = timeout.equals(TIMEOUT_MAX) ? timeout : timeout.multipliedBy(2);
-            timeout = allTimedOut ? longer : TIMEOUT_MIN;
+            timeouts = allTimedOut ? timeouts + 1 : 0;
             throw Objects.requireNonNull(failure);
         }
-        timeout = TIMEOUT_MIN;
+        timeouts = 0;
         return best;
+    }
+
+    private Duration timeout() {
+        return Backoff.delay(TIMEOUT_MIN, TIMEOUT_MAX, timeouts + 1);
     }
 }

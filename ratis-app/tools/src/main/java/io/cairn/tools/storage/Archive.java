@@ -136,7 +136,7 @@ public record Archive(long clusterId, BackupStore store) {
                     locate(file) + ": " + e.getMessage() + ". The file may be intact, so retry once it is readable", e);
         }
         try {
-            return file.decode(content.orElseThrow(() -> new IOException(DataFile.MISSING)));
+            return file.decode(content.orElseThrow(() -> new IOException(StoredBackup.MISSING)));
         } catch (IOException e) {
             throw corrupt(file, e);
         }

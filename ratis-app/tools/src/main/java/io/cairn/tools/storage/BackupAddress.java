@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
@@ -25,7 +26,7 @@ public record BackupAddress(String location, Optional<String> backup) {
         if (!Files.isDirectory(path) || Files.isDirectory(path.resolve("member"))) {
             return Optional.empty();
         }
-        if (!Files.exists(path.resolve(BackupText.MANIFEST)) && !Files.isDirectory(path.resolve(DataFile.DIRECTORY))) {
+        if (!Files.exists(path.resolve(BackupText.MANIFEST)) && !Files.isDirectory(path.resolve(Manifest.FILES))) {
             return Optional.of(new BackupAddress(source, Optional.empty()));
         }
         Path backup = path.toAbsolutePath().normalize();

@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.tools.PointInTime;
 import java.io.IOException;
 import java.time.Instant;
@@ -141,7 +142,7 @@ public final class BackupChoice {
     private static Instant time(StoredBackup backup) {
         return BackupName.parse(backup.name())
                 .map(BackupName::time)
-                .or(() -> backup.manifest().map(BackupManifest::created))
+                .or(() -> backup.manifest().map(Manifest::created))
                 .orElse(Instant.EPOCH);
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -59,10 +60,10 @@ public interface BackupStore extends AutoCloseable {
     Added add(Path backup, Consumer<String> steps) throws IOException;
 
     /** Returns an identifier of the stored copy of a file. Backups that share the copy get equal identifiers. */
-    Object copyOf(StoredBackup backup, DataFile file);
+    Object copyOf(StoredBackup backup, FileSum file);
 
     /** Reads a file and returns what is wrong with it; empty if it is intact. */
-    Optional<String> check(StoredBackup backup, DataFile file) throws IOException;
+    Optional<String> check(StoredBackup backup, FileSum file) throws IOException;
 
     void record(StoredBackup backup, ScrubRecord scrubRecord) throws IOException;
 

@@ -1,5 +1,7 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -112,7 +114,7 @@ public final class BucketBackups implements BackupStore {
         }
 
         @Override
-        public Optional<Long> size(DataFile file) {
+        public Optional<Long> size(FileSum file) {
             return Optional.ofNullable(sizes.get(objects.key(file)));
         }
     }
@@ -150,12 +152,12 @@ public final class BucketBackups implements BackupStore {
     }
 
     @Override
-    public Object copyOf(StoredBackup backup, DataFile file) {
+    public Object copyOf(StoredBackup backup, FileSum file) {
         return file;
     }
 
     @Override
-    public Optional<String> check(StoredBackup backup, DataFile file) throws IOException {
+    public Optional<String> check(StoredBackup backup, FileSum file) throws IOException {
         return objects.check(file);
     }
 
@@ -213,15 +215,15 @@ public final class BucketBackups implements BackupStore {
             throw new IOException("there is no backup " + name + " in " + address);
         }
         Path directory = into.resolve(name);
-        Files.createDirectories(directory.resolve(DataFile.DIRECTORY));
+        Files.createDirectories(directory.resolve(Manifest.FILES));
         Files.write(directory.resolve(BackupText.STATE), text(name, BackupText.STATE));
         byte[] manifest = text(name, BackupText.MANIFEST);
-        if (BackupManifest.decode(manifest).isEmpty()) {
+        if (StoredBackup.decodeManifest(manifest).isEmpty()) {
             manifest = objects.readManifest(name, BucketObjects.INTENT).orElse(manifest);
         }
         Files.write(directory.resolve(BackupText.MANIFEST), manifest);
-        for (DataFile file :
-                BackupManifest.decode(manifest).map(BackupManifest::files).orElse(List.of())) {
+        for (FileSum file :
+                StoredBackup.decodeManifest(manifest).map(Manifest::files).orElse(List.of())) {
             objects.download(file, file.in(directory));
         }
         return directory;
@@ -230,7 +232,7 @@ public final class BucketBackups implements BackupStore {
     private byte[] text(String name, String text) throws IOException {
         return objects.readText(name, text)
                 .orElseThrow(() -> new IOException(
-                        "the backup is corrupt: " + objects.url(objects.key(name, text)) + " " + DataFile.MISSING));
+                        "the backup is corrupt: " + objects.url(objects.key(name, text)) + " " + StoredBackup.MISSING));
     }
 
     @Override

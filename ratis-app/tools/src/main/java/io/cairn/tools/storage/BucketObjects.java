@@ -1,11 +1,14 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.time.Instant;
 import java.util.HashMap;
+import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,15 +42,20 @@ record BucketObjects(S3Address address, Bucket bucket) {
 
     /** Returns the key prefix of the data files. */
     private String data() {
-        return address.prefix() + DataFile.DIRECTORY + "/";
+        return address.prefix() + Manifest.FILES + "/";
     }
 
     String key(String backup, String text) {
         return texts() + backup + "/" + text;
     }
 
-    String key(DataFile file) {
-        return data() + file.key();
+    String key(FileSum file) {
+        return data() + objectName(file);
+    }
+
+    /** Files with different contents almost never have the same object name. */
+    static String objectName(FileSum file) {
+        return HexFormat.of().toHexDigits(file.crc32c()) + "-" + file.size() + "-" + file.name();
     }
 
     /** Returns the URL of a key, as shown to an operator. */
@@ -87,17 +95,19 @@ record BucketObjects(S3Address address, Bucket bucket) {
     Optional<byte[]> readManifest(String backup, String text) throws IOException {
         try {
             return readText(backup, text)
-                    .filter(bytes -> BackupManifest.decode(bytes).isPresent());
+                    .filter(bytes -> StoredBackup.decodeManifest(bytes).isPresent());
         } catch (UnreadableFileException e) {
             return Optional.empty();
         }
     }
 
     /** Reads the stored file and returns what is wrong with it; empty if it is intact. */
-    Optional<String> check(DataFile file) throws IOException {
+    Optional<String> check(FileSum file) throws IOException {
         try {
             Optional<Checksum> found = read(key(file), file.size(), Checksum::of);
-            return found.isEmpty() ? Optional.of(DataFile.MISSING) : found.get().differenceFrom(file);
+            return found.isEmpty()
+                    ? Optional.of(StoredBackup.MISSING)
+                    : found.get().differenceFrom(file);
         } catch (UnreadableFileException e) {
             return Optional.ofNullable(e.getMessage());
         }
@@ -129,7 +139,7 @@ record BucketObjects(S3Address address, Bucket bucket) {
         write(key, Checksum.of(content), () -> bucket.put(key, content));
     }
 
-    void writeData(DataFile file, Path content) throws IOException {
+    void writeData(FileSum file, Path content) throws IOException {
         write(key(file), new Checksum(file.size(), file.crc32c()), () -> bucket.put(key(file), content, file.crc32c()));
     }
 
@@ -148,11 +158,11 @@ record BucketObjects(S3Address address, Bucket bucket) {
                 + " check the store and any proxy in front of it");
     }
 
-    void download(DataFile file, Path target) throws IOException {
+    void download(FileSum file, Path target) throws IOException {
         Optional<Long> copied =
                 bucket.read(key(file), file.size(), in -> Files.copy(in, target, StandardCopyOption.REPLACE_EXISTING));
         if (copied.isEmpty()) {
-            throw new IOException("the backup is corrupt: " + url(key(file)) + " " + DataFile.MISSING);
+            throw new IOException("the backup is corrupt: " + url(key(file)) + " " + StoredBackup.MISSING);
         }
     }
 

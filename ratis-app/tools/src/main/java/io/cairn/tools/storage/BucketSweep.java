@@ -1,6 +1,8 @@
 package io.cairn.tools.storage;
 
 import io.cairn.common.ByteSize;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
@@ -20,9 +22,9 @@ final class BucketSweep {
     private final BucketObjects objects;
     private final Consumer<String> steps;
 
-    private final Map<String, BackupManifest> remains = new TreeMap<>();
+    private final Map<String, Manifest> remains = new TreeMap<>();
     private final Set<String> seen = new HashSet<>();
-    private final Set<DataFile> needed = new HashSet<>();
+    private final Set<FileSum> needed = new HashSet<>();
 
     BucketSweep(BucketObjects objects, Consumer<String> steps) {
         this.objects = objects;
@@ -36,7 +38,7 @@ final class BucketSweep {
      */
     boolean run(Set<String> deleted, Set<Long> clusterIds) throws IOException {
         findRemains(deleted, clusterIds);
-        for (Map.Entry<String, BackupManifest> backup : remains.entrySet()) {
+        for (Map.Entry<String, Manifest> backup : remains.entrySet()) {
             if (!sweep(backup.getKey(), backup.getValue())) {
                 return false;
             }
@@ -58,7 +60,7 @@ final class BucketSweep {
             if (begun != null && !backup.getValue().containsKey(BackupText.MANIFEST)) {
                 manifest(name, BucketObjects.INTENT)
                         .filter(intent -> deleted.contains(name)
-                                || clusterIds.contains(intent.clusterId()) && begun.isBefore(limit))
+                                || clusterIds.contains(intent.info().clusterId()) && begun.isBefore(limit))
                         .ifPresent(intent -> remains.put(name, intent));
             }
         }
@@ -69,11 +71,11 @@ final class BucketSweep {
      * Deletes the remains of one backup, and returns false if it had to stop. The intent is deleted last, so that a
      * later sweep can finish an interrupted sweep.
      */
-    private boolean sweep(String name, BackupManifest intent) throws IOException {
+    private boolean sweep(String name, Manifest intent) throws IOException {
         Set<String> stored = objects.listData().keySet();
         int files = 0;
         long bytes = 0;
-        for (DataFile file : intent.files()) {
+        for (FileSum file : intent.files()) {
             if (!stored.contains(objects.key(file)) || needed.contains(file)) {
                 continue;
             }
@@ -104,7 +106,7 @@ final class BucketSweep {
             if (seen.contains(name) || !complete && !backup.getValue().containsKey(BucketObjects.INTENT)) {
                 continue;
             }
-            Optional<BackupManifest> manifest = manifest(name, BucketObjects.INTENT);
+            Optional<Manifest> manifest = manifest(name, BucketObjects.INTENT);
             if (manifest.isEmpty() && complete) {
                 manifest = manifest(name, BackupText.MANIFEST);
             }
@@ -119,7 +121,7 @@ final class BucketSweep {
         return true;
     }
 
-    private Optional<BackupManifest> manifest(String name, String text) throws IOException {
-        return objects.readManifest(name, text).flatMap(BackupManifest::decode);
+    private Optional<Manifest> manifest(String name, String text) throws IOException {
+        return objects.readManifest(name, text).flatMap(StoredBackup::decodeManifest);
     }
 }

@@ -1,5 +1,7 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.tools.storage.BackupStore.Added;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -18,7 +20,7 @@ final class BucketUpload {
     private final Path backup;
     private final String name;
     private final Consumer<String> steps;
-    private final Set<DataFile> uploaded = new HashSet<>();
+    private final Set<FileSum> uploaded = new HashSet<>();
 
     BucketUpload(BucketObjects objects, Path backup, Consumer<String> steps) {
         this.objects = objects;
@@ -29,11 +31,11 @@ final class BucketUpload {
 
     Added run() throws IOException {
         byte[] bytes = Files.readAllBytes(backup.resolve(BackupText.MANIFEST));
-        BackupManifest manifest = BackupManifest.decode(bytes)
+        Manifest manifest = StoredBackup.decodeManifest(bytes)
                 .orElseThrow(() -> new IOException(backup + " has a manifest that this build does not read"));
         objects.writeText(name, BucketObjects.INTENT, bytes);
         Set<String> stored = objects.listData().keySet();
-        for (DataFile file : manifest.files()) {
+        for (FileSum file : manifest.files()) {
             if (stored.contains(objects.key(file))) {
                 reuse(file);
             } else {
@@ -44,11 +46,11 @@ final class BucketUpload {
             objects.writeText(name, text, Files.readAllBytes(backup.resolve(text)));
         }
         uploadVanished(manifest);
-        long size = uploaded.stream().mapToLong(DataFile::size).sum();
+        long size = uploaded.stream().mapToLong(FileSum::size).sum();
         return new Added(objects.address() + name, uploaded.size(), size);
     }
 
-    private void reuse(DataFile file) throws IOException {
+    private void reuse(FileSum file) throws IOException {
         Optional<String> problem = objects.check(file);
         if (problem.isPresent()) {
             upload(file);
@@ -56,7 +58,7 @@ final class BucketUpload {
         }
     }
 
-    private void upload(DataFile file) throws IOException {
+    private void upload(FileSum file) throws IOException {
         objects.writeData(file, file.in(backup));
         uploaded.add(file);
     }
@@ -65,9 +67,9 @@ final class BucketUpload {
      * Uploads the files that have disappeared. Another process may have been about to delete a file when the intent was
      * written.
      */
-    private void uploadVanished(BackupManifest manifest) throws IOException {
+    private void uploadVanished(Manifest manifest) throws IOException {
         Set<String> stored = objects.listData().keySet();
-        for (DataFile file : manifest.files()) {
+        for (FileSum file : manifest.files()) {
             if (!stored.contains(objects.key(file))) {
                 upload(file);
             }

@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -22,10 +23,16 @@ record Checksum(long size, int crc32c) {
     }
 
     /** Describes how this size or checksum differs from the file's entry in the manifest; empty if both match. */
-    Optional<String> differenceFrom(DataFile file) {
-        return file.sizeProblem(Optional.of(size))
+    Optional<String> differenceFrom(FileSum file) {
+        return sizeProblem(file, size)
                 .or(() -> crc32c == file.crc32c()
                         ? Optional.empty()
                         : Optional.of(String.format("has CRC32C %08x, the manifest says %08x", crc32c, file.crc32c())));
+    }
+
+    static Optional<String> sizeProblem(FileSum file, long size) {
+        return size == file.size()
+                ? Optional.empty()
+                : Optional.of("has " + size + " bytes, the manifest says " + file.size());
     }
 }

@@ -2,6 +2,8 @@ package io.cairn.tools.storage;
 
 import io.cairn.client.admin.Backups;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -31,7 +33,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
             "\\.saving-\\d+--?\\d+(-abandoned)?|\\.deleting-(\\d{19}_|\\.saving-|\\.cairn-scratch-|\\.deleting-).*\\d|\\.cairn-scratch-.+");
 
     private static final Set<String> PARTS =
-            Set.of(BackupText.MANIFEST, BackupText.STATE, BackupText.VERIFIED, DataFile.DIRECTORY);
+            Set.of(BackupText.MANIFEST, BackupText.STATE, BackupText.VERIFIED, Manifest.FILES);
 
     @Override
     public String location() {
@@ -63,8 +65,8 @@ public record DirectoryBackups(Path root) implements BackupStore {
      * it is inaccessible, because a restore would otherwise silently choose an older backup.
      */
     private static boolean isBackup(Path entry) {
-        Stream<Path> parts = Stream.of(BackupText.MANIFEST, BackupText.STATE, DataFile.DIRECTORY)
-                .map(entry::resolve);
+        Stream<Path> parts =
+                Stream.of(BackupText.MANIFEST, BackupText.STATE, Manifest.FILES).map(entry::resolve);
         return BackupName.parse(name(entry)).isPresent()
                 ? !Files.isRegularFile(entry) && !parts.allMatch(Files::notExists)
                 : parts.allMatch(Files::exists) && !name(entry).startsWith(".");
@@ -77,7 +79,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
         PARTS.forEach(part -> own.add(directory.resolve(part)));
         backup.files().forEach(file -> own.add(file.in(directory)));
         Predicate<Path> mayBeListed = path -> backup.manifest().isEmpty()
-                && directory.resolve(DataFile.DIRECTORY).equals(path.getParent())
+                && directory.resolve(Manifest.FILES).equals(path.getParent())
                 && Files.isRegularFile(path);
         try (Stream<Path> all = Files.walk(directory)) {
             return all.filter(path -> !own.contains(path) && !mayBeListed.test(path))
@@ -97,7 +99,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
         }
 
         @Override
-        public Optional<Long> size(DataFile file) {
+        public Optional<Long> size(FileSum file) {
             return attributes(file.in(backup)).map(BasicFileAttributes::size);
         }
     }
@@ -110,22 +112,22 @@ public record DirectoryBackups(Path root) implements BackupStore {
         }
     }
 
-    private Path path(StoredBackup backup, DataFile file) {
+    private Path path(StoredBackup backup, FileSum file) {
         return file.in(root.resolve(backup.name()));
     }
 
     @Override
-    public Object copyOf(StoredBackup backup, DataFile file) {
+    public Object copyOf(StoredBackup backup, FileSum file) {
         Path path = path(backup, file);
         return List.of(file, attributes(path).map(BasicFileAttributes::fileKey).orElse(path));
     }
 
     @Override
-    public Optional<String> check(StoredBackup backup, DataFile file) {
+    public Optional<String> check(StoredBackup backup, FileSum file) {
         try (InputStream in = Files.newInputStream(path(backup, file))) {
             return Checksum.of(in).differenceFrom(file);
         } catch (NoSuchFileException e) {
-            return Optional.of(DataFile.MISSING);
+            return Optional.of(StoredBackup.MISSING);
         } catch (IOException e) {
             return Optional.ofNullable(new UnreadableFileException(e).getMessage());
         }
@@ -161,7 +163,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
         if (added.isPresent()) {
             others.remove(added.get());
             Collections.reverse(others);
-            for (DataFile file : added.get().files()) {
+            for (FileSum file : added.get().files()) {
                 List<StoredBackup> sharing = others.stream()
                         .filter(other -> other.files().contains(file))
                         .toList();
@@ -178,7 +180,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
      *
      * @param sharing the other backups that list the file, newest first
      */
-    private void repair(List<StoredBackup> sharing, DataFile file, StoredBackup added, Consumer<String> steps)
+    private void repair(List<StoredBackup> sharing, FileSum file, StoredBackup added, Consumer<String> steps)
             throws IOException {
         Set<Object> corrupt = new HashSet<>();
         Object intact = copyOf(added, file);
@@ -246,7 +248,7 @@ public record DirectoryBackups(Path root) implements BackupStore {
     }
 
     /** Replaces a file of a backup with a link to the intact copy in another backup. */
-    private void relink(StoredBackup backup, DataFile file, StoredBackup source) throws IOException {
+    private void relink(StoredBackup backup, FileSum file, StoredBackup source) throws IOException {
         replace(path(backup, file), Files.createLink(temporary(), path(source, file)));
     }
 

@@ -1,6 +1,7 @@
 package io.cairn.tools.storage;
 
 import io.cairn.api.archive.ArchiveFile;
+import io.cairn.common.snapshot.Manifest;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.ArrayDeque;
@@ -27,9 +28,9 @@ public record RestorableRange(long clusterId, List<StoredBackup> backups, Point 
          * entries, but none that is newer than the point's time.
          */
         public static Point of(StoredBackup backup) {
-            BackupManifest manifest = backup.manifest().orElseThrow();
+            Manifest manifest = backup.manifest().orElseThrow();
             return new Point(
-                    manifest.index(),
+                    manifest.info().index(),
                     backup.state().value("revision").map(Long::parseLong).orElse(0L),
                     backup.state()
                             .time("time")

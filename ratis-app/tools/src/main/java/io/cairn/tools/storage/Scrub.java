@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.Comparator;
@@ -127,7 +128,7 @@ public final class Scrub {
      */
     private void recheckCorrupt(long limit) throws IOException {
         for (StoredBackup backup : backups) {
-            for (DataFile file : backup.files()) {
+            for (FileSum file : backup.files()) {
                 if (bytesRead < limit && backup.scrubRecord().problems().containsKey(file.name())) {
                     check(backup, file);
                 }
@@ -137,13 +138,13 @@ public final class Scrub {
 
     /** Reads all files of a backup that this round has not read yet. */
     private void check(StoredBackup backup) throws IOException {
-        for (DataFile file : backup.files()) {
+        for (FileSum file : backup.files()) {
             check(backup, file);
         }
         checked.add(backup.name());
     }
 
-    private void check(StoredBackup backup, DataFile file) throws IOException {
+    private void check(StoredBackup backup, FileSum file) throws IOException {
         Object copy = store.copyOf(backup, file);
         if (!results.containsKey(copy)) {
             results.put(copy, store.check(backup, file));
@@ -167,7 +168,7 @@ public final class Scrub {
     private ScrubRecord scrubRecord(StoredBackup backup) {
         ScrubRecord before = backup.scrubRecord();
         Map<String, String> problems = new TreeMap<>(before.problems());
-        for (DataFile file : backup.files()) {
+        for (FileSum file : backup.files()) {
             Optional<String> result = results.get(store.copyOf(backup, file));
             if (result != null) {
                 problems.compute(file.name(), (name, known) -> result.orElse(null));

@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.Manifest;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
@@ -24,7 +25,7 @@ record ScrubRecord(Optional<Instant> verified, Optional<Instant> checked, Map<St
      * The key for corruption that cannot be attributed to a single file. The entry is removed only when a verification
      * opens the backup successfully.
      */
-    static final String ALL_FILES = DataFile.DIRECTORY;
+    static final String ALL_FILES = Manifest.FILES;
 
     /**
      * The maximum number of corrupt files that the record lists. This limit and {@link #REASON_MAX} keep the

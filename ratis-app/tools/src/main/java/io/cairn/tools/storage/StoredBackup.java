@@ -1,5 +1,8 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.LinkedHashMap;
@@ -16,11 +19,9 @@ import java.util.Optional;
  * @param problem why the backup cannot be restored; empty if no corruption is known
  */
 public record StoredBackup(
-        String name,
-        Optional<BackupManifest> manifest,
-        BackupText state,
-        ScrubRecord scrubRecord,
-        Optional<String> problem) {
+        String name, Optional<Manifest> manifest, BackupText state, ScrubRecord scrubRecord, Optional<String> problem) {
+
+    static final String MISSING = "is missing";
 
     /** The parts of one backup. */
     interface Parts {
@@ -32,23 +33,26 @@ public record StoredBackup(
         Optional<byte[]> text(String name) throws IOException;
 
         /** The size of a data file; empty if the file is missing. */
-        Optional<Long> size(DataFile file);
+        Optional<Long> size(FileSum file);
     }
 
     static StoredBackup read(String name, Parts parts) throws IOException {
         Map<String, String> problems = new LinkedHashMap<>();
-        Optional<BackupManifest> manifest = text(parts, BackupText.MANIFEST, problems)
+        Optional<Manifest> manifest = text(parts, BackupText.MANIFEST, problems)
                 .map(BackupText::encode)
-                .flatMap(BackupManifest::decode);
+                .flatMap(StoredBackup::decodeManifest);
         if (manifest.isEmpty()) {
             problems.putIfAbsent(BackupText.MANIFEST, "has a format that this build does not read");
         }
         BackupText state = text(parts, BackupText.STATE, problems).orElse(BackupText.EMPTY);
         Optional<BackupText> verified = text(parts, BackupText.VERIFIED, problems);
-        boolean never = problems.remove(BackupText.VERIFIED, DataFile.MISSING);
+        boolean never = problems.remove(BackupText.VERIFIED, MISSING);
         ScrubRecord scrubRecord = verified.map(ScrubRecord::of).orElse(never ? ScrubRecord.NONE : ScrubRecord.LOST);
-        for (DataFile file : manifest.map(BackupManifest::files).orElse(List.of())) {
-            file.sizeProblem(parts.size(file)).ifPresent(problem -> problems.putIfAbsent(file.name(), problem));
+        for (FileSum file : manifest.map(Manifest::files).orElse(List.of())) {
+            parts.size(file)
+                    .map(size -> Checksum.sizeProblem(file, size))
+                    .orElse(Optional.of(MISSING))
+                    .ifPresent(problem -> problems.putIfAbsent(file.name(), problem));
         }
         scrubRecord.problems().forEach(problems::putIfAbsent);
         Optional<String> problem =
@@ -62,7 +66,7 @@ public record StoredBackup(
             Optional<byte[]> bytes = parts.text(name);
             Optional<BackupText> text = bytes.flatMap(BackupText::decode);
             if (text.isEmpty()) {
-                problems.put(name, bytes.isEmpty() ? DataFile.MISSING : "its checksum does not match");
+                problems.put(name, bytes.isEmpty() ? MISSING : "its checksum does not match");
             }
             return text;
         } catch (UnreadableFileException e) {
@@ -78,7 +82,7 @@ public record StoredBackup(
 
     /** The ID of the backup's cluster; empty if the manifest is corrupt. */
     public Optional<Long> clusterId() {
-        return manifest.map(BackupManifest::clusterId);
+        return manifest.map(decoded -> decoded.info().clusterId());
     }
 
     /**
@@ -86,12 +90,12 @@ public record StoredBackup(
      * corrupt.
      */
     public long index() {
-        return manifest.map(BackupManifest::index).orElse(0L);
+        return manifest.map(decoded -> decoded.info().index()).orElse(0L);
     }
 
     /** The backup's data files; empty if the manifest is corrupt. */
-    List<DataFile> files() {
-        return manifest.map(BackupManifest::files).orElse(List.of());
+    List<FileSum> files() {
+        return manifest.map(Manifest::files).orElse(List.of());
     }
 
     /** Returns when all its files were last read and found intact; empty if never. */
@@ -121,5 +125,16 @@ public record StoredBackup(
     public boolean belongsTo(long cluster) {
         return clusterId().equals(Optional.of(cluster))
                 && BackupName.parse(name).isPresent();
+    }
+
+    /**
+     * Decodes a manifest. Returns empty unless the manifest is complete and in a known format, because files that are not listed would be mistaken for unused files.
+     */
+    static Optional<Manifest> decodeManifest(byte[] bytes) {
+        try {
+            return Optional.of(Manifest.decode(bytes));
+        } catch (CorruptSnapshotException e) {
+            return Optional.empty();
+        }
     }
 }

@@ -219,7 +219,7 @@ class ArchiverTest implements Clock {
     }
 
     @Test
-    void shouldAskForABackupAndShowTheGapAfterTheBucketWasAwayForAnHour() throws IOException {
+    void shouldRequestABackupAndShowTheGapAfterTheBucketWasUnavailableForAnHour() throws IOException {
         entryBytes = 10_000;
         bucket.hook = (verb, key) -> {
             throw new TransientStorageException("the bucket is away", null);
@@ -243,7 +243,7 @@ class ArchiverTest implements Clock {
 
     @ParameterizedTest
     @ValueSource(strings = {"missing", "damaged", "backup"})
-    void shouldAskForABackupWhenWhatItHasArchivedIsLost(String loss) throws IOException {
+    void shouldRequestABackupWhenWhatItHasArchivedIsLost(String loss) throws IOException {
         run(10, 1);
         archiver.audit(store);
         assertFalse(archiver.needsBackup());
@@ -273,7 +273,7 @@ class ArchiverTest implements Clock {
     }
 
     @Test
-    void shouldShipTheEntriesOfADamagedFileAgainAfterARestart() throws IOException {
+    void shouldShipTheEntriesOfACorruptFileAgainAfterARestart() throws IOException {
         run(10, 1);
         store.archive(clusterId).markCorrupt(files().get(1));
         assertEquals(List.of("10-11"), SampleArchive.ranges(store));

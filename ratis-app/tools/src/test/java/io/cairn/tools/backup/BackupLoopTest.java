@@ -241,7 +241,7 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldBackUpARestoredClusterAtOnceAndKeepThePredecessorsBackups() throws Exception {
+    void shouldBackUpARestoredClusterImmediatelyAndKeepThePredecessorsBackups() throws Exception {
         cluster.restored = START.plus(Duration.ofHours(7));
 
         run(Duration.ofDays(5));
@@ -418,7 +418,7 @@ class BackupLoopTest {
     }
 
     @Test
-    void shouldReplaceACorruptBackupAtOnce() throws Exception {
+    void shouldReplaceACorruptBackupImmediately() throws Exception {
         cron();
         Files.delete(directory.resolve(good().get(0) + "/files/a.sst"));
         time.now = time.now.plusSeconds(1);

@@ -36,7 +36,7 @@ class BackupSchedulerIT {
 
     /** The JVM also lacks the S3 client, which a directory of backups must not need. */
     @Test
-    void shouldStopAtOnceIfRocksDbCannotBeLoaded() throws Exception {
+    void shouldStopImmediatelyIfRocksDbCannotBeLoaded() throws Exception {
         String classPath = Stream.of(System.getProperty("java.class.path").split(File.pathSeparator))
                 .filter(entry -> !entry.contains("rocksdbjni") && !entry.contains("awssdk"))
                 .collect(Collectors.joining(File.pathSeparator));

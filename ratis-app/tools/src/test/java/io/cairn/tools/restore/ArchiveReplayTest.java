@@ -164,7 +164,7 @@ class ArchiveReplayTest {
     }
 
     @Test
-    void shouldAskForTheStateMachine() throws IOException {
+    void shouldRequestTheStateMachine() throws IOException {
         entry(1000, new Command.Upgrade(ClusterVersion.latest(), new Versions.Machine("Bank", 2)));
         undecided(new Operation.Submit(Bytes.EMPTY));
         archive(2, 2000);
@@ -229,7 +229,7 @@ class ArchiveReplayTest {
     }
 
     @Test
-    void shouldRefuseTheEntriesOfANewerBuild() throws IOException {
+    void shouldRejectTheEntriesOfANewerBuild() throws IOException {
         entry(ByteString.copyFrom(new byte[] {99}));
         archive(1, 0);
         assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "cannot read entry 2");

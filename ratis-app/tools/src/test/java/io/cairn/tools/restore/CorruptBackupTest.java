@@ -108,7 +108,7 @@ class CorruptBackupTest {
     }
 
     @Test
-    void shouldNoticeRecordsThatWereDamagedBeforeTheBackup() throws Exception {
+    void shouldNoticeRecordsThatWereCorruptBeforeTheBackup() throws Exception {
         byte[] record = new byte[100_000];
         new Random(1).nextBytes(record);
         Command append = new Operation.Append("a", Records.of(Collections.nCopies(5, Bytes.unsafeWrap(record))), 0);

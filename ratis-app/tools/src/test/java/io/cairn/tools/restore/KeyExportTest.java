@@ -59,7 +59,7 @@ class KeyExportTest {
                 "52 | revision 52 is not in the backup, which has 1 to 51",
                 "2026-12-24T12:00:00Z | in the backup, no revision is known for 2026-12-24T12:00:00Z"
             })
-    void shouldRefuseAMomentThatTheBackupLacks(String point, String reason) {
+    void shouldRejectAPointInTimeThatTheBackupLacks(String point, String reason) {
         String message = assertThrows(
                         ToolException.class, () -> export("", Optional.of(PointInTime.parse(point, Clock.systemUTC()))))
                 .getMessage();

@@ -170,7 +170,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldReportAFaultOfTheStoreAsARefusal() throws Exception {
+    void shouldReportAFaultOfTheStoreAsARejection() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         ToolListener listener = new ToolListener() {
             @Override
@@ -292,7 +292,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldRefuseAPlanWithAMissingStateMachine() throws Exception {
+    void shouldRejectAPlanWithAMissingStateMachine() throws Exception {
         RecoveryRequest plain = request(sample.make("n1", 5, 9, 1));
         RecoveryRequest request = new RecoveryRequest(
                 plain.directories(), plain.from(), 0, plain.cluster(), ReplayMachine.of(folder.resolve("missing.jar")));
@@ -337,7 +337,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldDoWithoutADamagedStore() throws Exception {
+    void shouldDoWithoutACorruptStore() throws Exception {
         Path n1 = sample.make("n1", 5, 9, 1);
         Path table = table(n1);
         byte[] bytes = Files.readAllBytes(table);
@@ -356,7 +356,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldReportHowFarADamagedLogCanBeRead() throws Exception {
+    void shouldReportHowFarACorruptLogCanBeRead() throws Exception {
         Path n1 = sample.make("n1", 2, 9, 1);
         Path log;
         try (Stream<Path> files = Files.walk(n1.resolve("raft"))) {
@@ -412,7 +412,7 @@ class RecoveryTest {
     }
 
     @Test
-    void shouldRefuseWhenNothingCanBeRead() throws Exception {
+    void shouldRejectWhenNothingCanBeRead() throws Exception {
         Path n1 = sample.make("n1", 5, 5, 1);
         for (String part : List.of("store", "raft")) {
             try (Stream<Path> files = Files.walk(n1.resolve(part))) {

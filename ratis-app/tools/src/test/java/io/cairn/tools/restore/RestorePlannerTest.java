@@ -105,7 +105,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldTakeTheLastBackupBeforeTheMomentAndNoFileTooMany() throws IOException {
+    void shouldTakeTheLastBackupBeforeThePointInTimeAndNoFileTooMany() throws IOException {
         Path first = backup(10);
         Path second = backup(25);
         archive(5, 20);
@@ -151,7 +151,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldSayWhyAMomentCannotBeRestoredAndWhatCan() throws IOException {
+    void shouldReportWhyAPointInTimeCannotBeRestoredAndWhatCan() throws IOException {
         backup(10);
         archive(11, 20);
         backup(40);
@@ -166,7 +166,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldRestoreOnlyTheMomentsOfBackupsWithoutALog() throws IOException {
+    void shouldRestoreOnlyThePointsInTimeOfBackupsWithoutALog() throws IOException {
         assertRefused(() -> planner().at(time(10)), "there is no intact backup in " + directory);
         Path first = backup(10);
         Path second = backup(20);
@@ -199,7 +199,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldSayWhatANamedBackupLeavesOut() throws IOException {
+    void shouldReportWhatANamedBackupLeavesOut() throws IOException {
         Path named = backup(10);
         assertEquals(Optional.empty(), planner(named).archiveLeftOut());
         backup(25);
@@ -219,7 +219,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldRestoreAgainToAMomentOfEitherClusterAfterARestore() throws IOException {
+    void shouldRestoreAgainToAPointInTimeOfEitherClusterAfterARestore() throws IOException {
         Path old = backup(10);
         archive(11, 40);
         Path restored = backup(COPY, 50, 1000, restoredIn(45));
@@ -231,7 +231,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldRefuseAMomentOnTwoLineagesUnlessOneIsNamed() throws IOException {
+    void shouldRejectAPointInTimeOnTwoLineagesUnlessOneIsNamed() throws IOException {
         Path original = backup(10);
         archive(11, 70);
         Path copy = backup(COPY, 50, 1000, restoredIn(45));
@@ -276,7 +276,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldSayHowFarTheLogIsIntactAndRememberACutFile() throws IOException {
+    void shouldReportHowFarTheLogIsIntactAndRememberACutFile() throws IOException {
         Path backup = backup(10);
         archive(11, 20);
         Path cut = Files.write(archive(21, 30), new byte[3]);
@@ -312,7 +312,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldRefuseARevisionAtWhichLogsWentOn() throws IOException {
+    void shouldRejectARevisionAtWhichLogsContinued() throws IOException {
         Path first = backup(CLUSTER, 10, 1, "sequence 5");
         backup(CLUSTER, 20, 1, "sequence 5");
         assertPlan(planner().at(revision(1)), first);
@@ -323,7 +323,7 @@ class RestorePlannerTest {
     }
 
     @Test
-    void shouldRefuseTheTimesOfAClockStallButOnlyForItsOwnCluster() throws IOException {
+    void shouldRejectTheTimesOfAClockStallButOnlyForItsOwnCluster() throws IOException {
         backup(10);
         archive(11, 20);
         archive(CLUSTER)

@@ -20,7 +20,7 @@ class StagingTest {
     Path directory;
 
     @Test
-    void shouldRecordDamageThatAVerificationOrRestoreRunsInto() throws IOException {
+    void shouldRecordCorruptionThatAVerificationOrRestoreRunsInto() throws IOException {
         Path backup = SampleBackups.make(directory, BackupNames.of(1, "2026-01-01T00:00:00Z"), 1, List.of("a"));
         Files.writeString(backup.resolve("files/a"), "A");
 

@@ -85,7 +85,7 @@ class ArchiveTest {
     }
 
     @Test
-    void shouldCountADamagedOrCutFileAsAGapUntilItIsIntactAgain() throws IOException {
+    void shouldCountACorruptOrCutFileAsAGapUntilItIsIntactAgain() throws IOException {
         backUp(10);
         archive(11, 20, 21, 30, 31, 40);
         ArchiveFile file = archive.after(20, last -> true).get(0);
@@ -110,7 +110,7 @@ class ArchiveTest {
     }
 
     @Test
-    void shouldRefuseAFileOfAnotherCluster() throws IOException {
+    void shouldRejectAFileOfAnotherCluster() throws IOException {
         archive(1, 2);
         Files.move(folder, directory.resolve("log/00000000000000cd"));
         Archive other = store.archive(0xcd);

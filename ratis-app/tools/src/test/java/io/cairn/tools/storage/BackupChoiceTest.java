@@ -52,7 +52,7 @@ class BackupChoiceTest {
     }
 
     @Test
-    void shouldTakeTheLongerLogAmongEqualRevisionsWhateverTheClockSaid() throws IOException {
+    void shouldTakeTheLongerLogAmongEqualRevisionsRegardlessOfTheClock() throws IOException {
         Path longer =
                 SampleBackups.make(directory, BackupNames.of(5, "2026-03-01T12:00:00Z"), 1, 900, List.of("a.sst"));
         backup(1, 5, 2);
@@ -101,7 +101,7 @@ class BackupChoiceTest {
     }
 
     @Test
-    void shouldLookForAMomentInTheFirstBackupAfterIt() throws IOException {
+    void shouldLookForAPointInTimeInTheFirstBackupAfterIt() throws IOException {
         backup(1, 5, 1);
         Path second = backup(1, 25, 2);
         backup(1, 45, 3);

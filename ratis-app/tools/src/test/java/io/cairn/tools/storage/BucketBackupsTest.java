@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.tools.storage.BackupStore.Added;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -45,7 +46,7 @@ class BucketBackupsTest {
     }
 
     private static String key(String file) {
-        return "cairn/files/" + SampleBackups.file(file).key();
+        return "cairn/files/" + BucketObjects.objectName(SampleBackups.file(file));
     }
 
     private Added upload(long revision, String... files) throws IOException {
@@ -107,7 +108,7 @@ class BucketBackupsTest {
         for (StoredBackup backup : listed) {
             assertTrue(backup.isGood(), backup.toString());
             Path fetched = backups.fetch(BackupName.parse(backup.name()).orElseThrow(), directory.resolve("fetched"));
-            for (DataFile file : backup.files()) {
+            for (FileSum file : backup.files()) {
                 assertEquals(file.name(), Files.readString(file.in(fetched)));
             }
         }
@@ -140,7 +141,7 @@ class BucketBackupsTest {
     }
 
     @Test
-    void shouldUploadAgainWhatArrivesDamaged() throws IOException {
+    void shouldUploadAgainWhatArrivesCorrupt() throws IOException {
         bucket.damages = new HashSet<String>()::add;
         upload(1, "a");
         assertIntact(1);
@@ -176,7 +177,7 @@ class BucketBackupsTest {
     }
 
     @Test
-    void shouldNotTakeAnOutageForDamage() throws IOException {
+    void shouldNotTakeAnOutageForCorruption() throws IOException {
         upload(1, "a");
         StoredBackup backup = backups.list().get(0);
         bucket.hook = (verb, key) -> {
@@ -260,7 +261,7 @@ class BucketBackupsTest {
     }
 
     @Test
-    void shouldKeepTheFilesOfADamagedManifestAndRepairIt() throws IOException {
+    void shouldKeepTheFilesOfACorruptManifestAndRepairIt() throws IOException {
         upload(1, "shared");
         upload(2, "shared", "own");
         bucket.corrupt(key(2, "manifest"));
@@ -382,7 +383,7 @@ class BucketBackupsTest {
     }
 
     @Test
-    void shouldNotForgetDamageThatDoesNotFitIntoTheRecord() throws IOException {
+    void shouldNotForgetCorruptionThatDoesNotFitIntoTheRecord() throws IOException {
         String[] files = IntStream.range(10, 30).mapToObj(i -> i + ".sst").toArray(String[]::new);
         upload(1, files);
         Stream.of(files).forEach(file -> bucket.corrupt(key(file)));

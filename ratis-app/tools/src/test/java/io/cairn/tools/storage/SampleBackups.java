@@ -1,6 +1,7 @@
 package io.cairn.tools.storage;
 
 import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.SnapshotInfo;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -49,10 +50,10 @@ public final class SampleBackups {
         return backup;
     }
 
-    static DataFile file(String name) {
+    static FileSum file(String name) {
         byte[] content = name.getBytes(StandardCharsets.UTF_8);
         CRC32C sum = new CRC32C();
         sum.update(content);
-        return new DataFile(name, content.length, (int) sum.getValue());
+        return new FileSum(name, content.length, (int) sum.getValue());
     }
 }

@@ -31,7 +31,7 @@ class ScrubTest {
     }
 
     private static String key(String file) {
-        return "files/" + SampleBackups.file(file).key();
+        return "files/" + BucketObjects.objectName(SampleBackups.file(file));
     }
 
     /**
@@ -75,7 +75,7 @@ class ScrubTest {
     }
 
     @Test
-    void shouldReportEveryBackupThatNeedsADamagedFileUntilItIsRepaired() throws IOException {
+    void shouldReportEveryBackupThatNeedsACorruptFileUntilItIsRepaired() throws IOException {
         upload(1, 1, "a", "shared");
         upload(1, 2, "b");
         upload(2, 3, "shared");
@@ -92,7 +92,7 @@ class ScrubTest {
     }
 
     @Test
-    void shouldRewriteADamagedRecord() throws IOException {
+    void shouldRewriteACorruptRecord() throws IOException {
         upload(1, 1, "a");
         upload(1, 2, "b");
         bucket.corrupt("backups/" + store.list().get(1).name() + "/verified");

@@ -123,7 +123,7 @@ class ClusterRulesTest {
     }
 
     @Test
-    void shouldGiveAPlaceToOneDirectoryOnly() {
+    void shouldAdmitOnlyOneDirectoryPerMember() {
         reject(Reason.MEMBER_NOT_FOUND, new ClaimMember(NEW, 5));
         accept(add(NEW, false, "http://b:2380"));
         accept(new ClaimMember(NEW, 5));

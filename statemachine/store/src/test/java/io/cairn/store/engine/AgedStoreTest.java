@@ -251,7 +251,7 @@ class AgedStoreTest {
     }
 
     @Test
-    void shouldCountNewKeysBeforeAClientAsks() {
+    void shouldCountNewKeysBeforeAClientRequestsThem() {
         countAhead();
         int keys = KeyPrecounter.SPAN_KEYS_MAX + ROWS;
         putJobs(keys);

@@ -47,7 +47,7 @@ class LatestRowTest {
 
     /** The test deletes the stored values, so any read that loads a value fails. */
     @Test
-    void shouldLoadAValueOnlyIfItIsAskedFor() throws Exception {
+    void shouldLoadAValueOnlyIfItIsRequested() throws Exception {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.apply(put("a", LARGE), put("b", LARGE), put("c", LARGE), put("k", LARGE));
             List<KeyValue> keys =

@@ -214,7 +214,7 @@ class BlobFilesTest {
     }
 
     @Test
-    void shouldTellAMissingFileFromOneThatWasDropped() throws IOException {
+    void shouldDistinguishAMissingFileFromOneThatWasDropped() throws IOException {
         try (Fixture peer = open()) {
             round(peer, 1);
             round(peer, 1);

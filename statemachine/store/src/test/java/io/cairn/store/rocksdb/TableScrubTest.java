@@ -80,7 +80,7 @@ class TableScrubTest {
     }
 
     @Test
-    void shouldTellAMissingTableFromOneThatWasCompacted() throws IOException {
+    void shouldDistinguishAMissingTableFromOneThatWasCompacted() throws IOException {
         try (Fixture peer = new Fixture(directory)) {
             fill(peer);
             AtomicBoolean first = new AtomicBoolean(true);

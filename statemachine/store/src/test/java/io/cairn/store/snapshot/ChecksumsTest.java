@@ -104,7 +104,7 @@ final class ChecksumsTest {
     }
 
     @Test
-    void shouldMakeANewOneAlongsideADamagedOne() throws Exception {
+    void shouldMakeANewOneAlongsideACorruptOne() throws Exception {
         Snapshot damaged = Objects.requireNonNull(snapshots.newest());
         Files.delete(damaged.files().resolve(NAME));
         snapshots.verify(Samples.create(snapshots, 1, 2, this::link));

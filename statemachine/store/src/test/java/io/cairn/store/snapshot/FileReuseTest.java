@@ -66,7 +66,7 @@ final class FileReuseTest {
     }
 
     @Test
-    void shouldFetchATableThatIsDamagedHere() throws Exception {
+    void shouldFetchATableThatIsCorruptHere() throws Exception {
         Samples.flip(lender.files().resolve(TABLE), 7);
         assertEquals(Set.of(TABLE, "000013.sst", "CURRENT", "MANIFEST-000005"), fetched());
     }

@@ -145,7 +145,7 @@ final class IncomingSnapshotTest {
 
     /** A chunk corrupted in transit is detected at the end, whichever file it is in. */
     @Test
-    void shouldFindADamagedChunk() throws Exception {
+    void shouldFindACorruptChunk() throws Exception {
         for (FileSum file : source.manifest().files()) {
             if (file.size() == 0) {
                 continue;
@@ -322,7 +322,7 @@ final class IncomingSnapshotTest {
 
     /** The resumed transfer did not receive the beginning of the file, so it must verify that part from disk. */
     @Test
-    void shouldFindDamageInThePartOfAFileThatAnEarlierAttemptWrote() throws Exception {
+    void shouldFindCorruptionInThePartOfAFileThatAnEarlierAttemptWrote() throws Exception {
         try (IncomingSnapshot incoming = Samples.incoming(directory, source.manifest())) {
             fetch(incoming, 2);
         }

@@ -103,7 +103,7 @@ final class VerifyTest {
     }
 
     @Test
-    void shouldFindADamagedMissingOrSwappedManifest() throws Exception {
+    void shouldFindACorruptMissingOrSwappedManifest() throws Exception {
         Path manifest = snapshot.directory().resolve(Manifest.NAME);
         byte[] good = Files.readAllBytes(manifest);
         for (int at = 0; at < good.length; at++) {

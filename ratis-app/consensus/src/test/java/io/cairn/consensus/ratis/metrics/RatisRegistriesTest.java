@@ -124,7 +124,7 @@ class RatisRegistriesTest {
     }
 
     @Test
-    void shouldRefuseReportersOfItsOwn() {
+    void shouldRejectReportersOfItsOwn() {
         assertThrows(UnsupportedOperationException.class, registries::enableJmxReporter);
     }
 

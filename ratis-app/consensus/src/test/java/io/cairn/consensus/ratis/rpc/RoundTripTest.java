@@ -21,7 +21,7 @@ class RoundTripTest {
     }
 
     @Test
-    void shouldFallAtOnceAndRiseOnlyIfTheDelayLasts() {
+    void shouldFallImmediatelyAndRiseOnlyIfTheDelayLasts() {
         long period = RoundTrip.PERIOD.toSeconds();
         assertEquals(OptionalLong.empty(), roundTrip.nanos());
         assertEquals(900, afterHeartbeats(3, 900));

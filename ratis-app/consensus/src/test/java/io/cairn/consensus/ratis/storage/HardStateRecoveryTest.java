@@ -136,7 +136,7 @@ class HardStateRecoveryTest {
     }
 
     @Test
-    void shouldRefuseWhenNeitherCanBeRead() throws IOException {
+    void shouldRejectWhenNeitherCanBeRead() throws IOException {
         Path file = raftLog.directory().resolve(HardStateFile.RATIS);
         Files.writeString(file, "tern=7\n");
         Files.writeString(raftLog.directory().resolve(HardStateFile.COPY), "x", StandardCharsets.US_ASCII);

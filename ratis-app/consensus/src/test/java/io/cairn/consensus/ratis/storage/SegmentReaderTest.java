@@ -89,7 +89,7 @@ class SegmentReaderTest {
     }
 
     @Test
-    void shouldRefuseACorruptEntry() throws IOException {
+    void shouldRejectACorruptEntry() throws IOException {
         byte[] bytes = Files.readAllBytes(closed);
         bytes[1000] ^= 1;
         Files.write(closed, bytes);

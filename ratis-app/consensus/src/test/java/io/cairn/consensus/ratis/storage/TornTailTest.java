@@ -136,7 +136,7 @@ class TornTailTest {
     }
 
     @Test
-    void shouldRefuseTheSameBytesOnceTheWriteWasSynced() throws IOException {
+    void shouldRejectTheSameBytesOnceTheWriteWasSynced() throws IOException {
         write(0, noise(600), noise(40), noise(2000));
         raftLog.synced(4);
         for (int subset = 1; subset < 1 << sectors(); subset++) {
@@ -150,7 +150,7 @@ class TornTailTest {
 
     /** After a power loss the synced index may lag, so that it does not cover an acknowledged entry. */
     @Test
-    void shouldRefuseEveryFlippedBitAboveTheSyncedIndexAlsoAlongsideBlankSectors() throws IOException {
+    void shouldRejectEveryFlippedBitAboveTheSyncedIndexAlsoAlongsideBlankSectors() throws IOException {
         write(0, sparse(3 * SECTOR));
         for (int bit = writeBegin * Byte.SIZE; bit < (whole.length - PREALLOCATED) * Byte.SIZE; bit++) {
             byte[] flipped = whole.clone();
@@ -161,7 +161,7 @@ class TornTailTest {
 
     /** The last sector holds only a part of the checksum, which may be zero by chance. */
     @Test
-    void shouldRefuseAChangedByteAtEveryAlignment() throws IOException {
+    void shouldRejectAChangedByteAtEveryAlignment() throws IOException {
         for (int shift = 0; shift < SECTOR; shift++) {
             write(shift, noise(600));
             byte[] changed = whole.clone();
@@ -171,7 +171,7 @@ class TornTailTest {
     }
 
     @Test
-    void shouldRefuseASectorOfGarbage() throws IOException {
+    void shouldRejectASectorOfGarbage() throws IOException {
         write(0, noise(3000));
         byte[] overwritten = whole.clone();
         System.arraycopy(noise(SECTOR), 0, overwritten, 2 * SECTOR, SECTOR);

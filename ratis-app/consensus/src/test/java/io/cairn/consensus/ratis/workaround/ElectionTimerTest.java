@@ -56,7 +56,7 @@ class ElectionTimerTest {
     }
 
     @Test
-    void shouldCampaignAgainAtOnceWhenAPeerWithAnOlderLogHasStarted() {
+    void shouldCampaignAgainImmediatelyWhenAPeerWithAnOlderLogHasStarted() {
         millisUntilCampaign();
 
         timer.refused();
@@ -72,7 +72,7 @@ class ElectionTimerTest {
     }
 
     @Test
-    void shouldNotCampaignBecauseItRefusedAPreVoteForItsLeader() {
+    void shouldNotCampaignBecauseItRejectedAPreVoteForItsLeader() {
         timer.leaderHeard(term);
         timer.refused();
         assertCampaignsBetween(1250, 1750);
@@ -108,7 +108,7 @@ class ElectionTimerTest {
     }
 
     @RepeatedTest(10)
-    void shouldWaitOnlyAMomentWhenTheLeaderDied() {
+    void shouldWaitOnlyBrieflyWhenTheLeaderDied() {
         timer.leaderHeard(term);
         timer.leaderDied();
         assertFalse(timer.hearsLeader(), "this peer's pre-vote is free");

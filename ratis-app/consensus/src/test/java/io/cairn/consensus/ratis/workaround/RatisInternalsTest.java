@@ -10,7 +10,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RatisInternalsTest {
     @ParameterizedTest
     @ValueSource(strings = {"RaftServerImpl", "RoleInfo", "FollowerInfoImpl", "ServerState", "StateMachineUpdater"})
-    void shouldRefuseARatisThatLacksAMember(String changedClass) {
+    void shouldRejectARatisThatLacksAMember(String changedClass) {
         ClassLoader changed = new ClassLoader(getClass().getClassLoader()) {
             @Override
             public Class<?> loadClass(String name) throws ClassNotFoundException {

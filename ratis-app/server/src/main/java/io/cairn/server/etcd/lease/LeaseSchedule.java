@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.lease;
 
+import io.cairn.common.concurrent.Backoff;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.etcd.lease.LeaseChanges.LeaseChange;
 import io.cairn.store.View;
@@ -136,8 +137,8 @@ final class LeaseSchedule {
     }
 
     private static long pauseAfter(int attempts) {
-        long doubled = LeaseLimits.BACKOFF_MIN.toMillis() << Math.min(attempts - 1, Integer.SIZE);
-        return Math.min(doubled, LeaseLimits.BACKOFF_MAX.toMillis());
+        return Backoff.delay(LeaseLimits.BACKOFF_MIN, LeaseLimits.BACKOFF_MAX, attempts)
+                .toMillis();
     }
 
     /** Returns the leases past their deadline and marks them expiring. */

@@ -123,7 +123,7 @@ class LeaseRouterTest {
 
     /** For example, the host of the former leader has lost power, so the call would fail only at its timeout. */
     @Test
-    void shouldAskTheNextLeaderWithoutWaitingForTheResponseOfTheLast() throws Exception {
+    void shouldQueryTheNextLeaderWithoutWaitingForTheResponseOfTheLast() throws Exception {
         run.raft.leader = 2;
         CompletableFuture<Long> renewed = router.renew(5, ClientId.LOCAL);
         transport.next();

@@ -13,7 +13,7 @@ class FailureClassifierTest {
     }
 
     @Test
-    void shouldClassifyAServerRejectionAsRefused() {
+    void shouldClassifyAServerRejectionAsRejected() {
         assertInstanceOf(
                 Completion.Refused.class,
                 of(Status.NOT_FOUND.withDescription("etcdserver: requested lease not found")));
@@ -23,7 +23,7 @@ class FailureClassifierTest {
     }
 
     @Test
-    void shouldClassifyAnUnsentRequestAsRefused() {
+    void shouldClassifyAnUnsentRequestAsRejected() {
         assertInstanceOf(
                 Completion.Refused.class,
                 of(Status.UNAVAILABLE.withCause(new RuntimeException(new ConnectException("refused")))));

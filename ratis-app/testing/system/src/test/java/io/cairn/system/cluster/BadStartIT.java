@@ -83,7 +83,7 @@ class BadStartIT {
     }
 
     @Test
-    void shouldRefuseToStartWithInvalidSettings() throws IOException {
+    void shouldRejectToStartWithInvalidSettings() throws IOException {
         stopOne();
         assertRefused("snapshot-entries", "--snapshot-entrys=500");
         assertRefused("at least", "--snapshot-entries=1");
@@ -104,7 +104,7 @@ class BadStartIT {
     }
 
     @Test
-    void shouldRefuseASecondProcessOnADataDirectory() {
+    void shouldRejectASecondProcessOnADataDirectory() {
         Path alone = directory.resolve("alone");
         cluster = CLUSTERS.of(1, alone).start();
         PeerProcess first = cluster.peer(1);
@@ -120,7 +120,7 @@ class BadStartIT {
     }
 
     @Test
-    void shouldRefuseADirectoryWithoutItsIdentityOrLog() throws IOException {
+    void shouldRejectADirectoryWithoutItsIdentityOrLog() throws IOException {
         stopOne();
         Path identity = peer.data().resolve("identity");
         byte[] intact = Files.readAllBytes(identity);
@@ -144,7 +144,7 @@ class BadStartIT {
 
     /** Root can read everything, so when run as root the peer is started without that privilege. */
     @Test
-    void shouldRefuseAnUnreadableDataDirectory() throws IOException {
+    void shouldRejectAnUnreadableDataDirectory() throws IOException {
         assumeTrue(PeerProcess.canDropPrivilege(), "NOT RUN: as root this needs setpriv of util-linux");
         stopOne();
         for (Path unreadable : List.of(
@@ -165,7 +165,7 @@ class BadStartIT {
     /** A peer truncates a torn write left by a power loss, but does not start if a fully written entry is corrupt. */
     @Test
     @Tag("slow") // Covered in the push tier by OpenedStateTest, RaftLogReaderTest
-    void shouldTruncateATornTailAndRefuseADamagedLog() throws IOException {
+    void shouldTruncateATornTailAndRejectACorruptLog() throws IOException {
         stopOne();
         Path log = logFile();
         LogTail end = LogTail.of(log);
@@ -207,7 +207,7 @@ class BadStartIT {
 
     @Test
     @Tag("slow") // Covered in the push tier by OpenedStateTest
-    void shouldStartWhenTheNewestSnapshotIsMissingOrDamaged() throws IOException {
+    void shouldStartWhenTheNewestSnapshotIsMissingOrCorrupt() throws IOException {
         stopOne();
         Path newest = newestSnapshot();
         Directories.delete(newest);
@@ -225,7 +225,7 @@ class BadStartIT {
     /** With the store and all snapshots gone and the log purged, there is nothing to recover from. */
     @Test
     @Tag("slow") // Covered in the push tier by OpenedStateTest
-    void shouldRefuseAPurgedLogWithoutStoreOrSnapshot() {
+    void shouldRejectAPurgedLogWithoutStoreOrSnapshot() {
         cluster = CLUSTERS.of(3, directory.resolve("purging"), "--snapshot-raft-log-bytes=1MiB")
                 .start();
         peer = cluster.others(cluster.awaitLeader()).get(0);

@@ -50,7 +50,7 @@ class CorruptStoreIT {
     Path directory;
 
     @Test
-    void shouldRepairItselfWhenItReadsADamagedBlock() throws IOException {
+    void shouldRepairItselfWhenItReadsACorruptBlock() throws IOException {
         Cluster cluster =
                 clusters.of(3, directory, "--snapshot-raft-log-bytes=1MiB").start();
         PeerProcess damaged = cluster.others(cluster.awaitLeader()).get(0);

@@ -108,7 +108,7 @@ class FullCheckIT {
     }
 
     @Test
-    void shouldFindEachKindOfDamage() throws Exception {
+    void shouldFindEachKindOfCorruption() throws Exception {
         startAll();
         client.kv().put("key", "value");
         replacesADamagedSnapshot();

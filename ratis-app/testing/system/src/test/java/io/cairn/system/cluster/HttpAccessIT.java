@@ -79,7 +79,7 @@ class HttpAccessIT {
     }
 
     @Test
-    void shouldAcceptAnyHostFromProgramsAndProbesWhenNotOnlyOnLoopback() throws Exception {
+    void shouldAcceptAnyHostFromApplicationsAndProbesWhenNotOnlyOnLoopback() throws Exception {
         start("--listen-client-urls=http://127.0.0.1:" + client + ",unix://" + directory.resolve("s"));
 
         assertEquals(200, status(client, PUT, "other.example", ""));

@@ -176,7 +176,7 @@ class MembershipIT {
     }
 
     @Test
-    void shouldTellAnUnknownPeerHowToJoin() {
+    void shouldExplainToAnUnknownPeerHowToJoin() {
         Cluster cluster = clusters.of(1, directory).start();
         PeerProcess leader = cluster.awaitLeader();
         PeerProcess unknown = cluster.joiner(directory);

@@ -61,7 +61,7 @@ class PartialResultsIT {
     }
 
     @Test
-    void shouldFailOrSayWhatIsMissing() throws Exception {
+    void shouldFailOrReportWhatIsMissing() throws Exception {
         cluster = clusters.of(3, directory).start();
         cluster.peer(1).client().put("k", "1");
         cluster.peer(1).client().put("k", "2");

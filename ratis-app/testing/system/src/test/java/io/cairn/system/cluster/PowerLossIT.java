@@ -113,7 +113,7 @@ class PowerLossIT {
     }
 
     @Test
-    void shouldKeepWhatWasAcknowledgedWhenAllLosePowerAtOnce() {
+    void shouldKeepWhatWasAcknowledgedWhenAllLosePowerConcurrently() {
         Cluster cluster = cluster();
         cluster.awaitLeader();
         List<Writers> all = new ArrayList<>();

@@ -71,7 +71,7 @@ class RestoreIT {
     }
 
     @Test
-    void shouldRestoreWithTheProgramOfTheDocs() throws Exception {
+    void shouldRestoreWithTheApplicationOfTheDocs() throws Exception {
         String page = Files.readString(Checkout.ROOT.resolve("docs/guides/tools.md"));
         Path program = Files.writeString(folder.resolve("Restore.java"), page.split("```(java)?\n")[1]);
         Cluster cluster = clusters.of(1, folder);

@@ -113,7 +113,7 @@ class RestoreToMomentIT {
 
     @Test
     @Tag("slow") // Covered in the push tier by RestorePlannerTest, ArchiveReplayTest
-    void shouldRestoreTheWholeStateAndRefuseWhatItCannot() throws Exception {
+    void shouldRestoreTheWholeStateAndRejectWhatItCannot() throws Exception {
         start(1);
         load.round();
         load.awaitTimers();

@@ -54,7 +54,7 @@ class SpareIT {
     }
 
     @Test
-    void shouldTakeOverTwiceAndTellEachVoterThatItWasReplaced() throws Exception {
+    void shouldTakeOverTwiceAndNotifyEachVoterThatItWasReplaced() throws Exception {
         PeerProcess first = cluster.others(leader, spare).get(0);
         PeerProcess second = cluster.others(leader, spare).get(1);
         assertTakeover(first, spare);

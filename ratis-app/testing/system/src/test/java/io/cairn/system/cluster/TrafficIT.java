@@ -184,7 +184,7 @@ class TrafficIT {
     }
 
     @Test
-    void shouldTellAnyUserTheTimesOfRevisionsThatAnotherPeerTook() {
+    void shouldReportToAnyUserTheTimesOfRevisionsThatAnotherPeerTook() {
         Instant before = Instant.now();
         long put = root.kv().put("e/timed", "1").header().revision();
 

@@ -90,7 +90,7 @@ class WrongClockIT {
     }
 
     @Test
-    void shouldReportAClockStallAndRefuseItsTimes() throws IOException {
+    void shouldReportAClockStallAndRejectItsTimes() throws IOException {
         PeerProcess peer = clusters.of(List.of(OwnClocks.address(directory, "n1")), directory)
                 .start()
                 .peer(1);
