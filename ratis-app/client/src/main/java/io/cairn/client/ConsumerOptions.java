@@ -101,7 +101,7 @@ public final class ConsumerOptions {
 
     /**
      * Returns a copy with the given number of attempts before a record becomes a {@link DeadLetter}. With
-     * {@link Integer#MAX_VALUE}, the consumer retries a failing record forever and never skips it, even after a {@link NonRetryableException}.
+     * {@link Integer#MAX_VALUE}, the consumer retries a failing record forever, unless the handler throws a {@link NonRetryableException}.
      */
     public ConsumerOptions maxAttempts(int attempts) {
         return with(copy -> copy.maxAttempts = attempts);

@@ -21,6 +21,12 @@ final class ShardConsumer {
     /** How long records without operations may stay uncommitted. A crash repeats at most this much of their work. */
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
+    /** How soon a shard that waits for the handler call of another shard notices that it should stop. */
+    private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(250);
+
+    /** The minimum number of attempts to append a dead letter. They take about 20 seconds with the default backoff. */
+    private static final int DEAD_LETTER_ATTEMPTS_MIN = 10;
+
     /** Processes a record or a batch. */
     interface Handler {
         List<Op> handle(List<LogRecord> records, Delivery first) throws Exception;
@@ -135,11 +141,15 @@ final class ShardConsumer {
 
     private void process(LogRecord record) throws InterruptedException {
         Optional<Failure> attempted = attempt(List.of(record), Optional.empty());
+        if (failures > 0 && rejection(attempted).isPresent()) {
+            // The cluster stores only the number of failures. This attempt has merely found the earlier rejection
+            // again.
+            attempted = attempt(List.of(record), rejection(attempted));
+        }
         while (attempted.isPresent()) {
             Throwable cause = attempted.get().cause();
             failures = Math.min(failures + 1, Integer.MAX_VALUE - 1);
-            if (failures >= options.maxAttempts()
-                    || RecordFailures.isFinal(cause) && options.maxAttempts() != Integer.MAX_VALUE) {
+            if (failures >= options.maxAttempts() || RecordFailures.isFinal(cause)) {
                 giveUp(record, cause);
                 break;
             }
@@ -148,11 +158,13 @@ final class ShardConsumer {
                     Level.WARNING,
                     "failed on " + describe(record) + ", attempt " + failures + ": " + RecordFailures.describe(cause));
             pause(options.backoff(failures));
-            attempted = attempt(
-                    List.of(record),
-                    attempted.filter(Failure::isRejection).map(failure -> (CairnException) failure.cause()));
+            attempted = attempt(List.of(record), rejection(attempted));
         }
         failures = 0;
+    }
+
+    private static Optional<CairnException> rejection(Optional<Failure> attempted) {
+        return attempted.filter(Failure::isRejection).map(failure -> (CairnException) failure.cause());
     }
 
     /**
@@ -164,7 +176,11 @@ final class ShardConsumer {
     private Optional<Failure> attempt(List<LogRecord> records, Optional<CairnException> rejection)
             throws InterruptedException {
         List<Op> operations;
-        settings.permits().acquire();
+        while (!settings.permits().tryAcquire(STOP_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (isStopping()) {
+                return Optional.empty();
+            }
+        }
         try {
             if (isStopping()) {
                 return Optional.empty();
@@ -207,7 +223,8 @@ final class ShardConsumer {
         String log = options.deadLetterLogOf(settings.cursor());
         Optional<CairnException> refusal = appendDeadLetter(log, record, cause);
         // A permission may be missing only briefly.
-        for (int retry = 1; refusal.isPresent() && retry < options.maxAttempts() && !isStopping(); retry++) {
+        int attempts = Math.max(options.maxAttempts(), DEAD_LETTER_ATTEMPTS_MIN);
+        for (int retry = 1; refusal.isPresent() && retry < attempts && !isStopping(); retry++) {
             pause(options.backoff(retry));
             refusal = appendDeadLetter(log, record, cause);
         }

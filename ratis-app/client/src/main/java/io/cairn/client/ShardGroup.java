@@ -124,11 +124,14 @@ final class ShardGroup {
         }
     }
 
-    /** Stops all shards. Once they have ended, revokes the lease, which releases them, and returns true. */
+    /** Stops all shards, and releases those that have ended. Once all have ended, revokes the lease and returns true. */
     boolean leave() {
         stop();
         LeaseKeeper held = lease;
         if (!running.isEmpty()) {
+            if (held != null && held.isAlive()) {
+                releaseEnded(held.id());
+            }
             return false;
         }
         if (held != null) {
@@ -137,6 +140,20 @@ final class ShardGroup {
             lease = null;
         }
         return true;
+    }
+
+    /** Keeps a slow handler from delaying the handover of the other shards. */
+    private void releaseEnded(long lease) {
+        try {
+            for (Shard shard : List.copyOf(cursors.keySet())) {
+                if (!running.containsKey(shard)) {
+                    cursor(shard).release(lease);
+                    cursors.remove(shard);
+                }
+            }
+        } catch (CairnException e) {
+            // Revoking the lease releases the remaining shards.
+        }
     }
 
     private void revoke(long id) {

@@ -147,6 +147,22 @@ class KeptCodeIT {
     }
 
     @Test
+    void shouldAcceptCodeIfTheRunningCodeCannotReadAKeyEither() throws IOException {
+        String source = SOURCE.replace(
+                "StateMachine {",
+                "StateMachine { static final TypedKeys<Long, Long> KEYS = new TypedKeys<>(\"mixed/\", Codec.LONG, Codec.LONG);");
+        Files.writeString(file, source.replace("LIMIT", "100"));
+        client.machineAdmin().reload();
+        submit("mixed/count 1");
+
+        Files.writeString(file, source.replace("LIMIT", "101"));
+        client.machineAdmin().reload();
+        assertEquals("102", submit("mixed/count 101"));
+        write("100");
+        client.machineAdmin().reload();
+    }
+
+    @Test
     void shouldKeepTheCodeIfTheFileDoesNotCompile() throws Exception {
         write("nonsense");
         assertTrue(failure(Kind.FAILED_PRECONDITION, client.machineAdmin()::reload)

@@ -32,6 +32,7 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -193,6 +194,47 @@ class SharedConsumerIT {
         assertEquals(1, log.cursors().get(0).deadLetters());
     }
 
+    @Test
+    void shouldReportARejectionToTheNextInstanceInTheLastAttempt() throws InterruptedException {
+        Log log = client.log("refund");
+        long last = log.appendSequenced(List.of(Bytes.EMPTY), "").sequence();
+        CountDownLatch called = new CountDownLatch(1);
+        CursorConsumer.ValueHandler<String> handler = (value, delivery) -> {
+            called.countDown();
+            return List.of(Op.appendAt("refunds", delivery.rejection().isPresent() ? 1 : 7, List.of(Bytes.EMPTY)));
+        };
+        CursorConsumer first =
+                log.consume("refund", QUICK.maxAttempts(2).maxBackoff(Duration.ofDays(1)), Codec.STRING, handler);
+        called.await();
+        first.close();
+
+        CursorConsumer second = log.consume("refund", QUICK.maxAttempts(2), Codec.STRING, handler);
+        assertTrue(log.awaitCursor("refund", last, Await.LONG));
+        second.close();
+        assertEquals(1, client.log("refunds").read(Start.OLDEST).count());
+    }
+
+    @Test
+    void shouldReleaseTheOtherShardsWhileASlowHandlerFinishes() throws InterruptedException {
+        Logs logs = client.logs("slow/");
+        appendToAll("slow/", "1");
+        CountDownLatch called = new CountDownLatch(1);
+        CountDownLatch finish = new CountDownLatch(1);
+        CursorConsumer first = logs.consume("slow", SHARDED, record -> {
+            called.countDown();
+            finish.await();
+            return List.of();
+        });
+        called.await();
+        first.stop();
+
+        try (CursorConsumer second = logs.consume("slow", SHARDED, record -> List.of())) {
+            awaitShares(List.of(second), 7);
+            finish.countDown();
+            awaitShares(List.of(second), 8);
+        }
+    }
+
     private List<DeadLetter> deadLetters(String cursor) {
         return client.log("dead-letter/" + cursor)
                 .read(Start.OLDEST)
@@ -205,7 +247,10 @@ class SharedConsumerIT {
         Log log = client.log("final");
         log.append("before the start");
         CursorConsumer consumer = log.consume(
-                "final", QUICK.maxAttempts(1000).startNewCursorAt(Start.END), Codec.STRING, (value, delivery) -> {
+                "final",
+                QUICK.maxAttempts(Integer.MAX_VALUE).startNewCursorAt(Start.END),
+                Codec.STRING,
+                (value, delivery) -> {
                     if (delivery.rejection().isPresent()) {
                         throw new NonRetryableException(
                                 delivery.rejection().get().kind() + " in attempt " + delivery.attempt());

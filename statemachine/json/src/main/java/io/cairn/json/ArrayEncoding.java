@@ -4,6 +4,7 @@ import java.lang.reflect.Array;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JsonToken;
 
 /** Writes an array like a list. */
 record ArrayEncoding(Class<?> elementType, CollectionEncoding list) implements Encoding {
@@ -18,6 +19,10 @@ record ArrayEncoding(Class<?> elementType, CollectionEncoding list) implements E
 
     @Override
     public Object read(JsonInput in) {
+        if (elementType == char.class && in.json().currentToken() == JsonToken.VALUE_STRING) {
+            // JsonCodec stores characters as one string.
+            return in.json().getString().toCharArray();
+        }
         List<?> elements = (List<?>) list.read(in);
         Object array = Array.newInstance(elementType, elements.size());
         for (int index = 0; index < elements.size(); index++) {

@@ -2,6 +2,7 @@ package io.cairn.json;
 
 import java.util.Collection;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.SortedSet;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -48,6 +49,7 @@ record CollectionEncoding(Encoding elements, Supplier<Collection<@Nullable Objec
         Collection<@Nullable Object> collection = empty.get();
         while (in.json().nextToken() != JsonToken.END_ARRAY) {
             in.allocate(isSet ? NODE_BYTES : JsonInput.FIELD_BYTES);
+            in.hash(elements, collection instanceof HashSet ? collection.size() : 0);
             Object element = in.read(elements);
             if (element == null && collection instanceof SortedSet || !collection.add(element)) {
                 throw new IllegalArgumentException("a set has the same element twice, or a sorted set has null");

@@ -25,8 +25,8 @@ final class EnumEncoding implements Encoding {
         }
         // A label that several constants share is not read, because any choice could be wrong.
         byLabel.forEach((label, labelled) -> {
-            if (labelled.size() == 1) {
-                add(label, labelled.get(0));
+            if (labelled.size() == 1 || constants.containsKey(label)) {
+                labelled.forEach(constant -> add(label, constant));
             }
         });
     }

@@ -17,6 +17,12 @@ final class JsonInput {
     /** The maximum depth of a value. It bounds the stack, and ends the encoding of a value that contains itself. */
     private static final int DEPTH_MAX = 250;
 
+    /**
+     * The maximum number of pairs of elements in the hash tables of a request, which is that of 10,000 elements in one table.
+     * Records with equal hash codes are compared pair by pair. The limit ignores the actual codes, which may differ between peers.
+     */
+    private static final long HASHED_PAIRS_MAX = 50_000_000;
+
     /** The heap that an object takes, apart from its fields. */
     static final int OBJECT_BYTES = 16;
 
@@ -35,6 +41,7 @@ final class JsonInput {
     private final long heapBytesMax;
     private JsonParser json;
     private long heapBytes;
+    private long hashedPairs;
     private int depth;
 
     private JsonInput(JsonParser json, boolean ignoresUnknown, long heapBytesMax) {
@@ -110,6 +117,15 @@ final class JsonInput {
         heapBytes += bytes;
         if (heapBytes > heapBytesMax) {
             throw Requests.tooLarge(heapBytesMax);
+        }
+    }
+
+    /** Counts an element that is about to be added to a hash table of this size. Only requests are limited. */
+    void hash(Encoding element, int size) {
+        hashedPairs += element instanceof ScalarEncoding ? 0 : size;
+        if (hashedPairs > HASHED_PAIRS_MAX && heapBytesMax != Long.MAX_VALUE) {
+            throw new IllegalArgumentException(
+                    "the sets and maps have too many records; use a list, or split the request");
         }
     }
 

@@ -52,6 +52,7 @@ record MapEncoding(Encoding keys, Encoding values, boolean isNatural, Supplier<M
         Map<Object, @Nullable Object> map = empty.get();
         for (String name = in.json().nextName(); name != null; name = in.json().nextName()) {
             in.allocate(CollectionEncoding.NODE_BYTES);
+            in.hash(keys, map instanceof SortedMap ? 0 : map.size());
             Object key = keys.readKey(name, in);
             if (map.containsKey(key)) {
                 throw new IllegalArgumentException("the key " + name + " is given twice");

@@ -50,7 +50,7 @@ final class RecordEncoding implements Encoding {
             // The field is read instead of the accessor, which may have been overridden to return something else.
             Field field = type.getDeclaredField(declared.getName());
             field.setAccessible(true);
-            List<String> names = StoredNames.of(field, declared.getName());
+            List<String> names = StoredNames.of(declared, field);
             Component component = new Component(components.size(), names.get(0), field, encodings.apply(declared));
             defaults[component.index()] = field.getType().isPrimitive()
                     ? Array.get(Array.newInstance(field.getType(), 1), 0)
@@ -109,6 +109,10 @@ final class RecordEncoding implements Encoding {
                 seen.set(component.index());
                 values[component.index()] = read(component, in);
             }
+        }
+        if (seen.isEmpty() && !components.isEmpty() && first != null && !StoredNames.isSkipped(type, first)) {
+            // The object is another type, and would otherwise be read as zeros and nulls.
+            throw new ComponentException(type.getSimpleName() + " has no component " + first, null);
         }
         return create(constructor, values);
     }

@@ -161,7 +161,13 @@ record ScalarEncoding(Kind kind, Function<Object, String> format, Function<Strin
         if (!matches) {
             throw in.unexpected(kind.description);
         }
-        return readKey(in.json().getString(), in);
+        Object value = readKey(in.json().getString(), in);
+        if (token.isNumeric()
+                && (value instanceof Double || value instanceof Float)
+                && Double.isInfinite(((Number) value).doubleValue())) {
+            throw new IllegalArgumentException(in.json().getString() + " is out of range");
+        }
+        return value;
     }
 
     @Override

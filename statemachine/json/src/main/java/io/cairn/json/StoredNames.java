@@ -8,9 +8,12 @@ import com.fasterxml.jackson.annotation.JsonProperty;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.lang.annotation.Annotation;
 import java.lang.reflect.AnnotatedElement;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.lang.reflect.RecordComponent;
 import java.util.List;
 import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
@@ -21,6 +24,12 @@ final class StoredNames {
     private static final Pattern GETTER = Pattern.compile("(?:get|is)(.+)");
 
     private StoredNames() {}
+
+    /** Returns the names of a component. An accessor that is declared explicitly can have annotations of its own. */
+    static List<String> of(RecordComponent component, Field field) {
+        List<String> names = of(component.getAccessor(), component.getName());
+        return names.equals(List.of(component.getName())) ? of(field, component.getName()) : names;
+    }
 
     /** Returns the name to write, followed by the aliases that are also read. */
     static List<String> of(AnnotatedElement element, String declared) {
@@ -43,8 +52,14 @@ final class StoredNames {
                         && (removed.ignoreUnknown() || List.of(removed.value()).contains(name))
                 || Stream.of(record.getMethods())
                         .filter(method -> method.getParameterCount() == 0 && method.getDeclaringClass() != Object.class)
-                        .map(method -> GETTER.matcher(method.getName()))
-                        .anyMatch(getter -> getter.matches() && getter.group(1).equalsIgnoreCase(name));
+                        .anyMatch(method -> isStoredAs(method, name));
+    }
+
+    private static boolean isStoredAs(Method method, String name) {
+        Matcher getter = GETTER.matcher(method.getName());
+        return getter.matches() && getter.group(1).equalsIgnoreCase(name)
+                || method.isAnnotationPresent(JsonProperty.class)
+                        && of(method, method.getName()).contains(name);
     }
 
     /** Rejects the other annotations, because ignoring them would change data that {@link JsonCodec} has stored. */

@@ -39,6 +39,8 @@ import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.function.IntFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
@@ -290,6 +292,62 @@ class RecordCodecTest {
         List<Tree> children = new ArrayList<>();
         children.add(new Tree(children));
         assertFails("levels deep", () -> json(children.get(0)));
+    }
+
+    record Renamed(int x, char[] letters) {
+        @Override
+        @JsonProperty("y")
+        public int x() {
+            return x;
+        }
+
+        @JsonProperty("total")
+        public int total() {
+            return 2 * x;
+        }
+    }
+
+    @Test
+    void shouldReadAnnotatedMethodsAndCharactersOfVersion11() {
+        Renamed read = RecordCodec.of(Renamed.class)
+                .decode(JsonCodec.of(Renamed.class).encode(new Renamed(3, "ab".toCharArray())));
+        assertEquals("3ab", read.x() + new String(read.letters()));
+    }
+
+    enum Ambiguous {
+        OPEN,
+        REOPENED;
+
+        @Override
+        public String toString() {
+            return "OPEN";
+        }
+    }
+
+    @Test
+    void shouldRejectAnEnumWhoseLabelIsTheNameOfAnotherConstant() {
+        assertFails("OPEN is the name or the toString() of two constants", () -> RecordCodec.of(Ambiguous.class));
+    }
+
+    @Test
+    void shouldReadNeitherAnOverflowAsInfinityNorAnotherTypeAsZeros() {
+        assertFails("1e39 is out of range", () -> RecordCodec.of(Float.class).decode(Bytes.utf8("1e39")));
+        assertFails(
+                "Plain has no component Paid",
+                () -> RecordCodec.of(Plain.class).ignoringUnknown().decode(Bytes.utf8("{\"Paid\":{\"amount\":1}}")));
+    }
+
+    record Cells(Set<Plain> cells) {}
+
+    @Test
+    void shouldLimitTheRecordsInTheHashTablesOfARequestOnly() {
+        RecordCodec<Cells> codec = RecordCodec.of(Cells.class);
+        IntFunction<Bytes> cells = count -> codec.encode(
+                new Cells(IntStream.range(0, count).mapToObj(Plain::new).collect(Collectors.toSet())));
+
+        codec.decode(cells.apply(10_000), Integer.MAX_VALUE);
+        codec.decode(cells.apply(10_001));
+        assertFails("too many records", () -> codec.decode(cells.apply(10_001), Integer.MAX_VALUE));
     }
 
     record Wide(long a, long b, long c, long d, long e, long f, long g, long h) {}

@@ -8,6 +8,7 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.SpareTable.Spare;
 import java.time.Duration;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -90,6 +91,7 @@ public final class TakeoverPolicy {
     private Optional<Takeover> choose(ClusterHealth health) {
         SpareTable table = health.cluster().spareTable();
         Optional<Takeover> replacement = candidates(health)
+                .filter(replace -> hasJoined(replace, health))
                 .filter(replace -> new ChangePlanner(health, 0).plan(replace).refusal() == null)
                 .<Takeover>map(replace -> replace)
                 .findFirst();
@@ -102,20 +104,28 @@ public final class TakeoverPolicy {
         if (!health.ready()) {
             return Optional.empty();
         }
-        return candidates(health).findFirst().map(replace -> {
-            MemberChangeException refusal =
-                    new ChangePlanner(health, 0).plan(replace).refusal();
-            return refusal == null
-                    ? "the change has not completed; the leader's log gives the reason"
-                    : refusal.detail();
-        });
+        return candidates(health)
+                .max(Comparator.comparing(replace -> hasJoined(replace, health)))
+                .map(replace -> {
+                    if (!hasJoined(replace, health)) {
+                        return "the spare has never joined the cluster; start it";
+                    }
+                    MemberChangeException refusal =
+                            new ChangePlanner(health, 0).plan(replace).refusal();
+                    return refusal == null
+                            ? "the change has not completed; the leader's log gives the reason"
+                            : refusal.detail();
+                });
+    }
+
+    private static boolean hasJoined(Takeover.Replace replace, ClusterHealth health) {
+        return health.configuration().includes(replace.spare());
     }
 
     private Stream<Takeover.Replace> candidates(ClusterHealth health) {
         SpareTable table = health.cluster().spareTable();
         return table.spares().stream()
-                .filter(spare -> health.configuration().includes(spare.id())
-                        && !table.maintenance().contains(spare.id()))
+                .filter(spare -> !table.maintenance().contains(spare.id()))
                 .flatMap(spare -> voters(health, spare).map(voter -> new Takeover.Replace(voter, spare.id())));
     }
 

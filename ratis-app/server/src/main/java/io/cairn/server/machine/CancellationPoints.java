@@ -2,6 +2,7 @@ package io.cairn.server.machine;
 
 import java.util.HashSet;
 import java.util.Set;
+import java.util.regex.Pattern;
 import org.objectweb.asm.ClassReader;
 import org.objectweb.asm.ClassVisitor;
 import org.objectweb.asm.ClassWriter;
@@ -11,11 +12,12 @@ import org.objectweb.asm.Opcodes;
 import org.objectweb.asm.Type;
 
 /**
- * Rewrites a class so that each method and each backward jump calls {@link MachineThread#check}. The calls neither use
- * the operand stack nor add a branch, so the frames of the class stay valid.
+ * Rewrites a class so that each method, each backward jump and each element of a stream calls {@link MachineThread#check}. The calls neither change the operand stack nor add a branch, so the frames of the class stay valid.
  */
 final class CancellationPoints extends MethodVisitor {
     private static final String THREAD = Type.getInternalName(MachineThread.class);
+
+    private static final Pattern STREAM = Pattern.compile("Ljava/util/stream/(Int|Long|Double)?Stream;");
 
     private final Set<Label> passed = new HashSet<>();
 
@@ -69,6 +71,19 @@ final class CancellationPoints extends MethodVisitor {
             addCheck();
         }
         super.visitJumpInsn(opcode, target);
+    }
+
+    @Override
+    public void visitMethodInsn(int opcode, String owner, String name, String descriptor, boolean isInterface) {
+        super.visitMethodInsn(opcode, owner, name, descriptor, isInterface);
+        String result = Type.getReturnType(descriptor).getDescriptor();
+        boolean isIntermediate = opcode == Opcodes.INVOKEINTERFACE
+                && STREAM.matcher("L" + owner + ";").matches();
+        if (owner.startsWith("java/")
+                && !isIntermediate
+                && STREAM.matcher(result).matches()) {
+            super.visitMethodInsn(Opcodes.INVOKESTATIC, THREAD, "checked", "(" + result + ")" + result, false);
+        }
     }
 
     private void addCheck() {

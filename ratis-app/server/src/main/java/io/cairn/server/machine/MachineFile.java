@@ -36,8 +36,6 @@ public final class MachineFile {
                     + "|\\A(?=.*io/cairn/statemachine/Rejection)(?=.*\\(\\)Ljava/util/Optional;).*\\x01\\x00\\x04code",
             Pattern.DOTALL);
 
-    private static final String TYPED_KEYS = TypedKeys.class.descriptorString();
-
     private final MachineCode code;
     private final Bytes packed;
     private final long unpackedBytes;
@@ -52,12 +50,7 @@ public final class MachineFile {
         // Unpack and instantiate the jar as the peers will, so that a jar that would fail on the peers fails here.
         MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
         unpackedBytes = jar.bytes();
-        typedKeyOwners = jar.files().entrySet().stream()
-                .filter(file -> MachineJar.isClass(file.getKey())
-                        && !file.getKey().startsWith("io/cairn/statemachine/")
-                        && new String(file.getValue(), StandardCharsets.ISO_8859_1).contains(TYPED_KEYS))
-                .map(file -> MachineJar.className(file.getKey()))
-                .toList();
+        typedKeyOwners = StoredDataCheck.typedKeyOwners(jar);
         javaRelease = JavaRelease.of(jar);
         instance = created.machine();
         code = new MachineCode(created.id().name(), created.id().version(), checksum, sha256(packed), packed.length());

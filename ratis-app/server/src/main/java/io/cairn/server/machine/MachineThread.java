@@ -7,6 +7,10 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.stream.DoubleStream;
+import java.util.stream.IntStream;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -104,5 +108,25 @@ public final class MachineThread extends Thread {
     /** Called before the state machine calls {@link String#repeat}. */
     public static void checkRepeat(@Nullable String text, int count) {
         checkAllocation(count, text == null ? 0 : text.length());
+    }
+
+    /** Adds checks to a stream that the state machine has created, because the JDK's own loops have none. */
+    public static <T> Stream<T> checked(Stream<T> stream) {
+        return stream.peek(element -> check());
+    }
+
+    /** See {@link #checked(Stream)}. */
+    public static IntStream checked(IntStream stream) {
+        return stream.peek(element -> check());
+    }
+
+    /** See {@link #checked(Stream)}. */
+    public static LongStream checked(LongStream stream) {
+        return stream.peek(element -> check());
+    }
+
+    /** See {@link #checked(Stream)}. */
+    public static DoubleStream checked(DoubleStream stream) {
+        return stream.peek(element -> check());
     }
 }

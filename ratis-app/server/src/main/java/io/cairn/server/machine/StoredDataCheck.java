@@ -8,15 +8,20 @@ import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.TypedKeys;
 import io.cairn.store.Store;
+import io.cairn.store.View;
 import io.cairn.store.machine.ReadBudget;
+import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.MachineFailure;
+import java.io.IOException;
 import java.lang.reflect.Field;
 import java.lang.reflect.Modifier;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
@@ -38,10 +43,24 @@ final class StoredDataCheck {
     private static final int SHOWN_CHARACTERS_MAX = 100;
 
     private final StateMachine machine;
-    private final List<TypedKeys<?, ?>> declared = new ArrayList<>();
+    private final List<TypedKeys<?, ?>> declared;
+    private final List<TypedKeys<?, ?>> running;
 
-    private StoredDataCheck(StateMachine machine) {
+    private StoredDataCheck(StateMachine machine, List<TypedKeys<?, ?>> declared, List<TypedKeys<?, ?>> running) {
         this.machine = machine;
+        this.declared = declared;
+        this.running = running;
+    }
+
+    /** Returns the names of the classes that may have a field with {@link TypedKeys}. */
+    static List<String> typedKeyOwners(MachineJar jar) {
+        return jar.files().entrySet().stream()
+                .filter(file -> MachineJar.isClass(file.getKey())
+                        && !file.getKey().startsWith("io/cairn/statemachine/")
+                        && new String(file.getValue(), StandardCharsets.ISO_8859_1)
+                                .contains(TypedKeys.class.descriptorString()))
+                .map(file -> MachineJar.className(file.getKey()))
+                .toList();
     }
 
     /**
@@ -52,8 +71,11 @@ final class StoredDataCheck {
     static void run(MachineFile file, Store store) {
         QueryKeys keys = new QueryKeys(store.view(), ReadBudget.unlimited());
         try {
+            List<TypedKeys<?, ?>> running = file.typedKeyOwners().isEmpty() ? List.of() : running(store);
             MachineThread.call(
-                    () -> new StoredDataCheck(file.instance()).check(file.typedKeyOwners(), keys),
+                    () -> new StoredDataCheck(
+                                    file.instance(), declared(file.instance(), file.typedKeyOwners()), running)
+                            .check(keys),
                     MachineJar.LOAD_TIMEOUT);
         } catch (ExecutionException e) {
             keys.checkStore();
@@ -72,7 +94,24 @@ final class StoredDataCheck {
         }
     }
 
-    private StoredDataCheck check(List<String> owners, QueryKeys keys) throws ReflectiveOperationException {
+    /** Returns the keys that the active code declares. Code that cannot be loaded must not prevent its replacement. */
+    private static List<TypedKeys<?, ?>> running(Store store) throws InterruptedException {
+        try (View view = store.view()) {
+            MachineCode active = view.machineState().active();
+            if (active == null) {
+                return List.of();
+            }
+            MachineJar jar = MachineJar.unpack(view.machine().code().jar(active));
+            StateMachine machine = jar.instantiate().machine();
+            return MachineThread.call(() -> declared(machine, typedKeyOwners(jar)), MachineJar.LOAD_TIMEOUT);
+        } catch (IOException | ExecutionException | TimeoutException unloadable) {
+            return List.of();
+        }
+    }
+
+    private static List<TypedKeys<?, ?>> declared(StateMachine machine, List<String> owners)
+            throws ReflectiveOperationException {
+        List<TypedKeys<?, ?>> declared = new ArrayList<>();
         ClassLoader loader = machine.getClass().getClassLoader();
         Thread.currentThread().setContextClassLoader(loader);
         for (String owner : owners) {
@@ -85,6 +124,10 @@ final class StoredDataCheck {
                 }
             }
         }
+        return declared;
+    }
+
+    private StoredDataCheck check(QueryKeys keys) {
         List<String> prefixes =
                 declared.stream().map(TypedKeys::prefix).distinct().toList();
         prefixes.forEach(prefix -> scan(prefix, keys, SCAN_TIME_MAX.dividedBy(prefixes.size())));
@@ -104,20 +147,28 @@ final class StoredDataCheck {
         });
     }
 
-    /** During a migration, the code declares the old and the new type for one prefix, and either may read a key. */
+    /** A key that the running code cannot read either is not a value of that type, for example a counter with the same prefix. */
     private void checkKey(Bytes key, Bytes value) {
-        String problem = "";
-        for (TypedKeys<?, ?> keys : declared) {
+        Optional<String> problem = problem(declared, key, value);
+        if (problem.isPresent() && problem(running, key, value).isEmpty()) {
+            throw unreadable("the key " + shown(key), problem.get());
+        }
+    }
+
+    /** During a migration, the code declares the old and the new type for one prefix, and either may read a key. */
+    private static Optional<String> problem(List<TypedKeys<?, ?>> types, Bytes key, Bytes value) {
+        Optional<String> problem = Optional.empty();
+        for (TypedKeys<?, ?> keys : types) {
             if (KeyRange.prefix(Bytes.utf8(keys.prefix())).contains(key)) {
                 try {
                     decode(keys, key, value);
-                    return;
+                    return Optional.empty();
                 } catch (RuntimeException e) {
-                    problem = String.valueOf(e.getMessage());
+                    problem = Optional.of(String.valueOf(e.getMessage()));
                 }
             }
         }
-        throw unreadable("the key " + shown(key), problem);
+        return problem;
     }
 
     private static <K> void decode(TypedKeys<K, ?> keys, Bytes key, Bytes value) {

@@ -12,11 +12,13 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.json.TypedJsonMachine;
 import io.cairn.protocol.MachineReport;
 import io.cairn.server.rpc.MachineStateException;
+import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.model.MachineFailure;
 import io.cairn.testkit.Await;
 import java.io.IOException;
+import java.lang.reflect.Proxy;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -230,5 +233,22 @@ class MachineFileTest {
                     .getMessage();
             assertTrue(message.endsWith("does not fit into the heap"), allocations.get(i) + ": " + message);
         }
+    }
+
+    @Test
+    void shouldCancelAStreamThatRunsOnlyCodeOfTheJdk() throws Exception {
+        StateMachine machine = load("public class A" + BODY
+                        + "public Bytes query(Bytes q, Keys k) { java.util.stream.IntStream numbers = java.util.stream.IntStream.range(0, 3); k.get(q); numbers.sum(); return q; } }")
+                .instance();
+        Keys cancelling = (Keys) Proxy.newProxyInstance(
+                getClass().getClassLoader(), new Class<?>[] {Keys.class}, (proxy, method, arguments) -> {
+                    ((MachineThread) Thread.currentThread()).cancel();
+                    return null;
+                });
+
+        ExecutionException failure = assertThrows(
+                ExecutionException.class,
+                () -> MachineThread.call(() -> machine.query(Bytes.EMPTY, cancelling), MachineJar.LOAD_TIMEOUT));
+        assertEquals("Cancelled", failure.getCause().getClass().getSimpleName());
     }
 }
