@@ -2,6 +2,7 @@ package io.cairn.store;
 
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.HistoryCollector;
+import io.cairn.store.engine.Levels;
 import io.cairn.store.engine.Rewrite;
 import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.rocksdb.BlobFiles;
@@ -184,6 +185,31 @@ public final class Tables {
      */
     public boolean defragmentUserData(RewriteBudget budget) {
         return rewrite(USER_DATA, BlobFiles::isWorthRewriting, budget);
+    }
+
+    /** Returns an estimate of the most bytes that one of RocksDB's own compactions could write now. */
+    public long compactionBytesMax() {
+        try (PinnedView view = store.pinned()) {
+            return ALL.stream()
+                    .mapToLong(family -> Levels.of(view.database(), family).compactionBytesMax())
+                    .max()
+                    .orElse(0);
+        }
+    }
+
+    /**
+     * Pauses or resumes RocksDB's own compactions. Writes do not stall while they are paused. The setting is lost when a
+     * snapshot is installed.
+     *
+     * @return false if RocksDB could not store the setting, for example because the disk is full
+     */
+    public boolean pauseCompactions(boolean paused) {
+        try (PinnedView view = store.pinned()) {
+            view.database().pauseCompactions(paused);
+            return true;
+        } catch (RocksDBException e) {
+            return false;
+        }
     }
 
     private boolean rewrite(Set<Family> families, Predicate<BlobFiles> copiesBlobs, RewriteBudget budget) {

@@ -266,7 +266,7 @@ record ClusterDiagnosis(
                             ? new Finding(
                                     "",
                                     "no member responds",
-                                    statuses.stream().anyMatch(status -> isExpiry(status.error()))
+                                    hasExpiredCertificate()
                                             ? EXPIRED_ADVICE
                                             : "check --endpoints and the TLS flags. A peer opens its client port only"
                                                     + " after it has joined its cluster. If a peer is still starting, its log"
@@ -293,6 +293,9 @@ record ClusterDiagnosis(
     }
 
     private String adviceForNoLeader() {
+        if (hasExpiredCertificate()) {
+            return EXPIRED_ADVICE;
+        }
         if (connectivity.hasMovedMembers()) {
             return "addresses have changed. Start a majority of the peers at their previous addresses."
                     + " Alternatively, stop all peers and create a cluster at the new addresses from all of their"
@@ -304,6 +307,10 @@ record ClusterDiagnosis(
                         + " for the election to complete"
                 : "restart the members listed below. If a majority is permanently lost, see `cairn recover"
                         + " inspect --help`";
+    }
+
+    private boolean hasExpiredCertificate() {
+        return statuses.stream().anyMatch(status -> isExpiry(status.error()));
     }
 
     private static boolean isExpiry(String error) {

@@ -50,6 +50,10 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         return submit(() -> rewrite(store.tables()::defragmentUserData));
     }
 
+    boolean isRunning() {
+        return thread.getActiveCount() > 0;
+    }
+
     private CompletableFuture<Void> submit(Runnable task) {
         try {
             return CompletableFuture.runAsync(task, thread);

@@ -42,19 +42,30 @@ final class RewriteSpace implements RewriteBudget {
     /** The size of the store when the snapshots were last replaced. Until it changes, they hold no replaced files. */
     private long replacedAtBytes = -1;
 
+    /** The free space that all steps together leave, until the snapshots are replaced. Each step would otherwise halve it. */
+    private long floorBytes;
+
     RewriteSpace(ReplicatedStore replicated) {
         this.replicated = replicated;
         this.disk = replicated.consensus().replica().disk();
     }
 
     @Override
-    public long grant(long wantedBytes) {
-        replaceSnapshots(() -> stepBytes() < wantedBytes);
+    public synchronized long grant(long wantedBytes) {
+        floorBytes = Math.max(floorBytes, freeBytes() - stepBytes());
+        if (freeBytes() - wantedBytes < floorBytes) {
+            replaceSnapshots(() -> freeBytes() - wantedBytes < floorBytes);
+            floorBytes = freeBytes() - stepBytes();
+        }
         return stepBytes();
     }
 
-    private long stepBytes() {
-        return replicated.store().tables().freeBytes() / STEP_DIVISOR;
+    private long freeBytes() {
+        return replicated.store().tables().freeBytes();
+    }
+
+    long stepBytes() {
+        return freeBytes() / STEP_DIVISOR;
     }
 
     /**

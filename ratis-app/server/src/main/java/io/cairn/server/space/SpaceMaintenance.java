@@ -29,6 +29,7 @@ public final class SpaceMaintenance implements AutoCloseable {
     private final CompactedRowCollector garbage;
     private final Defragmenter defragmenter;
     private final Reclaimer reclaimer;
+    private final CompactionGuard compactions;
     private final Quota quota;
     private final @Nullable AutoCompactor autoCompactor;
 
@@ -53,6 +54,7 @@ public final class SpaceMaintenance implements AutoCloseable {
         RewriteSpace space = new RewriteSpace(replicated);
         defragmenter = new Defragmenter(store, space, failStop);
         reclaimer = new Reclaimer(replicated, defragmenter, space);
+        compactions = new CompactionGuard(replicated, defragmenter, space);
         Quota.Inputs inputs = new Quota.Inputs(
                 size,
                 () -> read(View::compactedRevision),
@@ -81,6 +83,7 @@ public final class SpaceMaintenance implements AutoCloseable {
                         proposals);
         // A peer that is still joining applies compactions too.
         garbage.start();
+        compactions.start();
     }
 
     /** Defragments the store after the compacted rows have been deleted. An earlier rewrite would keep those rows. */
@@ -147,6 +150,6 @@ public final class SpaceMaintenance implements AutoCloseable {
     /** Stops all maintenance. Call this method before the store is closed. */
     @Override
     public void close() {
-        CloseStack.inOrder(this::stop, defragmenter, garbage);
+        CloseStack.inOrder(this::stop, compactions, defragmenter, garbage);
     }
 }

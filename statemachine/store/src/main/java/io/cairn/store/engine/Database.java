@@ -24,6 +24,7 @@ import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
@@ -59,6 +60,7 @@ public final class Database {
     private volatile @Nullable Runnable afterClose;
     private volatile boolean closed;
     private volatile boolean flushOnClose = true;
+    private @Nullable Boolean compactionsPaused = false;
 
     private Database(Path directory, RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges)
             throws IOException, RocksDBException {
@@ -298,5 +300,21 @@ public final class Database {
         flushOnClose = false;
         rocks.setDBOptions(
                 MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
+    }
+
+    /** Pauses or resumes RocksDB's own compactions. */
+    public synchronized void pauseCompactions(boolean paused) throws RocksDBException {
+        if (!Boolean.valueOf(paused).equals(compactionsPaused)) {
+            // After a failure, the families may have different settings.
+            compactionsPaused = null;
+            for (Family family : Family.values()) {
+                rocks().setOptions(
+                                handle(family),
+                                MutableColumnFamilyOptions.builder()
+                                        .setDisableAutoCompactions(paused)
+                                        .build());
+            }
+            compactionsPaused = paused;
+        }
     }
 }

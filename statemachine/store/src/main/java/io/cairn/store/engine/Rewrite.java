@@ -5,12 +5,12 @@ import io.cairn.store.rocksdb.BlobFile;
 import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.store.row.Family;
 import java.util.ArrayList;
-import java.util.Arrays;
+import java.util.Collections;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
-import org.rocksdb.LevelMetaData;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
@@ -42,68 +42,37 @@ public final class Rewrite {
         }
         // A deletion in a memtable may lie outside the key ranges of all tables.
         database.flush();
-        boolean complete = true;
-        for (SstFileMetaData table :
-                levels(family).stream().flatMap(List::stream).toList()) {
-            if (levels(family).stream()
-                    .flatMap(List::stream)
-                    .anyMatch(live -> live.fileName().equals(table.fileName()))) {
-                complete &= range(family, table);
+        List<SstFileMetaData> remaining =
+                new ArrayList<>(Levels.of(database, family).tables());
+        Collections.reverse(remaining);
+        // A step that does not fit may fit once the others have freed space.
+        for (int before = -1; remaining.size() != before; ) {
+            before = remaining.size();
+            for (Iterator<SstFileMetaData> tables = remaining.iterator(); tables.hasNext(); ) {
+                if (range(family, tables.next())) {
+                    tables.remove();
+                }
             }
         }
-        return complete;
+        return remaining.isEmpty();
     }
 
     private long tableBytes(Family family) throws RocksDBException {
         return database.sum("rocksdb.live-sst-files-size", Set.of(family));
     }
 
-    /** Returns the tables of each level that has any, beginning with the last level. */
-    private List<List<SstFileMetaData>> levels(Family family) {
-        List<List<SstFileMetaData>> levels = new ArrayList<>();
-        for (LevelMetaData level : database.rocks()
-                .getColumnFamilyMetaData(database.handle(family))
-                .levels()) {
-            if (!level.files().isEmpty()) {
-                levels.add(0, level.files());
-            }
-        }
-        return levels;
-    }
-
-    /**
-     * Compacts the key range of one table, if the budget allows. RocksDB rewrites the tables that overlap this range,
-     * and the tables of the next level that overlap those.
-     */
+    /** Compacts the key range of one table, unless an earlier step has replaced it. Returns false if it does not fit. */
     private boolean range(Family family, SstFileMetaData table) throws RocksDBException {
-        List<List<SstFileMetaData>> levels = levels(family);
-        long wanted = 0;
-        for (int i = 0; i < levels.size(); i++) {
-            List<SstFileMetaData> inputs = new ArrayList<>(List.of(table));
-            if (i + 1 < levels.size()) {
-                inputs.addAll(overlapping(levels.get(i + 1), List.of(table)));
-            }
-            wanted += overlapping(levels.get(i), inputs).stream()
-                    .mapToLong(SstFileMetaData::size)
-                    .sum();
+        Levels levels = Levels.of(database, family);
+        if (levels.tables().stream().noneMatch(live -> live.fileName().equals(table.fileName()))) {
+            return true;
         }
+        long wanted = levels.rangeBytes(table);
         if (budget.grant(wanted) < wanted) {
             return false;
         }
         compact(family, table.smallestKey(), table.largestKey());
         return true;
-    }
-
-    /** Returns the tables of a level that overlap the smallest key range that contains all the inputs. */
-    private static List<SstFileMetaData> overlapping(List<SstFileMetaData> level, List<SstFileMetaData> inputs) {
-        return level.stream()
-                .filter(table -> inputs.stream().anyMatch(input -> beginsBeforeEnd(input, table))
-                        && inputs.stream().anyMatch(input -> beginsBeforeEnd(table, input)))
-                .toList();
-    }
-
-    private static boolean beginsBeforeEnd(SstFileMetaData begins, SstFileMetaData ends) {
-        return Arrays.compareUnsigned(begins.smallestKey(), ends.largestKey()) <= 0;
     }
 
     /**

@@ -3,22 +3,28 @@ package io.cairn.store.rocksdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.Fixture;
+import io.cairn.store.PinnedView;
+import io.cairn.store.Tables;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation.Append;
 import io.cairn.store.command.Operation.Trim;
 import io.cairn.store.command.Records;
+import io.cairn.store.engine.Levels;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.offline.Inspection;
+import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -325,6 +331,32 @@ class BlobFilesTest {
 
             assertTrue(wanted.get(0) > before / 2, wanted::toString);
             assertEquals(before * 2 / 3.0, peer.store.tables().userDataBytesOnDisk(), before / 10.0, wanted::toString);
+        }
+    }
+
+    @Test
+    void shouldCompactOnlyWhileCompactionsAreNotPaused() throws IOException {
+        try (Fixture peer = open()) {
+            Tables tables = peer.store.tables();
+            assertTrue(tables.pauseCompactions(true));
+            for (int i = 0; i < 8; i++) {
+                round(peer, 1);
+            }
+            assertEquals(8, recordTables(peer));
+            assertTrue(tables.compactionBytesMax() > 0);
+
+            assertTrue(tables.pauseCompactions(false));
+            assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
+                while (recordTables(peer) == 8) {
+                    Thread.sleep(10);
+                }
+            });
+        }
+    }
+
+    private static int recordTables(Fixture peer) {
+        try (PinnedView view = (PinnedView) peer.store.view()) {
+            return Levels.of(view.database(), Family.RECORDS).levels().get(0).size();
         }
     }
 }
