@@ -302,8 +302,8 @@ public final class Database {
                 MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
     }
 
-    /** Pauses or resumes RocksDB's own compactions. */
-    public synchronized void pauseCompactions(boolean paused) throws RocksDBException {
+    /** Pauses or resumes RocksDB's own compactions. Only one thread may call this method. */
+    public void pauseCompactions(boolean paused) throws RocksDBException {
         if (!Boolean.valueOf(paused).equals(compactionsPaused)) {
             // After a failure, the families may have different settings.
             compactionsPaused = null;
