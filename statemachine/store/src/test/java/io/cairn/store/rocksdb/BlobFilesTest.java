@@ -348,7 +348,7 @@ class BlobFilesTest {
             assertTrue(tables.pauseCompactions(false));
             assertTimeoutPreemptively(Duration.ofMinutes(1), () -> {
                 while (recordTables(peer) == 8) {
-                    Thread.sleep(10);
+                    Thread.yield();
                 }
             });
         }
