@@ -100,10 +100,9 @@ public final class RocksTuning implements AutoCloseable {
     static final CompressionType BLOB_COMPRESSION = CompressionType.LZ4_COMPRESSION;
 
     /**
-     * The maximum size of a blob file. Trimming frees a blob file once all its records are gone. Only a rewrite makes
-     * files larger than a memtable.
+     * The maximum size of a blob file. Trimming frees a blob file once all its records are gone. A rewrite must copy the oldest file first, even if all its records are live, so a larger file could prevent a nearly full disk from being freed.
      */
-    private static final long BLOB_FILE_BYTES = 64L << 20;
+    private static final long BLOB_FILE_BYTES = 16L << 20;
 
     /**
      * The number of level-0 tables of the records family at which writes slow down. These tables hold mostly
