@@ -6,7 +6,6 @@ import io.cairn.client.internal.AppendQueues.Append;
 import io.cairn.client.internal.Calls;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.common.Preview;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -177,7 +176,6 @@ public final class Log extends LogSource {
     }
 
     /** Like {@link #append(List, String)}, but also returns the sequence number of the last record. */
-    @Preview
     public Sequenced<Long> appendSequenced(List<Bytes> records, String idempotencyKey) {
         return Calls.await(calls.append(name(), new Append(records, 0, 0, idempotencyKey), true, Function.identity()));
     }
@@ -274,7 +272,6 @@ public final class Log extends LogSource {
         }
 
         /** See {@link Log#appendSequenced}. */
-        @Preview
         public CompletableFuture<Sequenced<Long>> appendSequenced(List<Bytes> records, String idempotencyKey) {
             return calls.append(name(), new Append(records, 0, 0, idempotencyKey), false, Function.identity());
         }

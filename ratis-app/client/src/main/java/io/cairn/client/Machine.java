@@ -103,7 +103,6 @@ public final class Machine {
      * Like {@link #submit(Bytes, String)}, but also returns the sequence number of the last record that the command
      * appended.
      */
-    @Preview
     public Sequenced<Bytes> submitSequenced(Bytes command, String idempotencyKey) {
         return Calls.await(async.submit(command, idempotencyKey, true, Function.identity()));
     }

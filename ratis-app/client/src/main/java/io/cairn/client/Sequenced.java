@@ -1,7 +1,5 @@
 package io.cairn.client;
 
-import io.cairn.common.Preview;
-
 /**
  * The result of a write, together with the sequence number of the last record that it appended. Pass the sequence
  * number to {@link LogSource#awaitCursor} to wait until a consumer has processed the write's records.
@@ -16,7 +14,6 @@ import io.cairn.common.Preview;
  * @param sequence the {@link LogRecord#sequence} of the last record that the write appended, or 0 if a command appended
  *     none. It is {@link #UNKNOWN} until the cluster's upgrade to Cairn 1.1 is finalized.
  */
-@Preview
 public record Sequenced<T>(T value, long sequence) {
     /** The value of the sequence number if the cluster does not report one. */
     public static final long UNKNOWN = -1;

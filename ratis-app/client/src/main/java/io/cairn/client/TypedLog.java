@@ -39,7 +39,6 @@ public final class TypedLog<V> {
     }
 
     /** Appends one record, and returns its position and sequence number. See {@link Log#appendSequenced}. */
-    @Preview
     public Sequenced<Long> appendSequenced(V record, String idempotencyKey) {
         return log.appendSequenced(List.of(codec.encode(record)), idempotencyKey);
     }

@@ -16,7 +16,6 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Failover;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
-import io.cairn.common.Preview;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.time.Instant;
@@ -170,19 +169,16 @@ public final class MachineAdmin {
      *
      * @param limit the maximum number of timers, from 1 to 1,000
      */
-    @Preview
     public List<Timer> failedTimers(int limit) {
         return timers(limit, true);
     }
 
     /** Reschedules all failed timers, and returns their number. Activating different code also reschedules them. */
-    @Preview
     public long retryFailedTimers() {
         return resolveFailedTimers(false);
     }
 
     /** Deletes all failed timers without running them, and returns their number. */
-    @Preview
     public long discardFailedTimers() {
         return resolveFailedTimers(true);
     }

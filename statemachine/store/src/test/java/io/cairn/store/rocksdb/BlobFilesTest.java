@@ -294,25 +294,25 @@ class BlobFilesTest {
     }
 
     @Test
-@Tag("thorough")
-void shouldReachGarbageBehindLiveRecordsWithASmallBudget() throws IOException {
- try (Fixture peer = open()) {
-  for (int i = 0; i < 3; i++) { // Each round appends 8 MiB.
-    round(peer, 128);
-  }
-  // This rewrite merges the files. RocksDB must copy the result before it can copy any newer file.
-peer.apply(new Trim("log0", 3 * 128));
-peer.store.tables().defragment(RewriteBudget.UNLIMITED);
-  peer.apply(append("bulk", 64));
-  round(peer, 1);
-  peer.apply(new Trim("bulk", 65));
+    @Tag("thorough")
+    void shouldReachGarbageBehindLiveRecordsWithASmallBudget() throws IOException {
+        try (Fixture peer = open()) {
+            for (int i = 0; i < 3; i++) { // Each round appends 8 MiB.
+                round(peer, 128);
+            }
+            // This rewrite merges the files. RocksDB must copy the result before it can copy any newer file.
+            peer.apply(new Trim("log0", 3 * 128));
+            peer.store.tables().defragment(RewriteBudget.UNLIMITED);
+            peer.apply(append("bulk", 64));
+            round(peer, 1);
+            peer.apply(new Trim("bulk", 65));
 
-  assertTrue(peer.store.tables().defragment(wanted -> 17 << 20));
- }
-}
+            assertTrue(peer.store.tables().defragment(wanted -> 17 << 20));
+        }
+    }
 
-@Test
-void shouldNotCopyTheFilesAfterTheNewestOneWithGarbage() throws IOException {
+    @Test
+    void shouldNotCopyTheFilesAfterTheNewestOneWithGarbage() throws IOException {
         try (Fixture peer = open()) {
             round(peer, 4);
             round(peer, 4);
