@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * A server process that can be killed, paused and restarted. Only its own pid is ever signalled. One thread controls
  * it, and any thread may query it.
  */
-public final class ChildProcess implements AutoCloseable {
+public class ChildProcess implements AutoCloseable {
     private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(60);
 
     private final String name;
@@ -24,6 +24,10 @@ public final class ChildProcess implements AutoCloseable {
     /** @param name the process's name in failure messages */
     public ChildProcess(String name) {
         this.name = name;
+    }
+
+    public final String name() {
+        return name;
     }
 
     /**

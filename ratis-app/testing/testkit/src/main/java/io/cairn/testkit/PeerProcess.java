@@ -25,7 +25,7 @@ import java.util.stream.Stream;
  * One peer in its own process, run as an operator would but from the test class path. It can be killed, stopped, paused
  * and restarted on the same addresses. One thread controls it, and any thread may query it.
  */
-public final class PeerProcess implements AutoCloseable {
+public final class PeerProcess extends ChildProcess {
     /** The timeout for a status request, needed because a paused peer accepts the connection but never responds. */
     private static final int STATUS_MILLIS = 3000;
 
@@ -39,9 +39,7 @@ public final class PeerProcess implements AutoCloseable {
     private static final String WITHOUT_PRIVILEGE =
             "setpriv --inh-caps=-dac_override,-dac_read_search --bounding-set=-dac_override,-dac_read_search";
 
-    private final String name;
     private final Path directory;
-    private final ChildProcess process;
     private volatile ServerAddress address;
     private volatile EtcdClient client;
     private List<String> flags = List.of();
@@ -50,20 +48,15 @@ public final class PeerProcess implements AutoCloseable {
 
     /** @param directory the parent of this peer's data directory and log files */
     public PeerProcess(String name, Path directory, ServerAddress address) {
-        this.name = name;
+        super(name);
         this.directory = directory;
         this.address = address;
-        this.process = new ChildProcess(name);
         this.client = new EtcdClient(address);
-    }
-
-    public String name() {
-        return name;
     }
 
     /** Returns the peer's data directory. */
     public Path data() {
-        return directory.resolve(name);
+        return directory.resolve(name());
     }
 
     public ServerAddress address() {
@@ -117,7 +110,7 @@ public final class PeerProcess implements AutoCloseable {
     void start(List<String> archive, String... changed) {
         client.close();
         Directories.make(directory);
-        process.start(new ProcessBuilder(command(archive, changed)), stderr());
+        start(new ProcessBuilder(command(archive, changed)), stderr());
         client = new EtcdClient(address);
     }
 
@@ -131,7 +124,7 @@ public final class PeerProcess implements AutoCloseable {
         jvmFlags.add("-Dcairn.log.file=" + log());
         command.addAll(PeerJvm.command(jvmFlags, "io.cairn.server.PeerMain"));
         Map<String, String> byName = new LinkedHashMap<>();
-        Stream.of(List.of("--name=" + name, "--data-dir=" + data()), address.flags(), flags, List.of(changed))
+        Stream.of(List.of("--name=" + name(), "--data-dir=" + data()), address.flags(), flags, List.of(changed))
                 .flatMap(List::stream)
                 .forEach(flag -> byName.put(flag.substring(0, flag.indexOf('=')), flag));
         command.addAll(byName.values());
@@ -139,11 +132,11 @@ public final class PeerProcess implements AutoCloseable {
     }
 
     private Path log() {
-        return directory.resolve(name + ".log");
+        return directory.resolve(name() + ".log");
     }
 
     private Path stderr() {
-        return directory.resolve(name + ".err");
+        return directory.resolve(name() + ".err");
     }
 
     /** Returns the stdout and stderr of all runs so far. */
@@ -162,10 +155,6 @@ public final class PeerProcess implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-    }
-
-    public boolean alive() {
-        return process.alive();
     }
 
     /** Returns the peer's client, which is replaced on each start. */
@@ -192,44 +181,16 @@ public final class PeerProcess implements AutoCloseable {
         return status.build();
     }
 
-    /** Sends SIGKILL and waits for the process to exit. */
-    public void kill() {
-        process.kill();
-    }
-
-    /** Sends SIGTERM. */
-    public void terminate() {
-        process.terminate();
-    }
-
-    /** Sends SIGSTOP. */
-    public void pause() {
-        process.pause();
-    }
-
-    /** Sends SIGCONT if the peer is paused. */
-    public void resume() {
-        process.resume();
-    }
-
     /** Takes a thread dump. */
     public String threads() {
         Path jcmd = Path.of(System.getProperty("java.home"), "bin", "jcmd");
-        return Shell.tryRun("'" + jcmd + "' " + process.pid() + " Thread.print").output();
-    }
-
-    /**
-     * Waits for the process to exit on its own, and returns its exit code. Fails if the process is still running after
-     * the timeout.
-     */
-    public int exitCode(Duration timeout) {
-        return process.exitCode(timeout);
+        return Shell.tryRun("'" + jcmd + "' " + pid() + " Thread.print").output();
     }
 
     /** Waits until the peer reports that it is ready. */
     public void awaitReady() {
         Await.until(
-                () -> name + " is ready" + (alive() ? "" : "; " + describeExit()),
+                () -> name() + " is ready" + (alive() ? "" : "; " + describeExit()),
                 Await.LONG,
                 () -> status().getReady());
         client.awaitConnected();
@@ -258,7 +219,7 @@ public final class PeerProcess implements AutoCloseable {
     /** Deletes the data directory. The peer must be stopped. */
     public void wipe() {
         if (alive()) {
-            throw new IllegalStateException(name + " is running");
+            throw new IllegalStateException(name() + " is running");
         }
         Directories.delete(data());
     }
@@ -267,14 +228,14 @@ public final class PeerProcess implements AutoCloseable {
     public String tail() {
         List<String> lines = logged().lines().toList();
         String log = String.join("\n", lines.subList(Math.max(0, lines.size() - TAIL_LINES), lines.size()));
-        return "==== " + name + (alive() ? " (running)" : " (ended)") + " ====\n" + log + "\n---- " + name
+        return "==== " + name() + (alive() ? " (running)" : " (ended)") + " ====\n" + log + "\n---- " + name()
                 + ", standard error ----\n" + errors();
     }
 
     @Override
     public void close() {
         client.close();
-        process.close();
+        super.close();
     }
 
     /**
@@ -282,8 +243,7 @@ public final class PeerProcess implements AutoCloseable {
      * proc_pid_io(5).
      */
     public long bytesRead() throws IOException {
-        return Long.parseLong(Files.readAllLines(Path.of("/proc/" + process.pid() + "/io"))
-                .get(0)
-                .replace("rchar: ", ""));
+        return Long.parseLong(
+                Files.readAllLines(Path.of("/proc/" + pid() + "/io")).get(0).replace("rchar: ", ""));
     }
 }

@@ -12,7 +12,6 @@ import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -32,7 +31,7 @@ import org.jspecify.annotations.Nullable;
  * This class tracks the peer's processes and what happened to its files. One thread controls it, and any thread may
  * query it.
  */
-public final class PeerUnderTest implements AutoCloseable {
+public final class PeerUnderTest extends ChildProcess {
     /** The environment variable from which the script reads extra JVM flags. */
     private static final String JVM_VARIABLE = "CAIRN_JAVA_OPTS";
 
@@ -45,14 +44,12 @@ public final class PeerUnderTest implements AutoCloseable {
      */
     private static final int DISK_MEBIBYTES = 256;
 
-    private final String name;
     private final int number;
     private final Path directory;
     private final ServerAddress address;
     private final @Nullable ClusterTls tls;
     private final Path home;
     private final Set<String> jvmFlags = new CopyOnWriteArraySet<>();
-    private final ChildProcess process;
     private final PeerClient client;
     private final Map<String, String> environment = new ConcurrentHashMap<>();
     private final List<Start> begun = new CopyOnWriteArrayList<>();
@@ -87,19 +84,14 @@ public final class PeerUnderTest implements AutoCloseable {
             Path home,
             List<String> jvmFlags,
             @Nullable ClusterTls tls) {
+        super("n" + number);
         this.number = number;
-        this.name = "n" + number;
         this.directory = directory;
         this.address = tls == null ? address : address.secured();
         this.tls = tls;
         this.home = home;
         this.jvmFlags.addAll(jvmFlags);
-        this.process = new ChildProcess(name);
         this.client = connect();
-    }
-
-    public String name() {
-        return name;
     }
 
     /** Returns the peer's number, from 1. */
@@ -109,7 +101,7 @@ public final class PeerUnderTest implements AutoCloseable {
 
     /** Returns the peer's data directory. */
     public Path data() {
-        return directory.resolve(name);
+        return directory.resolve(name());
     }
 
     /** Returns the URL at which other peers reach this peer. */
@@ -178,11 +170,11 @@ public final class PeerUnderTest implements AutoCloseable {
     /** Starts the process with an extra JVM flag, for this start only. */
     public synchronized void start(String more) {
         if (closed) {
-            throw new IllegalStateException(name + " was closed");
+            throw new IllegalStateException(name() + " was closed");
         }
         List<String> command = new ArrayList<>(address.prefix());
         command.add(home.resolve("scripts/start-peer.sh").toString());
-        command.addAll(List.of("--name=" + name, "--data-dir=" + data()));
+        command.addAll(List.of("--name=" + name(), "--data-dir=" + data()));
         command.addAll(address.flags());
         command.addAll(flags);
         ProcessBuilder builder = new ProcessBuilder(command);
@@ -192,7 +184,7 @@ public final class PeerUnderTest implements AutoCloseable {
         builder.environment().putAll(environment);
         starts++;
         begun.add(new Start(starts, System.nanoTime(), log().toFile().length()));
-        process.start(builder, directory.resolve(name + ".err"));
+        start(builder, directory.resolve(name() + ".err"));
         client.reconnect();
     }
 
@@ -207,16 +199,7 @@ public final class PeerUnderTest implements AutoCloseable {
     }
 
     public Path log() {
-        return directory.resolve(name + ".log");
-    }
-
-    public boolean alive() {
-        return process.alive();
-    }
-
-    /** Sends SIGKILL and waits for the process to exit. Does nothing if it is not running. */
-    public void kill() {
-        process.kill();
+        return directory.resolve(name() + ".log");
     }
 
     /** Sends SIGKILL to all these running peers before it waits for the first to exit. */
@@ -225,38 +208,10 @@ public final class PeerUnderTest implements AutoCloseable {
         peers.forEach(PeerUnderTest::kill);
     }
 
-    /** Sends SIGTERM. */
-    public void terminate() {
-        process.terminate();
-    }
-
-    /** Sends SIGSTOP. */
-    public void pause() {
-        process.pause();
-    }
-
-    /** Sends SIGCONT if the peer is paused. */
-    public void resume() {
-        process.resume();
-    }
-
-    public boolean paused() {
-        return process.paused();
-    }
-
-    /** Returns the process ID. The peer must have been started. */
-    long pid() {
-        return process.pid();
-    }
-
-    /** Returns whether the process exited within the timeout. */
-    public boolean exited(Duration timeout) {
-        return process.exited(timeout);
-    }
-
     /** Returns the exit codes of this peer's finished processes, oldest first. */
+    @Override
     public List<Integer> exits() {
-        List<Integer> all = process.exits();
+        List<Integer> all = super.exits();
         return IntStream.range(forgottenExits, all.size())
                 .filter(number -> !expectedExits.contains(number))
                 .mapToObj(all::get)
@@ -265,7 +220,7 @@ public final class PeerUnderTest implements AutoCloseable {
 
     /** Excludes the latest exit from {@link #exits} if it had this exit code. */
     public void expectExit(int code) {
-        List<Integer> all = process.exits();
+        List<Integer> all = super.exits();
         if (all.get(all.size() - 1) == code) {
             expectedExits.add(all.size() - 1);
         }
@@ -273,7 +228,7 @@ public final class PeerUnderTest implements AutoCloseable {
 
     /** Discards the process starts and exits recorded so far. */
     void clearProcessHistory() {
-        forgottenExits = process.exits().size();
+        forgottenExits = super.exits().size();
         begun.clear();
     }
 
@@ -290,7 +245,7 @@ public final class PeerUnderTest implements AutoCloseable {
             // The log file is shorter if it has been rotated since.
             long from = Math.min(start.logged(), end);
             boolean alone = logged.substring((int) from, (int) end).contains(ALONE);
-            all.add(0, new PeerStarted(name, start.number(), alone, start.at()));
+            all.add(0, new PeerStarted(name(), start.number(), alone, start.at()));
             end = from;
         }
         return all;
@@ -342,7 +297,7 @@ public final class PeerUnderTest implements AutoCloseable {
     /** Deletes the data of a stopped peer. Keeps the directory itself, which may be a mount point. */
     public void wipe() {
         if (alive()) {
-            throw new IllegalStateException(name + " is running");
+            throw new IllegalStateException(name() + " is running");
         }
         markDataLost();
         try (Stream<Path> files = Files.exists(data()) ? Files.walk(data()) : Stream.empty()) {
