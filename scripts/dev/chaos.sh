@@ -17,8 +17,9 @@
 #                               (default: 300)
 #   --system etcd               test a three-member etcd from CAIRN_ETCD_BIN instead, to show what the checks detect
 #   --restarts N                instead of runs, perform N rounds of routine restarts, alternating between Cairn and the
-#                               etcd in CAIRN_ETCD_BIN. Reports how long clients wait, as in the table in
-#                               docs/internals/reliability.md.
+#                               etcd in CAIRN_ETCD_BIN. Reports how long clients wait.
+#   --pauses                    instead of runs, inject each lasting fault once into a cluster with a light load, and print
+#                               the longest pause of writes in milliseconds. Needs root.
 # CHAOS_BUILD=DIR runs the peers from another built checkout, such as the one that test/last-release.sh prints.
 # A failed run leaves its data, logs, history and a timeline in data/chaos/, and prints the command to repeat it.
 set -euo pipefail

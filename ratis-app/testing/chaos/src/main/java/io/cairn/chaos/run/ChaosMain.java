@@ -25,6 +25,9 @@ public final class ChaosMain {
         if (options.restarts() > 0) {
             System.exit(new RestartCampaign(options, System.out).run() ? 0 : EXIT_FAILED);
         }
+        if (options.pauses()) {
+            System.exit(new PauseCampaign(options, System.out).run() ? 0 : EXIT_FAILED);
+        }
         TestEnvironment environment = new TestEnvironment(options, System.out);
         Runtime.getRuntime().addShutdownHook(new Thread(environment::abandon, "abandon"));
         boolean asExpected = options.mutant().isEmpty()

@@ -23,6 +23,7 @@ import java.util.Random;
  * @param keysOnly whether to leave out logs and the state machine, for builds that have neither
  * @param system the system under test
  * @param restarts rounds of restart measurements to do instead of runs, or 0 for none
+ * @param pauses whether to measure the downtime during each lasting fault instead of runs
  * @param mutant the mutant to apply, or empty for none, "all" for each in turn
  */
 record Options(
@@ -38,6 +39,7 @@ record Options(
         boolean keysOnly,
         SystemUnderTest system,
         int restarts,
+        boolean pauses,
         String mutant) {
     /** Stands for all mutants. */
     static final String EACH = "all";
@@ -69,6 +71,7 @@ record Options(
         SystemUnderTest system = SystemUnderTest.CAIRN;
         List<String> pairs = new ArrayList<>(List.of(arguments));
         boolean secure = pairs.remove("--secure");
+        boolean pauses = pairs.remove("--pauses");
         boolean keysOnly = pairs.remove("--keys-only");
         for (int i = 0; i < pairs.size(); i += 2) {
             String flag = pairs.get(i);
@@ -103,7 +106,8 @@ record Options(
             runs = length.equals(NO_LIMIT) ? RUNS : Integer.MAX_VALUE;
         }
         return new Options(
-                home, directory, runs, length, seed, faults, rate, peers, secure, keysOnly, system, restarts, mutant);
+                home, directory, runs, length, seed, faults, rate, peers, secure, keysOnly, system, restarts, pauses,
+                mutant);
     }
 
     private static List<String> faults(String value) {

@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.cairn.chaos.fault.Fault;
 import io.cairn.chaos.fault.Restarts;
+import io.cairn.testkit.Loopback;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -25,13 +26,13 @@ final class RestartCampaign {
         this.out = out;
     }
 
-    /** Prints the table for docs/internals/reliability.md and returns whether Cairn upheld all guarantees. */
+    /** Prints a table of the pauses, and returns whether Cairn upheld all guarantees. */
     boolean run() throws IOException {
         Map<String, List<LongestPause>> cairn = new LinkedHashMap<>();
         Map<String, List<LongestPause>> etcd = new LinkedHashMap<>();
         boolean kept = true;
-        try (RestartedCluster ours = begin(SystemUnderTest.CAIRN);
-                RestartedCluster theirs = begin(SystemUnderTest.ETCD)) {
+        try (ProbedCluster ours = begin(SystemUnderTest.CAIRN);
+                ProbedCluster theirs = begin(SystemUnderTest.ETCD)) {
             for (int round = 0; round < options.restarts(); round++) {
                 Map<String, Fault> ofEtcd = Restarts.all(true);
                 for (Map.Entry<String, Fault> restart : Restarts.all(false).entrySet()) {
@@ -47,14 +48,12 @@ final class RestartCampaign {
         return kept;
     }
 
-    private RestartedCluster begin(SystemUnderTest system) throws IOException {
-        RestartedCluster cluster = new RestartedCluster(system, options);
-        Runtime.getRuntime().addShutdownHook(new Thread(cluster::abandon, "abandon"));
-        return cluster;
+    private ProbedCluster begin(SystemUnderTest system) throws IOException {
+        return new ProbedCluster(system, new Loopback(Fault.PEERS), options);
     }
 
     private boolean inject(
-            RestartedCluster cluster, String name, String what, Fault fault, Map<String, List<LongestPause>> pauses) {
+            ProbedCluster cluster, String name, String what, Fault fault, Map<String, List<LongestPause>> pauses) {
         List<String> broken = new ArrayList<>();
         LongestPause pause = cluster.inject(fault, broken);
         pauses.computeIfAbsent(what, first -> new ArrayList<>()).add(pause);

@@ -20,7 +20,7 @@ class OptionsTest {
     void shouldReadEveryFlag() {
         String line =
                 "--runs 3 --seed 42 --minutes 7 --faults wipe,loss --rate 50 --peers 5 --secure --keys-only --restarts"
-                        + " 2 --mutant reply-before-commit";
+                        + " 2 --pauses --mutant reply-before-commit";
         Options options = Options.of(HOME, DIRECTORY, line.split(" "));
         assertEquals(
                 new Options(
@@ -36,6 +36,7 @@ class OptionsTest {
                         true,
                         SystemUnderTest.CAIRN,
                         2,
+                        true,
                         "reply-before-commit"),
                 options);
     }

@@ -11,8 +11,8 @@ import io.cairn.chaos.load.Recorder;
 import io.cairn.chaos.load.StoreReset;
 import io.cairn.chaos.load.Workload;
 import io.cairn.testkit.Await;
-import io.cairn.testkit.Loopback;
 import io.cairn.testkit.LossyDisk;
+import io.cairn.testkit.Network;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -21,8 +21,8 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.Collectors;
 
-/** A cluster of stock Cairn peers or etcd members that undergoes a series of restarts. Not thread-safe. */
-final class RestartedCluster implements AutoCloseable {
+/** A cluster of stock Cairn peers or etcd members whose downtime is measured during faults. Not thread-safe. */
+final class ProbedCluster implements AutoCloseable {
     private static final Duration BEFORE = Duration.ofSeconds(3);
     private static final Duration AFTER = Duration.ofSeconds(2);
     private static final Duration TIMEOUT = Duration.ofSeconds(60);
@@ -32,15 +32,16 @@ final class RestartedCluster implements AutoCloseable {
     private final Random random;
 
     /** Starts the peers, each on its own small disk if this machine supports that. */
-    RestartedCluster(SystemUnderTest system, Options options) throws IOException {
+    ProbedCluster(SystemUnderTest system, Network network, Options options) throws IOException {
         this.random = new Random(options.seed());
-        Path directory = options.directory().resolve("restarts-" + system);
+        Path directory = options.directory().resolve("probed-" + system);
         files = RunDirectory.make(directory);
-        cluster = new ClusterUnderTest(
-                directory, system.home(options.home()), new Loopback(Fault.PEERS), Plan.SMALL_DISK, List.of(), null);
+        cluster =
+                new ClusterUnderTest(directory, system.home(options.home()), network, Plan.SMALL_DISK, List.of(), null);
         if (LossyDisk.isSupported()) {
             cluster.peers().forEach(PeerUnderTest::giveDisk);
         }
+        Runtime.getRuntime().addShutdownHook(new Thread(cluster::close, "abandon"));
         cluster.start();
     }
 
@@ -63,7 +64,7 @@ final class RestartedCluster implements AutoCloseable {
             Await.pause(BEFORE);
             long from = System.nanoTime();
             fault.inject(new FaultContext(
-                    cluster, () -> probes, random, files::log, step -> {}, corrupted -> {}, files::log));
+                    cluster, () -> probes, random, files::log, step -> {}, corrupted -> {}, broken::add));
             Await.until("every peer runs and is ready", ClusterUnderTest.READY_TIMEOUT, this::supervise);
             cluster.awaitFaultTolerant();
             Await.pause(AFTER);
@@ -99,11 +100,6 @@ final class RestartedCluster implements AutoCloseable {
     private boolean supervise() {
         cluster.peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
         return cluster.peers().stream().allMatch(PeerUnderTest::ready);
-    }
-
-    /** Kills the peers when the harness is terminated. It may be called from any thread. */
-    void abandon() {
-        cluster.close();
     }
 
     @Override
