@@ -68,17 +68,22 @@ public final class LossyDisk implements AutoCloseable {
         Shell.run("sync -f '" + directory + "'");
     }
 
-    /** Cuts power to this disk. See {@link #cut(Collection)}. */
+    /** Cuts power to this disk. See {@link #cut(Collection, Collection)}. */
     public void cut() {
-        cut(List.of(this));
+        cut(List.of(this), List.of());
     }
 
     /**
-     * Cuts power to all the disks within microseconds, losing all unsynced data and directory entries. The disks stay
-     * mounted, and running processes get only I/O errors.
+     * Cuts power to all the disks within microseconds, losing all unsynced data and directory entries. The disks stay mounted, and running processes get only I/O errors.
+     *
+     * @param processes are suspended immediately before, because no process observes a real loss of power. The caller must kill them.
      */
-    public static void cut(Collection<LossyDisk> disks) {
-        Shell.run("perl -e '" + CUT + "' "
+    public static void cut(Collection<LossyDisk> disks, Collection<? extends ChildProcess> processes) {
+        String suspend = processes.stream()
+                .filter(ChildProcess::alive)
+                .map(process -> "kill q(STOP), " + process.pid() + "; ")
+                .collect(Collectors.joining());
+        Shell.run("perl -e '" + suspend + CUT + "' "
                 + disks.stream().map(disk -> "'" + disk.directory + "'").collect(Collectors.joining(" ")));
     }
 

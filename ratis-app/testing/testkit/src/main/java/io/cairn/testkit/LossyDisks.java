@@ -39,7 +39,7 @@ public final class LossyDisks implements BeforeEachCallback, AfterEachCallback {
 
     /** Cuts power to all disks. */
     public void cut() {
-        LossyDisk.cut(created);
+        LossyDisk.cut(created, List.of());
     }
 
     public void powerOn() {

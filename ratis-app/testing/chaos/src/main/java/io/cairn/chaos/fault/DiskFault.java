@@ -43,7 +43,7 @@ sealed interface DiskFault extends Fault {
             context.allowExit(victim);
             LossyDisk disk = victim.disk().orElseThrow();
             if (how == How.ERROR) {
-                LossyDisk.cut(List.of(disk));
+                disk.cut();
             } else {
                 disk.turnReadOnly();
             }
@@ -115,7 +115,7 @@ sealed interface DiskFault extends Fault {
         static void inject(List<PeerUnderTest> victims) {
             List<LossyDisk> disks =
                     victims.stream().flatMap(peer -> peer.disk().stream()).toList();
-            LossyDisk.cut(disks);
+            LossyDisk.cut(disks, victims);
             victims.parallelStream().forEach(PeerUnderTest::kill);
             disks.parallelStream().forEach(LossyDisk::powerOn);
         }
