@@ -1,28 +1,31 @@
 #!/usr/bin/env bash
 # Compares Cairn's performance with other systems: bench.sh [--short] [--rounds=N] [--with=COMMIT | --only=COMMIT] [GROUP...]
-# Prints the tables of docs/internals/benchmarks.md on standard output, and each single measurement on standard error.
+# Prints a table for each group on standard output, and each single measurement on standard error. Afterwards,
+# `bench.sh publish` writes the results into README.md and docs/internals/benchmarks.md.
 # Each group starts its own clusters and takes a few minutes. Where possible, the clusters of all systems run at the same
 # time and take turns of a few seconds, so that the noise of the machine affects them equally.
+# The default groups, whose results are published:
+#   failover   the pause of writes when the leader is killed or frozen, compared with etcd, ZooKeeper, Kafka and JetStream
+#   lasting    the pause of writes during each lasting fault (needs root)
+#   restart    recovery after all servers or one follower were killed, compared with etcd and ZooKeeper
+#   transfer   recovery of a wiped peer, a backup and a restore with 1 GiB of records, compared with a plain copy
 #   logs       appends, and the latency until a subscriber has a record, compared with Kafka and NATS JetStream
-#   bytes      write amplification while the fifth GiB is appended to 16 logs, and reads of a long log
 #   embedded   commands of an embedded cluster, compared with SOFAJRaft and Aeron Cluster
-# Compared with etcd:
-#   distance   puts and a follower's catch-up, with a round-trip time of 50 ms between peers
+#   zookeeper  puts and gets, compared with ZooKeeper
+#   small      puts, transactions and gets with 1 to 1,000 clients, compared with etcd (as are the following groups)
 #   size       large values
-#   million    a million keys: disk usage, the first key with the count, and a list that exceeds the caches
-#   age        ranges and lists of overwritten keys, and the first key after many were deleted
-#   small      puts, transactions and gets with 1 to 1,000 clients
 #   start      the first 15,000 puts after startup, and the first 10 s of a single writer
-#   restart    recovery after all servers or one follower were killed (also compared with ZooKeeper), and after a peer
-#              was wiped
-#   api        watches, leases and other calls (runs only if you name it)
-# Compared with a plain copy of the same files:
-#   transfer   recovery of a wiped peer, a backup and a restore, with 1 GiB of records
-#   huge       recovery of a wiped peer with 10 GB of records (needs 45 GB of disk, and runs only if you name it)
-# Compared with another commit:
+#   million    a million keys: disk usage, reads, a snapshot and recovery
+#   flood      the latency of a quiet client while another client floods the leader
+# Further groups, which run only if you name them:
+#   distance   puts and a follower's catch-up, with a round-trip time of 50 ms between peers, compared with etcd
+#   age        ranges and lists of overwritten keys, and the first key after many were deleted, compared with etcd
+#   api        watches, leases and other calls, compared with etcd
+#   bytes      write amplification while the fifth GiB is appended to 16 logs, and reads of a long log
+#   huge       recovery of a wiped peer with 10 GB of records (needs 45 GB of disk)
 #   idle       memory usage after a load, the threads and CPU time of idle peers, and one CLI call
-#   warmup     one writer in the first minute and after three minutes, and a restart then (runs only if you name it)
-#   steady     throughput after five minutes of writes, when the JIT compiler has finished (runs only if you name it)
+#   warmup     one writer in the first minute and after three minutes, and a restart then
+#   steady     throughput after five minutes of writes, when the JIT compiler has finished
 # Options:
 #   --with=COMMIT  add a build of another commit to the systems that are compared
 #   --only=COMMIT  compare only with a build of that commit
@@ -30,7 +33,7 @@
 # Exits with 1 if a measurement or a group failed.
 # Needs curl, Maven and Go. Go builds etcd, its load generator, Toxiproxy and NATS.
 # Stop your local cluster first, because the benchmark uses the same ports.
-# Other benchmarks, each with its own --help: bench.sh quiet | recovery | history | large | soak | secure | archiving | zookeeper
+# Other benchmarks, each with its own --help: bench.sh recovery | history | large | soak | secure | archiving
 set -euo pipefail
 export LC_ALL=C
 # shellcheck source=../lib/common.sh
@@ -38,7 +41,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
 
 readonly BENCH=$CAIRN_HOME/scripts/dev/bench
 case ${1:-} in
-  quiet | recovery | history | large | soak | secure | archiving | zookeeper) exec "$BENCH/$1.sh" "${@:2}" ;;
+  publish | recovery | history | large | soak | secure | archiving) exec "$BENCH/$1.sh" "${@:2}" ;;
 esac
 
 # shellcheck source=bench/clusters.sh
@@ -53,9 +56,67 @@ source "$BENCH/loads.sh"
 source "$BENCH/drivers.sh"
 # shellcheck source=bench/outages.sh
 source "$BENCH/outages.sh"
+# shellcheck source=bench/failover.sh
+source "$BENCH/failover.sh"
+# shellcheck source=bench/floods.sh
+source "$BENCH/floods.sh"
 
 # A * marks the rows that use etcd's load generator. The number after `generate` is the minimum number of requests per
 # measurement. Groups with a single client vary the most, so they run more rounds.
+
+group_failover() {
+  local killed="pause of writes when the leader is killed" frozen="pause of writes when the leader freezes" round system
+  compile_probe
+  # Run one system at a time, because a server that restarts takes CPU time from the others.
+  for system in "${systems[@]}"; do
+    start_cluster "$system"
+    for ((round = 1; round <= rounds; round++)); do
+      outage "$killed" "$system" "$round" leader_killed
+      outage "$frozen" "$system" "$round" leader_frozen
+    done
+    drop_clusters
+  done
+  show "$killed" ms
+  show "$frozen" ms
+}
+
+group_lasting() {
+  local fault pause
+  systems=(cairn)
+  "$CAIRN_HOME/scripts/dev/chaos.sh" --pauses >"$DIR/pauses" || die "a guarantee was violated: $(<"$DIR/pauses")"
+  while IFS=$'\t' read -r fault pause; do
+    record "$fault" cairn 1 "ms $pause"
+    show "$fault" ms
+  done <"$DIR/pauses"
+}
+
+group_flood() {
+  local seconds=$((20 / shrink)) flood user=()
+  each start_cluster
+  warm mixed --clients=64
+  for flood in ranges writes logins; do
+    if [[ $flood == logins ]]; then
+      each enable_users
+      user=(--user=root:secret)
+    fi
+    once "p99 latency during a flood of $flood" p99 flooded "$flood" "${user[@]}"
+    show "p99 latency during a flood of $flood" p50 "p50 latency during a flood of $flood"
+    show "p99 latency during a flood of $flood" errors "failed requests during a flood of $flood"
+    show "p99 latency during a flood of $flood" rate "$flood that the flooding client completes"
+  done
+}
+
+group_zookeeper() {
+  each start_cluster
+  # On two cores, the JVMs of three servers optimize their code for a minute.
+  seconds=$((30 / shrink)) each own_client put 64
+  seconds=$((40 / shrink)) each own_client put 1
+  row "put, 1 client" rate own_client put 1
+  row "put, 64 clients" rate own_client put 64
+  row "linearizable get (sync and get in ZooKeeper), 64 clients" rate own_client get 64
+  row "local get, 64 clients" rate own_client local 64
+  take_turns
+}
 
 group_logs() {
   local rounds=$((2 * rounds - 1))
@@ -68,12 +129,12 @@ group_logs() {
     each follow $((warm_seconds * 5 / 2))
   done
   row "append of 256 B, one at a time" rate append 256 1
-  row "the same, until a subscriber receives it" rate follow
+  row "append of 256 B, until a subscriber receives it" rate follow
   row "append of 256 B, 64 in flight" rate append 256 64
   row "append of 256 B, 4,096 in flight" rate append 256 4096
-  row "the same with JSON records of 256 B" rate append_json 256 4096
+  row "append of 256 B of JSON, 4,096 in flight" rate append_json 256 4096
   row "append of 16 KiB, 256 in flight" rate append 16384 256
-  row "the same with JSON records of 16 KiB" rate append_json 16384 256
+  row "append of 16 KiB of JSON, 256 in flight" rate append_json 16384 256
   take_turns
 }
 
@@ -116,12 +177,16 @@ group_million() {
   local seconds=1 settle_seconds=20
   each start_cluster
   once "writing a million keys" ms fill keys/ $((1000000 / shrink))
-  once "on disk: a snapshot; etcd: its database" mb store_size
-  once "on disk: the whole data directory" mb directory_size
-  row "first key of the million, with the count*" p50 generate 10 range keys/ --prefix --limit=1
-  row "list of 100,000 of them*" p50 generate 10 range keys/000 --prefix --clients=1 --conns=1
+  once "size of a snapshot, or of etcd's database" mb store_size
+  once "size of the data directory" mb directory_size
+  row "first key, with the count of all keys*" p50 generate 10 range keys/ --prefix --limit=1
+  row "list of 100,000 keys*" p50 generate 10 range keys/000 --prefix --clients=1 --conns=1
   take_turns
   once "memory of one server with a million keys" mb memory
+  in_rounds "one follower killed, until it serves a linearizable read" follower_killed
+  without etcd
+  in_rounds "one follower wiped, until it serves a linearizable read" follower_wiped_at_rest
+  in_rounds "taking a snapshot" snapshot_taken
 }
 
 group_age() {
@@ -178,7 +243,7 @@ group_start() {
     done
   done
   show "$words" rate
-  show "$words" p99 "their p99*"
+  show "$words" p99 "p99 latency of these puts*"
   without etcd
   # The client's JIT compilers would otherwise use half of the CPU for minutes.
   driver_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05)
@@ -255,7 +320,7 @@ group_restart() {
   done
   show "$everyone" ms
   show "$one" ms
-  show "$one" cpu "its CPU time until then"
+  show "$one" cpu "CPU time of that follower until then"
   without zookeeper
   show "$away" ms
   without etcd
@@ -283,8 +348,8 @@ transfers() {
 }
 
 group_transfer() {
-  local -A outages=([plain_copy]="cp and sync of 1 GiB" [follower_wiped_at_rest]="one follower wiped, 1 GiB of records"
-    [backup_saved]="saving and verifying a backup of them" [backup_restored]="restoring it and starting three peers")
+  local -A outages=([plain_copy]="copying and syncing 1 GiB, for comparison" [follower_wiped_at_rest]="one follower wiped, 1 GiB of records"
+    [backup_saved]="saving and verifying a backup of 1 GiB" [backup_restored]="restoring that backup and starting three peers")
   transfers 1024 plain_copy follower_wiped_at_rest backup_saved backup_restored
 }
 
@@ -335,7 +400,8 @@ run_group() (
   set -e
   trap drop_clusters EXIT
   trap 'exit 130' INT TERM
-  local -A others=([logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper" [transfer]=" " [idle]=" " [steady]=" " [warmup]=" ")
+  local -A others=([failover]="etcd zookeeper kafka nats" [zookeeper]=zookeeper [logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper"
+    [transfer]=" " [idle]=" " [steady]=" " [warmup]=" ")
   read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
   "group_$1"
@@ -355,7 +421,7 @@ for argument; do
       ;;
   esac
 done
-((${#groups[@]} > 0)) || groups=(logs bytes embedded distance size million age small start restart transfer idle)
+((${#groups[@]} > 0)) || groups=(failover lasting restart transfer logs embedded zookeeper small size start million flood)
 
 require_clusters
 require_generator
@@ -363,8 +429,10 @@ require_generator
 mkdir -p "$DIR"
 trap 'rm -rf "$DIR"' EXIT
 trap 'exit 130' INT TERM
-say "Commit $(git -C "$CAIRN_HOME" describe --always --dirty --exclude='*' 2>/dev/null || say unknown), $(date -u '+%Y-%m-%d %H:%M UTC'), $(nproc) cores," \
-  "JDK $JAVA_MAJOR, $("$CAIRN_ETCD_BIN/etcd" --version | sed -n '1s/ Version://p')."
+run="$(date -u '+%Y-%m-%d %H:%M UTC'), $(nproc) cores, JDK $JAVA_MAJOR, $("$CAIRN_ETCD_BIN/etcd" --version | sed -n '1s/ Version://p')"
+version=$("$CAIRN_HOME/scripts/start-peer.sh" --version)
+say "$version, $run."
+printf 'run\t%s\n' "Cairn $(sed 's/^cairn //; s/+.*//' <<<"$version"), $run." >"$RESULTS"
 for group in "${groups[@]}"; do
   began=$SECONDS
   # An || here would turn off set -e within the group.
@@ -375,7 +443,5 @@ for group in "${groups[@]}"; do
   ((code == 0)) || fail "the group ended early"
   warn "$group took $((SECONDS - began)) s"
 done
-plot >"$CAIRN_HOME/data/bench.svg"
-[[ ! -e $DIR/restart.times ]] || awk -f "$BENCH/times.awk" "$DIR/restart.times" >"$CAIRN_HOME/data/recovery.svg"
-warn "all took $SECONDS s; the ratios of throughput are drawn in data/bench.svg, and the times of the group restart in data/recovery.svg"
+warn "all took $SECONDS s"
 [[ ! -e $FAILURES ]] || die "these failed: $(paste -sd ';' "$FAILURES")"

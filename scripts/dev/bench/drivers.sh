@@ -41,10 +41,12 @@ order() {
 
 # ---- Logs ----
 
+require_log_libraries() { [[ -d $LOG_LIBRARIES ]] || fetch_libraries "$LOG_SOURCES" "$LOG_LIBRARIES"; }
+
 # start_log_server SYSTEM: starts the system's three servers and its client.
 start_log_server() {
   local class_path="$LOG_LIBRARIES/*" main=$LOG_SOURCES/${1^}Load.java
-  [[ $1 == cairn || $1 == base || -d $LOG_LIBRARIES ]] || fetch_libraries "$LOG_SOURCES" "$LOG_LIBRARIES"
+  [[ $1 == cairn || $1 == base ]] || require_log_libraries
   start_cluster "$1"
   if [[ $1 == cairn || $1 == base ]]; then
     class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=$DIR/$1/CairnLoad.java

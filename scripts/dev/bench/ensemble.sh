@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# Runs an ensemble of three ZooKeeper servers with their default settings, for comparison.
+# Runs an ensemble of three ZooKeeper servers with the settings of zoo_sample.cfg, for comparison.
 # Sourced after common.sh. DIR must be set.
 
 readonly ZOOKEEPER_ENDPOINTS=127.0.0.1:21379,127.0.0.1:23379,127.0.0.1:30379
@@ -18,7 +18,7 @@ launch_zookeeper() {
   local path=$DIR/zookeeper/z$1
   mkdir -p "$path"
   say $(($1 + 1)) >"$path/myid"
-  printf '%s\n' "dataDir=$path" initLimit=10 syncLimit=5 admin.enableServer=false >"$path.cfg"
+  printf '%s\n' "dataDir=$path" tickTime=2000 initLimit=10 syncLimit=5 admin.enableServer=false >"$path.cfg"
   tr , '\n' <<<"$ZOOKEEPER_ENDPOINTS" | awk -F: '{ print "server." NR "=" $1 ":" $2 + 1 ":" $2 + 2 ";" $0 }' >>"$path.cfg"
   start_process "$path" "$JAVA_HOME/bin/java" -Xmx1000m -cp "$ZOOKEEPER_LIBRARIES/*" org.apache.zookeeper.server.quorum.QuorumPeerMain "$path.cfg"
 }

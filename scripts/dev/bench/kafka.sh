@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Runs three Kafka servers on loopback, for comparison. Each server is both a broker and a controller.
-# Sourced after common.sh.
+# Sourced after common.sh. DIR must be set.
 
 # shellcheck disable=SC2034 # for clusters.sh
 readonly KAFKA_ENDPOINTS=127.0.0.1:24092,127.0.0.1:25092,127.0.0.1:26092
@@ -24,7 +24,13 @@ EOF
     "$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 -cp "$LOG_LIBRARIES/*" kafka.tools.StorageTool format --cluster-id "$KAFKA_CLUSTER_ID" \
       --config "$1/k$i.properties" >"$1/format" 2>&1 || die "cannot format Kafka's directory: $(tail -n 5 "$1/format")"
   done
-  for i in 4 5 6; do
-    start_process "$1/k$i" "$JAVA_HOME/bin/java" "${KAFKA_JVM[@]}" -cp "$LOG_LIBRARIES/*" kafka.Kafka "$1/k$i.properties"
+  for i in 0 1 2; do
+    launch_kafka "$i"
   done
+}
+
+# launch_kafka 0|1|2
+launch_kafka() {
+  local path=$DIR/kafka/k$(($1 + 4))
+  start_process "$path" "$JAVA_HOME/bin/java" "${KAFKA_JVM[@]}" -cp "$LOG_LIBRARIES/*" kafka.Kafka "$path.properties"
 }

@@ -68,6 +68,17 @@ cairn_bench() {
   cairn --endpoints="${ENDPOINTS[$1]}" bench "${@:2}" --warmup="${CLIENT_WARMUP_SECONDS}s" --duration="${seconds}s" -w json | from_json
 }
 
+# own_client SYSTEM put|get|local CLIENTS: runs the workload with `cairn bench`, or with ZooKeeper's own client.
+own_client() {
+  if [[ $1 == zookeeper ]]; then
+    zookeeper_load "$2" "$3" "$CLIENT_WARMUP_SECONDS" "$seconds"
+  elif [[ $2 == local ]]; then
+    cairn_bench "$1" get --consistency=s --clients="$3"
+  else
+    cairn_bench "$1" "$2" --clients="$3"
+  fi
+}
+
 # warm ARGUMENT...: warms up each system for the same duration with `cairn bench`.
 warm() { each warm_one "$@"; }
 

@@ -1,6 +1,6 @@
 # shellcheck shell=bash
 # Runs three NATS servers on loopback, for comparison. JetStream is configured to sync before it acknowledges.
-# Sourced after common.sh.
+# Sourced after common.sh. DIR must be set.
 
 readonly NATS_VERSION=v2.15.3
 # shellcheck disable=SC2034 # for clusters.sh
@@ -13,6 +13,12 @@ require_nats() {
   NATS_BIN=$CAIRN_HOME/target/nats-$NATS_VERSION
   [[ -x $NATS_BIN/nats-server ]] || GOBIN=$NATS_BIN CGO_ENABLED=0 go install "github.com/nats-io/nats-server/v2@$NATS_VERSION" \
     || die "there is no NATS to compare with: set NATS_BIN to the directory that has nats-server, or install Go"
+}
+
+# launch_nats 0|1|2
+launch_nats() {
+  local path=$DIR/nats/s$(($1 + 4))
+  start_process "$path" "$NATS_BIN/nats-server" --config "$path.conf"
 }
 
 # start_nats DIR
@@ -31,7 +37,7 @@ cluster {
   routes: [nats://127.0.0.1:24223, nats://127.0.0.1:25223, nats://127.0.0.1:26223]
 }
 EOF
-    start_process "$dir/s$i" "$NATS_BIN/nats-server" --config "$dir/s$i.conf"
+    launch_nats $((i - 4))
   done
   local deadline=$((SECONDS + NATS_READY_SECONDS))
   until (($(cat "$dir"/s?.out | grep -c 'JetStream cluster.* metadata leader') >= 3)); do

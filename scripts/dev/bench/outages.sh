@@ -2,7 +2,7 @@
 # Defines the outages of bench.sh. Servers are killed or wiped, and the time from the start of their process to their
 # first successful request is measured. For ZooKeeper, the measurement ends when the server reports its role.
 # Each outage is called as OUTAGE SYSTEM and prints figures, like a load. Sourced after drivers.sh.
-# shellcheck disable=SC2154 # shrink is set in turns.sh
+# shellcheck disable=SC2154 # shrink and rounds are set in turns.sh
 
 # The number of puts before a kill, which each system has to recover.
 readonly PUTS_BEFORE_KILL=8000
@@ -18,6 +18,17 @@ outage() {
   record "$1" "$2" "$3" "$(<"$DIR/report")"
 }
 
+# in_rounds WORDS OUTAGE: measures the outage on every system in each round, and prints the row.
+in_rounds() {
+  local round system
+  for ((round = 1; round <= rounds; round++)); do
+    for system in $(in_order "$round"); do
+      outage "$1" "$system" "$round" "$2"
+    done
+  done
+  show "$1" ms
+}
+
 server_pid() { pids "$1" | sed -n "$(($2 + 1))p"; }
 
 # kill_server SYSTEM SERVER
@@ -29,7 +40,7 @@ kill_server() {
 launch_server() {
   case $1 in
     etcd) start_member "$DIR/etcd" $(($2 + 4)) existing ;;
-    zookeeper) launch_zookeeper "$2" ;;
+    zookeeper | kafka | nats) "launch_$1" "$2" ;;
     *) launch_peer "$1" "$2" ;;
   esac
 }
@@ -170,6 +181,12 @@ follower_wiped_after_puts() {
 }
 
 # ---- Large data sets ----
+
+# snapshot_taken cairn|base: prints the duration that the slowest peer reports for a snapshot that follows some writes.
+snapshot_taken() {
+  generate_exactly "$1" $((PUTS_BEFORE_KILL / shrink)) put --clients=8 >/dev/null
+  own_cli "$1" snapshot create -w json | grep -o '"took_micros": *[0-9]*' | awk -F: '$2 > most { most = $2 } END { print "ms", most / 1000 }'
+}
 
 # quiesce SYSTEM: waits for background work and pending disk writes to finish.
 quiesce() {

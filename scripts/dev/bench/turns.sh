@@ -13,7 +13,10 @@
 
 # Each line holds the row label, system, round, figure and value, separated by tabs. Each group starts a new file.
 readonly FIGURES=$DIR/figures
-readonly FAILURES=$DIR/failures PLOTTED=$DIR/plotted
+readonly FAILURES=$DIR/failures
+# The results of the whole run, for publish.sh. Each line holds the table, row label, figure, system, median, minimum,
+# maximum and number of rounds, separated by tabs.
+readonly RESULTS=$CAIRN_HOME/data/bench.tsv
 
 # Cairn comes first.
 systems=()
@@ -126,8 +129,8 @@ pair() {
 
 # ratio WORDS FIGURE: prints the ratio of the medians, and the lowest and highest ratio of any round.
 ratio() {
-  medians "$1" "$2" | awk '{ printf "**%.2f**", $1 / $2 }'
-  paste <(numbers "$1" cairn "$2") <(numbers "$1" "$other" "$2") | awk 'NF == 2 { print $1 / $2 }' | sort -g \
+  medians "$1" "$2" | awk '$2 > 0 { printf "**%.2f**", $1 / $2 }'
+  paste <(numbers "$1" cairn "$2") <(numbers "$1" "$other" "$2") | awk '$2 > 0 { print $1 / $2 }' | sort -g \
     | awk 'NR == 1 { low = $1 } END { if (NR > 1) printf " (%.2f to %.2f)", low, $1 }'
 }
 
@@ -148,13 +151,29 @@ begin_table() {
 
 # name_of SYSTEM
 name_of() {
-  local -A names=([base]="${BASE_HOME##*-}" [kafka]=Kafka [nats]=JetStream [zookeeper]=ZooKeeper)
+  local -A names=([base]="${BASE_HOME##*-}" [kafka]=Kafka [nats]=JetStream [zookeeper]=ZooKeeper [cairn]=Cairn [Aeron]="Aeron Cluster")
   say "${names[$1]:-$1}"
+}
+
+# save TABLE WORDS FIGURE LABEL: adds each system's figure to the results.
+save() {
+  local system values label=${4%\*}
+  [[ $label == p[0-9]* ]] || label=${label^}
+  for system in "${systems[@]}"; do
+    values=$(numbers "$2" "$system" "$3" | sort -g)
+    [[ -z $values ]] || printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$1" "$label" "$3" "$(name_of "$system")" "$(median "$values")" \
+      "$(head -n 1 <<<"$values")" "$(tail -n 1 <<<"$values")" "$(wc -l <<<"$values")" >>"$RESULTS"
+  done
 }
 
 # show WORDS FIGURE [LABEL]: prints a table row for each other system, or only Cairn's figure if there is none.
 show() {
   local other
+  save "$group" "$1" "$2" "${3:-$1}"
+  if [[ $2 == rate && -z ${3:-} ]]; then
+    save "$group-cpu" "$1" cpu "$1"
+    save "$group-p99" "$1" p99 "$1"
+  fi
   ((${#systems[@]} > 1)) || say "| ${3:-$1} | | $(median "$(numbers "$1" cairn "$2")" | awk '{ printf ($1 < 100 ? "%.3g" : "%.0f"), $1 }') | | | | | | |"
   for other in "${systems[@]:1}"; do
     show_comparison "$@"
@@ -164,7 +183,8 @@ show() {
 show_comparison() {
   local label both failed=
   label="${3:-$1} | $(name_of "$other")"
-  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [cpu]=ms [mb]=MB [threads]=threads [written]=bytes [copied]=bytes)
+  local -A units=([rate]="a second" [p50]=ms [p99]=ms [ms]=ms [cpu]=ms [mb]=MB [threads]=threads [written]=bytes [copied]=bytes
+    [errors]=errors)
   both=$(medians "$1" "$2")
   if [[ -z $both ]]; then
     say "| $label | failed | | | | | | |"
@@ -174,8 +194,6 @@ show_comparison() {
   ! grep -qsF -- "$group: $1: " "$FAILURES" || failed+=" and a failed turn"
   say "| $label | $(pair <<<"$both") ${units[$2]} | $(ratio "$1" "$2") | $(medians "$1" p50 | pair) | $(medians "$1" p99 | pair)" \
     "| $(medians "$1" cpu | pair) | $(medians "$1" switches | pair) | $failed |"
-  [[ $2 != ms ]] || printf '%s\t%s\t%s\n' "$1" Cairn "${both% *}" "$1" "$(name_of "$other")" "${both#* }" >>"$DIR/$group.times"
-  [[ $2 != rate ]] || printf '%s\t%s\t%s\n' "$group: ${label/ |/,}" "${both% *}" "${both#* }" >>"$PLOTTED"
 }
 
 # show_growth LABEL WORDS BASE_WORDS: prints each system's p50 in row WORDS divided by its p50 in row BASE_WORDS.
@@ -184,9 +202,4 @@ show_growth() {
   for other in "${systems[@]:1}"; do
     say "| $1 | $(name_of "$other") | $(paste <(medians "$2" p50) <(medians "$3" p50) | awk 'NF == 4 { print $1 / $3, $2 / $4 }' | pair) times | | | | | | |"
   done
-}
-
-plot() {
-  touch "$PLOTTED"
-  awk -f "$CAIRN_HOME/scripts/dev/bench/plot.awk" "$PLOTTED"
 }

@@ -12,7 +12,8 @@ import org.apache.zookeeper.ZooKeeper;
 
 /**
  * The load of {@code cairn bench} for ZooKeeper: closed-loop clients on 16 connections, 10,000 keys, values of 256 B.
- * Arguments: endpoints, workload (put, get or local), clients and seconds. Prints the requests per second.
+ * Arguments: endpoints, workload (put, get or local), clients, and the seconds of the warm-up and the measurement.
+ * Prints the rate, and the number of requests including the warm-up.
  * With the workload "puts" and a number, makes that many puts instead.
  */
 final class ZooKeeperLoad {
@@ -41,9 +42,12 @@ final class ZooKeeperLoad {
         for (int client = 0; client < Integer.parseInt(args[2]); client++) {
             load.send(connections.get(client % CONNECTIONS));
         }
-        int seconds = Integer.parseInt(args[3]);
+        TimeUnit.SECONDS.sleep(Integer.parseInt(args[3]));
+        long warmup = load.done.sum();
+        int seconds = Integer.parseInt(args[4]);
         TimeUnit.SECONDS.sleep(seconds);
-        System.out.println(load.done.sum() / seconds);
+        long total = load.done.sum();
+        System.out.println("rate " + (total - warmup) / seconds + "\nrequests " + total);
         System.exit(0);
     }
 

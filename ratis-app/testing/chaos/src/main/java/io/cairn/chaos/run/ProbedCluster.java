@@ -77,7 +77,10 @@ final class ProbedCluster implements AutoCloseable {
         cluster.processes().forEach(recorder::record);
         History history = recorder.history();
         broken.addAll(Guarantees.broken(history, false));
-        broken.addAll(endedWatches(history, endpoints));
+        // As in etcd, a peer that has no leader for several election timeouts must cancel watches that require one.
+        if (!fault.isLasting()) {
+            broken.addAll(endedWatches(history, endpoints));
+        }
         return pause;
     }
 
