@@ -17,7 +17,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("thorough")
 @Tag("simulation")
 class GuardRemovalTest {
-    private static final int SEEDS_MAX = 1000;
+    /** A tenth of the seeds of the long tier. The rarest violation occurs once in a few thousand seeds. */
+    private static final int SEEDS_MAX = 10_000;
     private static final String MAIN_GUARDS =
             "SKIP_REPEATED_BATCHES|BATCH_WAITS_FOR_PREDECESSOR|READ_WAITS_FOR_APPLY|MATCH_IGNORES_NEXT_INDEX|HOLD_LOG_DURING_TRANSFER";
 
@@ -128,7 +129,7 @@ class GuardRemovalTest {
     }
 
     /**
-     * Some mutants are caught only after hundreds of seeds, so per-push CI checks the main ones that are caught early.
+     * Some mutants are caught only after thousands of seeds, so per-push CI checks the main ones that are caught early.
      */
     @ParameterizedTest
     @EnumSource(mode = EnumSource.Mode.MATCH_ALL, names = MAIN_GUARDS)
