@@ -66,6 +66,8 @@ source "$BENCH/floods.sh"
 
 group_failover() {
   local killed="pause of writes when the leader is killed" frozen="pause of writes when the leader freezes" round system
+  # Election timeouts are random, so this group needs more rounds.
+  local rounds=$((2 * rounds - 1))
   compile_probe
   # Run one system at a time, because a server that restarts takes CPU time from the others.
   for system in "${systems[@]}"; do
