@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 class GuardRemovalTest {
     /** A tenth of the seeds of the long tier. The rarest violation occurs once in a few thousand seeds. */
     private static final int SEEDS_MAX = 10_000;
+
     private static final String MAIN_GUARDS =
             "SKIP_REPEATED_BATCHES|BATCH_WAITS_FOR_PREDECESSOR|READ_WAITS_FOR_APPLY|MATCH_IGNORES_NEXT_INDEX|HOLD_LOG_DURING_TRANSFER";
 

@@ -79,8 +79,11 @@ public final class ElectionTimer {
      */
     public synchronized Duration pollInterval() {
         long relaxedNanos = timeoutNanos / POLLS_PER_TIMEOUT_WITH_LEADER;
-        boolean relaxed = (heard || leading) && deadlineNanos - clock.nanoTime() > relaxedNanos;
-        return Duration.ofNanos(relaxed ? relaxedNanos : timeoutNanos / POLLS_PER_TIMEOUT);
+        long leftNanos = deadlineNanos - clock.nanoTime();
+        boolean relaxed = (heard || leading) && leftNanos > relaxedNanos;
+        long intervalNanos = relaxed ? relaxedNanos : timeoutNanos / POLLS_PER_TIMEOUT;
+        // Rounding the random deadline up to the next poll would make followers campaign at the same instant.
+        return Duration.ofNanos(leftNanos > 0 ? Math.min(leftNanos, intervalNanos) : intervalNanos);
     }
 
     /**

@@ -8,8 +8,10 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Role;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.RepeatedTest;
@@ -48,6 +50,17 @@ class ElectionTimerTest {
             left = left.minus(interval);
             assertFalse(timer.poll(role));
         }
+    }
+
+    /** All followers notice the exit at the same time, so campaigns at fixed intervals after it would often split the vote. */
+    @Test
+    void shouldSpreadTheCampaignsAfterTheLeadersExit() {
+        Set<Long> waits = new HashSet<>();
+        for (int exit = 0; exit < 100; exit++) {
+            timer.leaderDied();
+            waits.add(millisUntilCampaign());
+        }
+        assertTrue(waits.size() > 20, waits::toString);
     }
 
     @RepeatedTest(10)
