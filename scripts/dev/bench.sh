@@ -423,7 +423,7 @@ for argument; do
       ;;
   esac
 done
-((${#groups[@]} > 0)) || groups=(failover lasting restart transfer logs embedded zookeeper small size start million flood)
+((${#groups[@]} > 0)) || groups=(failover lasting restart transfer logs small flood million size start zookeeper embedded)
 
 require_clusters
 require_generator
