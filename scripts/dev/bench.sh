@@ -431,7 +431,7 @@ require_generator
 mkdir -p "$DIR"
 trap 'rm -rf "$DIR"' EXIT
 trap 'exit 130' INT TERM
-run="$(date -u '+%Y-%m-%d %H:%M UTC'), $(nproc) cores, JDK $JAVA_MAJOR, $("$CAIRN_ETCD_BIN/etcd" --version | sed -n '1s/ Version://p')"
+run="$(date -u '+%Y-%m-%d %H:%M UTC'), $(nproc) cores, JDK $JAVA_MAJOR, $("$CAIRN_ETCD_BIN/etcd" --version | sed -n '1s/ Version://p'), --rounds=$rounds"
 version=$("$CAIRN_HOME/scripts/start-peer.sh" --version)
 say "$version, $run."
 printf 'run\t%s\n' "Cairn $(sed 's/^cairn //; s/+.*//' <<<"$version"), $run." >"$RESULTS"
