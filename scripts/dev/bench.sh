@@ -307,7 +307,7 @@ group_warmup() {
 
 group_restart() {
   local everyone="all three servers killed, until a write succeeds" one="one follower killed, until it serves a linearizable read"
-  local away="the same after $AWAY_SECONDS s away, under $AWAY_PUTS_PER_SECOND puts per second" wiped="one follower wiped, little data"
+  local away="one follower returns after $AWAY_SECONDS s, under $AWAY_PUTS_PER_SECOND puts per second" wiped="one follower wiped, little data"
   local round system
   # Run one system at a time, because even idle servers take CPU time from a server that is starting.
   for system in "${systems[@]}"; do

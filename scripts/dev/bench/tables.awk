@@ -13,9 +13,11 @@ FILENAME == ARGV[2] {
   if ($1 == "run") { run = $2; next }
   if (!(($1, $2) in figures)) labels[$1, ++rows[$1]] = $2
   if (!seen[$1, $4]++) systems[$1, ++columns[$1]] = $4
-  figures[$1, $2] = $3
-  medians[$1, $2, $4] = number($5, $3)
-  if ($8 > 1) ranges[$1, $2, $4] = " (" number($6, $3) " to " number($7, $3) ")"
+  # CPU time is in microseconds per request, but in seconds for a whole operation.
+  figure = $3 == "cpu" && $1 !~ /-cpu$/ ? "ms" : $3
+  figures[$1, $2] = figure
+  medians[$1, $2, $4] = number($5, figure)
+  if ($8 > 1) ranges[$1, $2, $4] = " (" number($6, figure) " to " number($7, figure) ")"
   next
 }
 
