@@ -1,10 +1,11 @@
 #!/usr/bin/env bash
-# Runs the tests: test.sh [--quick | --all | PART...]
+# Runs the tests: test.sh [--quick | --all | [--built] PART...]
 # Without arguments, it runs what CI runs for each push: the static checks, the build, the unit and integration tests,
 # and the README's tour. This needs root.
 #   --quick   run the fast unit tests and one three-peer cluster test. This needs only a JDK and Maven, and can run
 #             alongside a local cluster.
 #   --all     run the default tests, and then every part of the long tier
+#   --built   run the parts on the build that the last run installed, instead of building again
 #   --parts   print the names of these parts
 # The parts of the long tier, which need root:
 #   peers         the slow tests with peer processes: partitions, membership, clocks, leases, TLS
@@ -36,7 +37,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
 # shellcheck source=dev/test/maven.sh
 source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 
-readonly USAGE="usage: test.sh [--quick | --all | PART...]; --help lists the parts"
+readonly USAGE="usage: test.sh [--quick | --all | [--built] PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
 readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage lint)
 # No new scenario or chaos run starts after this many minutes, so that each part completes within 25 minutes.
@@ -190,18 +191,21 @@ part_lint() { "$DEV/lint.sh"; }
 
 long_tier() {
   local part
-  "$CAIRN_HOME/scripts/prepare.sh" --quick
+  class_archives
+  is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" --quick
   for part in "$@"; do
     section "$part"
     "part_$part"
   done
 }
 
+built=
 case "$*" in
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
   --parts) say "${PARTS[*]}"; exit 0 ;;
   '' | --quick | --all) ;;
   *)
+    if [[ $1 == --built && $# -gt 1 ]]; then built=yes; shift; fi
     for part in "$@"; do
       [[ " ${PARTS[*]} " == *" $part "* ]] || die "unknown argument $part; $USAGE" 2
     done
@@ -220,7 +224,7 @@ case "$*" in
     long_tier "${PARTS[@]}"
     ;;
   *)
-    build
+    if [[ -n $built ]]; then require_build; else build; fi
     long_tier "$@"
     ;;
 esac

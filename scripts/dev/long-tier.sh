@@ -18,10 +18,13 @@ readonly RESULTS CURRENT
 
 has_passed() { grep -qs "^$1 [0-9a-f]* $CURRENT " "$RESULTS"; }
 
+# A part that has passed shows that the build is complete, so the following parts reuse it.
+build_options=()
 run() {
   local began=$SECONDS commit
   commit=$(git rev-parse --short HEAD)
-  if .ci/run "$1"; then
+  if .ci/run "${build_options[@]}" "$1"; then
+    build_options=(--built)
     say "$1 $commit $CURRENT $((SECONDS - began))" >>"$RESULTS"
   else
     warn "the part $1 has failed"

@@ -13,7 +13,7 @@ cp -r "$CAIRN_HOME/scripts" .
 mkdir .ci
 cat >.ci/run <<'RUN'
 #!/bin/sh
-printf '%s ' "$1" >>calls
+printf '%s, ' "$*" >>calls
 test ! -e "$1.fails"
 RUN
 chmod +x .ci/run
@@ -30,9 +30,14 @@ rm peers.fails
 expect "a second run" '^peers +passed' tier
 touch README.md && commit README.md
 expect "other documentation" '^chaos +passed' tier
-expect "the calls" '^peers chaos peers $' cat calls
+expect "the calls" '^peers, chaos, peers, $' cat calls
 touch pom.xml && commit pom.xml
 expect_failure "other code" "^chaos +due +$(git rev-parse --short HEAD~2)" scripts/dev/long-tier.sh --status
+
+step "one run builds only once"
+rm calls
+expect "both parts" '^chaos +passed' tier
+expect "the calls" '^peers, --built chaos, $' cat calls
 
 step "the nightly workflow has a job for each part"
 parts=$(scripts/test.sh --parts)
