@@ -152,6 +152,7 @@ part_scripts() {
 }
 
 part_recovery() {
+  [[ -n ${WEED_BIN:-} ]] || say "NOT RUN: the backups in S3; they need WEED_BIN"
   start_in_background script_tests slow-link
   slow_tests ratis-app/testing/system recovery
   await_background

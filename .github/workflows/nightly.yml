@@ -12,6 +12,8 @@ jobs:
   long-tier:
     runs-on: ubuntu-24.04
     timeout-minutes: 90
+    # This part needs cgroup v1, which hosted runners lack. Its job fails as incomplete, without failing the workflow.
+    continue-on-error: ${{ matrix.part == 'kubernetes' }}
     strategy:
       fail-fast: false
       matrix:
@@ -22,5 +24,7 @@ jobs:
           persist-credentials: false
           # The upgrade test builds the last release from the history.
           fetch-depth: 0
-      # As root, for network namespaces and loop devices. PATH keeps the runner's Go and Maven.
-      - run: sudo env PATH="$PATH" .ci/run ${{ matrix.part }}
+      # For Helm, the S3 servers and etcd 3.4.
+      - uses: mamba-org/setup-micromamba@v2
+      # As root, for network namespaces and loop devices. PATH keeps the runner's Go, Maven and micromamba.
+      - run: sudo env PATH="$PATH" scripts/dev/long-tier.sh ${{ matrix.part }}

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Tests which parts long-tier.sh runs, in a copy of the scripts whose .ci/run only records its calls.
+# Tests which parts long-tier.sh runs, in a copy of the scripts whose .ci/run records its calls and runs PART.sh.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
@@ -14,7 +14,8 @@ mkdir .ci
 cat >.ci/run <<'RUN'
 #!/bin/sh
 printf '%s, ' "$*" >>calls
-test ! -e "$1.fails"
+for part; do :; done
+test ! -e "$part.sh" || . "./$part.sh"
 RUN
 chmod +x .ci/run
 git init -q .
@@ -24,20 +25,30 @@ tier() { scripts/dev/long-tier.sh peers chaos; }
 
 step "a second run repeats only the part that has failed, until the code changes"
 commit .
-touch peers.fails
+say false >peers.sh
 expect_failure "a failure" '^peers +due +never' tier
-rm peers.fails
+rm peers.sh
 expect "a second run" '^peers +passed' tier
-touch README.md && commit README.md
-expect "other documentation" '^chaos +passed' tier
+touch CHANGELOG.md && commit CHANGELOG.md
+expect "another changelog" '^chaos +passed' tier
 expect "the calls" '^peers, chaos, peers, $' cat calls
-touch pom.xml && commit pom.xml
-expect_failure "other code" "^chaos +due +$(git rev-parse --short HEAD~2)" scripts/dev/long-tier.sh --status
+mkdir -p docs/guides && touch docs/guides/logs.md && commit docs
+expect_failure "another guide" "^chaos +due +$(git rev-parse --short HEAD~2)" scripts/dev/long-tier.sh --status
 
 step "one run builds only once"
 rm calls
 expect "both parts" '^chaos +passed' tier
 expect "the calls" '^peers, --built chaos, $' cat calls
+
+step "a part has not passed if it has skipped a test, or if the code has changed meanwhile"
+touch pom.xml && commit pom.xml
+say 'echo "NOT RUN: needs a tool"' >peers.sh
+expect_failure "a skipped test" '^peers +due' tier
+say 'echo change >pom.xml' >peers.sh
+expect_failure "an edit" 'the code has changed while the part peers was running' tier
+expect_failure "the status of an edit" 'commit your changes first' scripts/dev/long-tier.sh --status
+git checkout -q pom.xml
+expect_failure "the status afterwards" '^peers +due' scripts/dev/long-tier.sh --status
 
 step "the nightly workflow has a job for each part"
 parts=$(scripts/test.sh --parts)
