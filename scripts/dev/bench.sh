@@ -434,7 +434,7 @@ trap 'exit 130' INT TERM
 run="$(date -u '+%Y-%m-%d %H:%M UTC'), $(nproc) cores, JDK $JAVA_MAJOR, $("$CAIRN_ETCD_BIN/etcd" --version | sed -n '1s/ Version://p'), --rounds=$rounds"
 version=$("$CAIRN_HOME/scripts/start-peer.sh" --version)
 say "$version, $run."
-printf 'run\t%s\n' "Cairn $(sed 's/^cairn //; s/+.*//' <<<"$version"), $run." >"$RESULTS"
+: >"$RESULTS"
 for group in "${groups[@]}"; do
   began=$SECONDS
   # An || here would turn off set -e within the group.
@@ -447,3 +447,5 @@ for group in "${groups[@]}"; do
 done
 warn "all took $SECONDS s"
 [[ ! -e $FAILURES ]] || die "these failed: $(paste -sd ';' "$FAILURES")"
+# Only a run with this line can be published.
+((shrink > 1)) || printf 'run\t%s\n' "Cairn $(sed 's/^cairn //; s/+.*//' <<<"$version"), $run." >>"$RESULTS"

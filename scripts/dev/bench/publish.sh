@@ -15,6 +15,7 @@ case ${1:-} in
   *) die "unknown argument $1; usage: bench.sh publish" 2 ;;
 esac
 [[ -e $RESULTS ]] || die "there are no results in $RESULTS; run bench.sh first"
+grep -q $'^run\t' "$RESULTS" || die "the last run has failed, was interrupted, or had the option --short; run bench.sh again"
 
 fill() { awk -f "$BENCH/tables.awk" "$BENCH/summary.tsv" "$RESULTS" "$1"; }
 
