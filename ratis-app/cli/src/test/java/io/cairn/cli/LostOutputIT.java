@@ -58,7 +58,7 @@ class LostOutputIT {
 
     @ParameterizedTest
     @ValueSource(strings = {"watch k", "elect -l l", "lease keep-alive 4d"})
-    void shouldEndAnEndlessCommandWhenOutputIsLost(String command)
+    void shouldTerminateAnEndlessCommandWhenOutputIsLost(String command)
             throws IOException, ExecutionException, InterruptedException, TimeoutException {
         try (FakeEtcd etcd = FakeEtcd.taken(() -> {})) {
             String there = " --command-timeout=1m --dial-timeout=1m --endpoints=" + etcd.endpoint();

@@ -158,7 +158,7 @@ class ClientWatchIT {
     }
 
     @Test
-    void shouldReadWhatChangedUntilTheClusterEndsIt() throws Exception {
+    void shouldReadWhatChangedUntilTheClusterCancelsIt() throws Exception {
         try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer);
                 ChangeStream changes = client.watches().tail(KeyRange.all(), WatchOptions.DEFAULTS.fromRevision(3))) {
@@ -191,7 +191,7 @@ class ClientWatchIT {
     }
 
     @Test
-    void shouldEndWithItsClient() throws Exception {
+    void shouldCloseWithItsClient() throws Exception {
         try (FakeServer peer = FakeServer.responding(new Watched())) {
             CairnClient client = client(peer);
             client.watches().start(KeyRange.key("a"), WatchOptions.DEFAULTS, new Listener());
@@ -203,7 +203,7 @@ class ClientWatchIT {
     }
 
     @Test
-    void shouldEndWhenItsRevisionIsCompacted() throws Exception {
+    void shouldTerminateWhenItsRevisionIsCompacted() throws Exception {
         try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer)) {
             client.watches()
@@ -219,7 +219,7 @@ class ClientWatchIT {
     }
 
     @Test
-    void shouldEndWhenItMayNotWatch() throws Exception {
+    void shouldTerminateWhenItMayNotWatch() throws Exception {
         try (FakeServer peer = FakeServer.responding(new Watched());
                 CairnClient client = client(peer)) {
             client.watches().start(KeyRange.key("a"), WatchOptions.DEFAULTS, new Listener());

@@ -193,7 +193,7 @@ class LogWritesIT {
     }
 
     @Test
-    void shouldShareAStreamOnlyWhileItsSequenceNumbersAreRightAndThenEndIt() {
+    void shouldShareAStreamOnlyWhileItsSequenceNumbersAreRightAndThenCloseIt() {
         for (int i = 0; i < 20; i++) {
             appendUntilAStreamIsShared();
             client.kv().put("a", "1");

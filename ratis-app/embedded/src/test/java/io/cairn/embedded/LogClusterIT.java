@@ -464,7 +464,7 @@ class LogClusterIT {
     }
 
     @Test
-    @Tag("slow") // Covered in the push tier by LogServiceIT.shouldEndTheCallOnAPeerThatIsCutOff
+    @Tag("slow") // Covered in the push tier by LogServiceIT.shouldTerminateTheCallOnAPeerThatIsCutOff
     void shouldFollowAnotherPeerIfOneIsCutOffOrFrozen() throws Exception {
         for (Consumer<String> fault : List.<Consumer<String>>of(cluster::isolate, cluster::pause)) {
             try (CairnClient reader = CairnClient.builder(cluster.endpoints()).build();

@@ -59,7 +59,7 @@ class MachineQuotaIT {
     }
 
     @Test
-    void shouldCountWhatTheMachineHoldsButNotItsHistory(@TempDir Path directory) {
+    void shouldCountWhatTheStateMachineHoldsButNotItsHistory(@TempDir Path directory) {
         try (CairnCluster cluster = CairnCluster.builder()
                 .dataDirectory(directory)
                 .setting("quota-backend-bytes", Integer.toString(QUOTA))

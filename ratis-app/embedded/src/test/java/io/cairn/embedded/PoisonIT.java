@@ -137,7 +137,7 @@ class PoisonIT {
     }
 
     @Test
-    void shouldSuspendAMachineThatRunsOutOfHeapAndServeKeys() throws Exception {
+    void shouldSuspendAStateMachineThatRunsOutOfHeapAndServeKeys() throws Exception {
         CairnPeer peer = start(members("n1").get(0).stateMachine((command, keys) -> {
             throw new OutOfMemoryError("only pretended");
         }));

@@ -145,7 +145,7 @@ class LocksIT {
     }
 
     @Test
-    void shouldEndWithItsClient(CairnClient client, CairnCluster cluster) throws Exception {
+    void shouldCloseWithItsClient(CairnClient client, CairnCluster cluster) throws Exception {
         CairnClient own = CairnClient.connect(cluster.endpoints().toArray(String[]::new));
         HeldLock lock = Locks.of(own).ttl(TTL).acquire("closed");
         FutureTask<HeldLock> waiter = start(() -> Locks.of(own).ttl(TTL).acquire("closed"));

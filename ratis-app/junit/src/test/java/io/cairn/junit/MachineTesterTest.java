@@ -158,7 +158,7 @@ class MachineTesterTest {
     }
 
     @Test
-    void shouldReportTimersThatThrowOrNeverEnd() {
+    void shouldReportTimersThatThrowOrNeverComplete() {
         tester.submit("in 1 bug");
 
         AssertionError failed = assertThrows(AssertionError.class, () -> tester.advance(Duration.ofSeconds(1)));
@@ -171,7 +171,7 @@ class MachineTesterTest {
     }
 
     @Test
-    void shouldThrowWhatTheMachineThrowsAndUndoTheCommand() {
+    void shouldThrowWhatTheStateMachineThrowsAndUndoTheCommand() {
         assertThrows(ArithmeticException.class, () -> tester.submit("bug"));
         assertThrows(Rejection.class, () -> tester.query(""));
         assertThrows(IllegalStateException.class, () -> tester.submit("large"));
@@ -187,7 +187,7 @@ class MachineTesterTest {
     }
 
     @Test
-    void shouldRejectAVersionThatTheMachineDoesNotHave() {
+    void shouldRejectAVersionThatTheStateMachineDoesNotHave() {
         assertThrows(IllegalArgumentException.class, () -> MachineTester.atVersion(3, Scripted::new));
     }
 

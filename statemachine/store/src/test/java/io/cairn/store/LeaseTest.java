@@ -97,7 +97,7 @@ class LeaseTest {
     }
 
     @Test
-    void shouldEndWithoutARevisionWhenNoKeyHangsOnIt() {
+    void shouldTerminateWithoutARevisionWhenNoKeyIsAttached() {
         assertEquals(
                 List.of(new Outcome.Granted(1, new Lease(-3, 60, 2)), new Outcome.Revoked(1, -3)),
                 fixture.apply(new LeaseGrant(-3, 60), new LeaseRevoke(-3)));

@@ -190,7 +190,7 @@ class StateMachineTest {
     }
 
     @Test
-    void shouldStopThePeerWhenTheMachineCatchesAFaultOfTheStore() {
+    void shouldStopThePeerWhenTheStateMachineCatchesAFaultOfTheStore() {
         FaultException corruption = FaultException.corruption("a block is corrupt", null);
         State damaged = (State) Proxy.newProxyInstance(
                 State.class.getClassLoader(),

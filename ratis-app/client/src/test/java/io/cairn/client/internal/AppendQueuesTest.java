@@ -105,7 +105,7 @@ class AppendQueuesTest {
 
     /** Regardless of batching, each append has the same outcome as if the appends were sent one at a time. */
     @Test
-    void shouldEndEachAppendAsItWouldAlone() {
+    void shouldCompleteEachAppendAsItWouldAlone() {
         long seed = Long.getLong("cairn.seed", System.nanoTime());
         System.out.println("-Dcairn.seed=" + seed);
         Random random = new Random(seed);

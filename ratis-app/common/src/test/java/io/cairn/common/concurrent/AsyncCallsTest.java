@@ -30,7 +30,7 @@ class AsyncCallsTest {
     }
 
     @Test
-    void shouldRunShortCallbacksInOrderAndNotOnTheThreadThatEndsTheCall() {
+    void shouldRunShortCallbacksInOrderAndNotOnTheThreadThatCompletesTheCall() {
         List<String> seen = new ArrayList<>();
         for (int i = 0; i < 1000; i++) {
             CompletableFuture<Integer> call = new CompletableFuture<>();
@@ -71,7 +71,7 @@ class AsyncCallsTest {
     }
 
     @Test
-    void shouldEndAWaitWhenTheApplicationTimesOutOrCancels() {
+    void shouldStopWaitingWhenTheApplicationTimesOutOrCancels() {
         CompletableFuture<Integer> call = new CompletableFuture<>();
         CompletionException late =
                 assertThrows(CompletionException.class, write(call).orTimeout(10, TimeUnit.MILLISECONDS)::join);

@@ -21,7 +21,7 @@ class WakeupTest {
     }
 
     @Test
-    void shouldEndASleep() throws InterruptedException {
+    void shouldInterruptASleep() throws InterruptedException {
         CountDownLatch begun = new CountDownLatch(1);
         Thread sleeper = new Thread(() -> {
             begun.countDown();

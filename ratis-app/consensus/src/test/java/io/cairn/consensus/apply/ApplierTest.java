@@ -245,7 +245,7 @@ class ApplierTest {
     }
 
     @Test
-    void shouldNeverLetItsStoreFallBehindItsClaimAtAStart() throws IOException {
+    void shouldNeverLetItsStoreFallBehindItsClaimAtStartup() throws IOException {
         try (Store fresh = Store.open(directory.resolve("fresh"), new StoreOptions(1 << 20, 1 << 20))) {
             ApplyProgress late = new ApplyProgress(fresh, at(5), new ApplyMeter(AppliedEntries.UNTOLD, Clock.SYSTEM));
             assertEquals(EntryId.START, late.lastIncluded());

@@ -204,7 +204,7 @@ class DiskPressureTest {
     }
 
     @Test
-    void shouldNotReportSufficientSpaceAfterAStartUntilTheLeaderHasDecided() {
+    void shouldNotReportSufficientSpaceAfterStartupUntilTheLeaderHasDecided() {
         members.set(2, new Member(3));
         assertFalse(member(3).pressure.isSufficient());
         disk(3, Level.REFUSING);

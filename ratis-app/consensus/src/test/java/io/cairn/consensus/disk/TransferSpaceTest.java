@@ -43,7 +43,7 @@ class TransferSpaceTest {
     }
 
     @Test
-    void shouldAlwaysExcludeSpaceForAStart() {
+    void shouldAlwaysExcludeSpaceForStartup() {
         assertEquals(1000 * MIB - StartupSpace.NEEDED_BYTES, available(new DiskWatermarks(0, 0, 0, 0)));
     }
 

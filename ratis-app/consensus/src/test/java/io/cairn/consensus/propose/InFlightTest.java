@@ -84,7 +84,7 @@ class InFlightTest {
      * through other peers.
      */
     @Test
-    void shouldEndWithItsClientsWhenNoLeaderWasEverSentIt() {
+    void shouldTerminateWithItsClientsWhenNoLeaderWasEverSentIt() {
         inFlight.expire(99);
         inFlight.reachedTerm(6);
         assertFalse(inFlight.done());

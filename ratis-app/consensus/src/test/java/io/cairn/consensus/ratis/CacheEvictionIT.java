@@ -26,7 +26,7 @@ class CacheEvictionIT {
     }
 
     @Test
-    void shouldEndTheEvictionThreadBeforeRatisClosesItsLog(@TempDir Path directory) throws IOException {
+    void shouldTerminateTheEvictionThreadBeforeRatisClosesItsLog(@TempDir Path directory) throws IOException {
         Set<Boolean> ranAtClose = ConcurrentHashMap.newKeySet();
         Delivered consumer = new Delivered() {
             /** Ratis closes its state machine before its log. */

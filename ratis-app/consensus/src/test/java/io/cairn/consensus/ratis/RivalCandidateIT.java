@@ -99,7 +99,7 @@ class RivalCandidateIT {
      * finished, so the candidate must stop retrying its own vote requests.
      */
     @Test
-    void shouldEndItsElectionWhenALaterOneHasBegun() throws Exception {
+    void shouldAbandonItsElectionWhenALaterOneHasBegun() throws Exception {
         Ahead rival = new Ahead();
         against(rival, server -> {
             RequestVoteRequestProto first = rival.first.get(60, TimeUnit.SECONDS);

@@ -48,7 +48,7 @@ class CheckedRaftLogTest {
     }
 
     @Test
-    void shouldEndThePurgeWhenItsStateReachesOverTheGap() throws Exception {
+    void shouldCompleteThePurgeWhenItsStateReachesOverTheGap() throws Exception {
         assertEquals(END, CheckedRaftLog.check(directory, files, GOES_ON_AT - 1).end());
         assertEquals(GOES_ON_AT, files.firstIndex());
         assertNull(files.read(0, null).corruption());

@@ -129,7 +129,7 @@ class ClusterClockTest {
     }
 
     @Test
-    void shouldIgnoreALongJumpOfASoleVoterButFollowASuspendedMachine() {
+    void shouldIgnoreALongJumpOfASoleVoterButFollowASuspendedHost() {
         voters(0);
         clock.start();
         errors.put(1L, YEAR);

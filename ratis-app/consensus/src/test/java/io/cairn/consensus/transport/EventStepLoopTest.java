@@ -57,7 +57,7 @@ class EventStepLoopTest {
     }
 
     @Test
-    void shouldIgnoreWakeupsOnceTheEventLoopHasEnded() throws Exception {
+    void shouldIgnoreWakeupsOnceTheEventLoopHasTerminated() throws Exception {
         loop.start(() -> LONG_WAIT);
         stepsSoFar();
         thread.shutdownGracefully(0, 0, TimeUnit.SECONDS).get(1, TimeUnit.MINUTES);

@@ -64,7 +64,7 @@ class UpgradePlannerTest {
     }
 
     @Test
-    void shouldActivateAMachineExactlyIfTheMembersRunOne() {
+    void shouldActivateAStateMachineExactlyIfTheMembersRunOne() {
         assertEquals(new Plan(Versions.INITIAL, CURRENT, List.of()), plan(Versions.INITIAL, NEW, NEW));
         Plan embedded = plan(Versions.INITIAL, bank(1, ""), bank(1, ""));
         assertEquals(BANK, embedded.target());
@@ -75,7 +75,7 @@ class UpgradePlannerTest {
     }
 
     @Test
-    void shouldRaiseTheMachineOnceAllHaveTheSameFile() {
+    void shouldRaiseTheStateMachineOnceAllHaveTheSameFile() {
         assertEquals(
                 List.of("n2 runs Bank version 1 (SHA-256 a); give it Bank version 2 (SHA-256 b)"),
                 plan(BANK, bank(2, "b"), bank(1, "a")).obstacles());

@@ -200,7 +200,7 @@ final class InstallersTest {
 
     /** {@code cairn doctor} needs the new address, so that it can advise the operator how to update the member. */
     @Test
-    void shouldDetectThatItsMachineHasANewAddress() throws Exception {
+    void shouldDetectThatItsHostHasANewAddress() throws Exception {
         PeerConfig config = read(Installer.K3S, "", Optional.of(new PersistedSettings("a", "cairn", "10.9.9.9:2380")));
         assertEquals(
                 "https://10.0.0.1:2380", config.consensus().address().expected().url());

@@ -410,7 +410,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldSuspendTheMachineIfNoMajorityHasTheSameData() throws IOException {
+    void shouldSuspendTheStateMachineIfNoMajorityHasTheSameData() throws IOException {
         cluster(3, 0);
         runMachine(1L, 2L);
         write(PROMISED);
@@ -427,7 +427,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldSuspendTheMachineIfNoVoterBreaksTheTie() throws IOException {
+    void shouldSuspendTheStateMachineIfNoVoterBreaksTheTie() throws IOException {
         cluster(3, 0);
         away(true);
         divergeByMachine(2L);
@@ -436,7 +436,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldRepairThePeerOnWhichTheMachineHasDiverged() throws IOException {
+    void shouldRepairThePeerOnWhichTheStateMachineHasDiverged() throws IOException {
         cluster(3, 0);
         divergeByMachine(2L);
         time.advance(PROMISED);
@@ -445,7 +445,7 @@ class DivergenceCheckTest {
     }
 
     @Test
-    void shouldSuspendTheMachineInsteadOfStoppingAPeerForGood() throws IOException {
+    void shouldSuspendTheStateMachineInsteadOfStoppingAPeerForGood() throws IOException {
         mayRepair = false;
         cluster(3, 0);
         divergeByMachine(2L);

@@ -35,7 +35,7 @@ class PaceTest {
     }
 
     @Test
-    void shouldNotStarveOnABusyMachine() {
+    void shouldNotStarveOnABusyHost() {
         assertEquals(120, read(10, Duration.ofMillis(100)), 0.01);
     }
 

@@ -439,7 +439,7 @@ class LogServiceIT {
     }
 
     @Test
-    void shouldEndTheCallOnAPeerThatIsCutOff() {
+    void shouldTerminateTheCallOnAPeerThatIsCutOff() {
         Following following = followEmpty(1, new Metadata());
         append("other", "x");
         assertEquals(
@@ -453,7 +453,7 @@ class LogServiceIT {
     }
 
     @Test
-    void shouldEndSubscribersOnCancelAndOnShutdown() {
+    void shouldCloseSubscribersOnCancelAndOnShutdown() {
         followEmpty(1, new Metadata()).call.cancel("gone", null);
         Await.until("no follower", () -> run.server.subscriptions.count() == 0);
 
@@ -595,7 +595,7 @@ class LogServiceIT {
     }
 
     @Test
-    void shouldEndASubscriberWhenThePermissionIsRevoked() {
+    void shouldCloseASubscriberWhenThePermissionIsRevoked() {
         Following following = followEmpty(0, readerOfL());
 
         auth().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(token("root")))

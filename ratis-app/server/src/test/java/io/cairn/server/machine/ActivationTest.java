@@ -73,7 +73,7 @@ class ActivationTest {
     }
 
     @Test
-    void shouldNameTheMemberInTheWayUntilAllHaveTheSameMachine() {
+    void shouldNameTheMemberInTheWayUntilAllHaveTheSameStateMachine() {
         assertInTheWay("the member at c does not respond");
         received.put(3L, MemberFeatures.ofThisBuild(null));
         assertInTheWay("the member at c was started without a state machine");
@@ -90,7 +90,7 @@ class ActivationTest {
     }
 
     @Test
-    void shouldStillOfferTheMachineToALaggingMemberOnceTheFileIsUnloaded() {
+    void shouldStillOfferTheStateMachineToALaggingMemberOnceTheFileIsUnloaded() {
         own.unload(own.file().code());
 
         assertNull(own.file());

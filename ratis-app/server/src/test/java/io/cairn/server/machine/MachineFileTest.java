@@ -84,7 +84,7 @@ class MachineFileTest {
     }
 
     @Test
-    void shouldChooseAmongTwoMachinesOnlyByTheServiceFile() throws Exception {
+    void shouldChooseAmongTwoStateMachinesOnlyByTheServiceFile() throws Exception {
         Map<String, byte[]> files = MachineSource.compile("A.java", "public class A" + BODY + "} class B" + BODY + "}");
         assertRefused("it has several state machines: A, B", jar(files));
 
@@ -149,7 +149,7 @@ class MachineFileTest {
     }
 
     @Test
-    void shouldCreateTheMachineWithItsOwnContextClassLoader() throws Exception {
+    void shouldCreateTheStateMachineWithItsOwnContextClassLoader() throws Exception {
         MachineFile file = load("public class A" + BODY
                 + "final boolean own = Thread.currentThread().getContextClassLoader() == A.class.getClassLoader();"
                 + " public String name() { return \"\" + own; } }");
@@ -163,7 +163,7 @@ class MachineFileTest {
                 "while (true) { try { spin(99); } catch (Exception e) {} }",
                 "return spin(99);"
             })
-    void shouldEndCodeThatIsCancelled(String endless) throws Exception {
+    void shouldTerminateCodeThatIsCancelled(String endless) throws Exception {
         StateMachine machine =
                 load("public class A implements StateMachine { Bytes spin(int n) { return n == 0 ? null : spin(n - 1)"
                                 + " == null ? spin(n - 1) : null; } public Bytes apply(Bytes c, Transaction t)"

@@ -163,7 +163,7 @@ class MachineSupervisorTest {
     }
 
     @Test
-    void shouldSkipACallThatNeverEndsOnAnyMember() {
+    void shouldSkipACallThatNeverCompletesOnAnyMember() {
         others.putAll(Map.of(2L, STALLED, 3L, STALLED));
         code = transaction -> {
             transaction.put(Bytes.utf8("key"), Bytes.EMPTY);

@@ -125,7 +125,7 @@ class QueriesTest {
     }
 
     @Test
-    void shouldTakeTheKeysOfARunawayAndRejectTheSameQueryUntilItEnds() throws ExecutionException {
+    void shouldTakeTheKeysOfARunawayAndRejectTheSameQueryUntilItTerminates() throws ExecutionException {
         abandon("ana", "slow");
 
         assertThrows(IllegalStateException.class, () -> started.get("slow").get(Bytes.utf8("key")));

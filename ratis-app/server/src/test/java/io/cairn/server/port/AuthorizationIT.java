@@ -236,7 +236,7 @@ class AuthorizationIT {
     }
 
     @Test
-    void shouldEndALoginWithoutALeaderWhenItLearnsOfANewPassword() {
+    void shouldInvalidateALoginWithoutALeaderWhenItLearnsOfANewPassword() {
         enable();
         loseLeader();
         Channel eve = as("eve");
@@ -314,7 +314,7 @@ class AuthorizationIT {
     }
 
     @Test
-    void shouldEndTokensWithTheirPasswordUserOrKey() {
+    void shouldInvalidateTokensWithTheirPasswordUserOrKey() {
         enable();
         Channel root = as("root");
         Channel eve = as("eve");
@@ -375,7 +375,7 @@ class AuthorizationIT {
     }
 
     @Test
-    void shouldEndAnOpenWatchWithItsPermission() {
+    void shouldCancelAnOpenWatchWithItsPermission() {
         try (WatchClient anonymous = WatchClient.of(run.server.channel)) {
             anonymous.create(WatchCreateRequest.newBuilder().setKey(bytes("e")));
             assertTrue(anonymous.next().getCreated());

@@ -132,7 +132,7 @@ class ClientServerIT {
 
     /** Clients would keep these calls open forever, and would not retry after a cancellation. */
     @Test
-    void shouldEndStreamsAndWaitingCallsOnShutdown() throws Exception {
+    void shouldCloseStreamsAndWaitingCallsOnShutdown() throws Exception {
         server.peer.respondWith(new Outcome.Put(3, null));
         List<Ending<?>> endings = new ArrayList<>();
         for (MethodDescriptor<?, ?> method : List.of(

@@ -262,7 +262,7 @@ class ClientTlsIT {
 
     @Test
     @Tag("slow")
-    void shouldCloseAHandshakeThatDoesNotEnd() throws Exception {
+    void shouldCloseAHandshakeThatDoesNotComplete() throws Exception {
         TestServer server = serve(certificates.withoutClientCertificates());
         try (Socket silent = new Socket("127.0.0.1", address(server).getPort())) {
             silent.setSoTimeout(3 * SILENT_MILLIS);
@@ -294,7 +294,7 @@ class ClientTlsIT {
     }
 
     @Test
-    void shouldEndTheOpenStreamsOfARevokedClient() throws Exception {
+    void shouldCloseTheOpenStreamsOfARevokedClient() throws Exception {
         TestServer server = serve(certificates.withRevocations());
         Issued lost = certificates.client("lost");
         List<CompletableFuture<?>> ends = watch(server, lost);

@@ -183,7 +183,7 @@ class SharedPortIT {
     }
 
     @Test
-    void shouldEndCallsWithoutALoginAtTheirDeadline() {
+    void shouldCancelCallsWithoutALoginAtTheirDeadline() {
         begin(as("eve"), LogGrpc.getAppendStreamMethod());
         List<MethodDescriptor<?, ?>> methods = List.of(
                 LogGrpc.getAppendStreamMethod(), MachineGrpc.getSubmitStreamMethod(), WatchGrpc.getWatchMethod());
@@ -275,7 +275,7 @@ class SharedPortIT {
     }
 
     @Test
-    void shouldEndAFollowStreamWithItsToken() {
+    void shouldCloseAFollowStreamWithItsToken() {
         follow(as("eve"));
         Await.until("it follows", () -> run.server.subscriptions.count() == 1);
 

@@ -175,7 +175,7 @@ class WriteStreamIT {
     }
 
     @Test
-    void shouldEndIdleStreamsAndFinishTheRunningWriteWhenThePeerStops() throws Exception {
+    void shouldCloseIdleStreamsAndFinishTheRunningWriteWhenThePeerStops() throws Exception {
         var idle = open("a");
         apply("1");
         idle.read();

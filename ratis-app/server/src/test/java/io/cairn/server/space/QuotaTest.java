@@ -310,7 +310,7 @@ class QuotaTest {
     }
 
     @Test
-    void shouldKeepTheAlarmAfterAStartUntilTheDiskIsKnownToHaveSpace() throws Exception {
+    void shouldKeepTheAlarmAfterStartupUntilTheDiskIsKnownToHaveSpace() throws Exception {
         diskDecided = false;
         alarms.add(new Alarm(ME, Alarm.Type.NOSPACE, true));
         quota.poll();

@@ -116,7 +116,7 @@ class KubernetesFaultsIT {
      * option stay open.
      */
     @Test
-    void shouldEndAWatchThatRequiresALeaderWhenThereIsNone() {
+    void shouldCancelAWatchThatRequiresALeaderWhenThereIsNone() {
         ComparedServer left = cairn.endpoint(3);
         Apiserver apiserver = new Apiserver(List.of(left));
         long listed = apiserver.listed("lost/");

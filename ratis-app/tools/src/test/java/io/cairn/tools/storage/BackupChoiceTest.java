@@ -69,7 +69,7 @@ class BackupChoiceTest {
     }
 
     @Test
-    void shouldNotTakeACopyForTheClusterThatWentOn() throws IOException {
+    void shouldNotMistakeACopyForTheClusterThatContinued() throws IOException {
         backup(1, 5, 1);
         Path copy = backup(2, 1029, 3, restored(1, 2));
         Path original = backup(1, 25, 4);

@@ -177,7 +177,7 @@ class AccessTest {
     }
 
     @Test
-    void shouldRequireWritePermissionOnTheKeyOfTheMachine() {
+    void shouldRequireWritePermissionOnTheKeyOfTheStateMachine() {
         StateMachine echo = (command, transaction) -> command;
         fixture.store.use(echo);
         fixture.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(echo)), ENABLE);

@@ -200,7 +200,7 @@ class BatchCodecTest {
     }
 
     @Test
-    void shouldKeepTheBytesOfMachineCommands() throws Exception {
+    void shouldKeepTheBytesOfStateMachineCommands() throws Exception {
         String bytes = "01" + "0000000000000001" + "02" + "0000000000000003" + "04" + "01" + "0c" + "026162";
         Batch batch = new Batch(1, 2, 3, 4, List.of(new MachineCommand(Bytes.utf8("ab"))));
         assertEquals(bytes, HexFormat.of().formatHex(BatchCodec.encode(batch)));

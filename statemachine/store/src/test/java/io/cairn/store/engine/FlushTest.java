@@ -105,7 +105,7 @@ class FlushTest {
 
     /** Writes come faster than they are flushed, so that there is always an immutable memtable. */
     @Test
-    void shouldEndUnderContinuousWrites() throws Exception {
+    void shouldCompleteUnderContinuousWrites() throws Exception {
         Database database = Database.open(directory, StoreOptions.DEFAULTS, true);
         AtomicBoolean writing = new AtomicBoolean(true);
         CompletableFuture<Void> writer = CompletableFuture.runAsync(() -> {

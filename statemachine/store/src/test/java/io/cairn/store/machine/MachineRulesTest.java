@@ -135,7 +135,7 @@ class MachineRulesTest {
     }
 
     @Test
-    void shouldServeWhatASuspendedMachineHasNotTouched() {
+    void shouldServeWhatASuspendedStateMachineHasNotTouched() {
         deploy("one", true);
         fixture.apply(WRITE);
         suspend();

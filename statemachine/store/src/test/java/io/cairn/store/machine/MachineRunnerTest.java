@@ -158,13 +158,13 @@ class MachineRunnerTest {
     }
 
     @Test
-    void shouldRejectAClientsCommandUntilAMachineIsActive() {
+    void shouldRejectAClientsCommandUntilAStateMachineIsActive() {
 
         assertEquals(new Outcome.Rejected(1, Reason.NO_STATE_MACHINE), submit(transaction -> {}));
     }
 
     @Test
-    void shouldStopAPeerWhoseMachineIsOlderThanTheActiveOne() {
+    void shouldStopAPeerWhoseStateMachineIsOlderThanTheActiveOne() {
         activate();
         fixture.apply(new Upgrade(ClusterVersion.latest(), new Versions.Machine("Scripted", 2)));
 

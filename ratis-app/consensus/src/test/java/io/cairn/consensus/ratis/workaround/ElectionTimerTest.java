@@ -159,7 +159,7 @@ class ElectionTimerTest {
     }
 
     @Test
-    void shouldCampaignAgainIfAnElectionNeverEnds() {
+    void shouldCampaignAgainIfAnElectionNeverCompletes() {
         for (int attempt = 0; attempt < 2; attempt++) {
             assertNoCampaignFor(TIMEOUT.multipliedBy(4), Role.CANDIDATE);
             time.advance(TIMEOUT.dividedBy(10));

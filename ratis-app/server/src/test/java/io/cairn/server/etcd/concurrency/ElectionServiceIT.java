@@ -218,7 +218,7 @@ class ElectionServiceIT {
 
     /** The server closes the call, so the observer cannot rely on a cancellation to release its watch. */
     @Test
-    void shouldReleaseAnObserverEndedByLeaderLoss() throws Exception {
+    void shouldReleaseAnObserverClosedByLeaderLoss() throws Exception {
         Metadata headers = new Metadata();
         headers.put(Metadata.Key.of("hasleader", Metadata.ASCII_STRING_MARSHALLER), "true");
         Iterator<LeaderResponse> bound = stub().withInterceptors(MetadataUtils.newAttachHeadersInterceptor(headers))

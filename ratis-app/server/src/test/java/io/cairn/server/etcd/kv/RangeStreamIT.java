@@ -124,7 +124,7 @@ class RangeStreamIT {
     }
 
     @Test
-    void shouldReadNoFurtherThanTheClientAndEndWhenCompacted() throws InterruptedException {
+    void shouldReadNoFurtherThanTheClientAndTerminateWhenCompacted() throws InterruptedException {
         fill(400, 100_000);
         Iterator<RangeStreamResponse> stream = server.kv().rangeStream(all().build());
         stream.next();

@@ -88,7 +88,7 @@ class KeepAliveStreamIT implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     @Test
-    void shouldEndTheStreamAfterTheLastResponse() throws Exception {
+    void shouldCloseTheStreamAfterTheLastResponse() throws Exception {
         renew(1);
         requests.onCompleted();
         assertNull(seen.poll(NOT_SOON_MILLIS, TimeUnit.MILLISECONDS));
@@ -98,7 +98,7 @@ class KeepAliveStreamIT implements StreamObserver<LeaseKeepAliveResponse> {
     }
 
     @Test
-    void shouldEndTheStreamWithoutALeader() throws Exception {
+    void shouldCloseTheStreamWithoutALeader() throws Exception {
         renew(1);
         renew(2);
         renewal(2).complete(60L);

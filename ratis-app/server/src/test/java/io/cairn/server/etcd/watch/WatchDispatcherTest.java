@@ -243,7 +243,7 @@ class WatchDispatcherTest {
     }
 
     @Test
-    void shouldEndALaggingWatchWhoseEventsWereCompacted() {
+    void shouldCancelALaggingWatchWhoseEventsWereCompacted() {
         puts(3);
         dispatcher.create(stream, from(2));
         listener.capacity = 0;

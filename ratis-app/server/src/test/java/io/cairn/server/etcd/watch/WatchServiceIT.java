@@ -271,7 +271,7 @@ class WatchServiceIT {
     }
 
     @Test
-    void shouldEndWhenTheClientDoes() {
+    void shouldTerminateWhenTheClientDoes() {
         WatchClient other = WatchClient.of(server.channel);
         other.create(all()).next();
         other.close();
@@ -295,7 +295,7 @@ class WatchServiceIT {
     }
 
     @Test
-    void shouldEndStreamsThatRequireALeaderWhenThereIsNone() {
+    void shouldCloseStreamsThatRequireALeaderWhenThereIsNone() {
         Metadata headers = new Metadata();
         headers.put(HAS_LEADER, "true");
         WatchClient bound = new WatchClient(server.channel, headers, Integer.MAX_VALUE);

@@ -332,7 +332,7 @@ class GatewayIT {
     }
 
     @Test
-    void shouldEndStreamsWhenItStops() throws Exception {
+    void shouldCloseStreamsWhenItStops() throws Exception {
         HttpResponse<InputStream> stream = watch();
         gateway.close();
         String last = new String(stream.body().readAllBytes(), StandardCharsets.UTF_8);

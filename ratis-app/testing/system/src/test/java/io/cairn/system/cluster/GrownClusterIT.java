@@ -67,7 +67,7 @@ class GrownClusterIT {
     }
 
     @Test
-    void shouldStopAFirstPeerThatHasFoundedAnotherClusterWhileTheOthersWereAway() {
+    void shouldStopAFirstPeerThatHasBootstrappedAnotherClusterWhileTheOthersWereDown() {
         first.kill();
         first.wipe();
         cluster.others(first).forEach(PeerProcess::pause);

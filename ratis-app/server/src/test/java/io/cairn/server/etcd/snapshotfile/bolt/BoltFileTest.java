@@ -112,7 +112,7 @@ class BoltFileTest {
 
     /** Two keys that each fill a page could produce an endless chain of single-child parents. */
     @Test
-    void shouldEndWithKeysAsLongAsPages() throws IOException {
+    void shouldTerminateWithKeysAsLongAsPages() throws IOException {
         Sample long1 = Sample.of("a", 50, 9000, 10, new Random(3));
         assertEquals(long1.content().keySet(), read(write(List.of(long1)), "a").keySet());
     }
