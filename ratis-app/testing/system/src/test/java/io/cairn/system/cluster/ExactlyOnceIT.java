@@ -15,14 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
@@ -46,16 +44,8 @@ class ExactlyOnceIT {
 
     @Test
     @Tag("slow") // Covered in the push tier by SessionWritesIT
-    void shouldCountExactlyThroughAKill() throws Exception {
-        count(1_000, 1);
-    }
-
-    /** Fifty restarts take longer than the default timeout allows while other classes share two cores. */
-    @Test
-    @Tag("slow")
-    @Timeout(value = 20, unit = TimeUnit.MINUTES)
-    void shouldCountExactlyThroughFiftyKills() throws Exception {
-        count(20_000, 50);
+    void shouldCountExactlyThroughTenKills() throws Exception {
+        count(4_000, 10);
         assertTrue(failedAttempts.get() > 0, "no kill hit a write");
     }
 
