@@ -565,13 +565,22 @@
                   <exclude>com/google/protobuf/Type$*</exclude>
                   <exclude>io/netty/buffer/search/**</exclude>
                   <exclude>io/netty/channel/**/oio/**</exclude>
+                  <exclude>io/netty/channel/embedded/**</exclude>
                   <exclude>io/netty/channel/local/**</exclude>
                   <exclude>io/netty/channel/pool/**</exclude>
+                  <exclude>io/netty/handler/address/**</exclude>
+                  <exclude>io/netty/handler/codec/bytes/**</exclude>
                   <exclude>io/netty/handler/codec/http/cors/**</exclude>
+                  <exclude>io/netty/handler/codec/json/**</exclude>
                   <exclude>io/netty/handler/codec/serialization/**</exclude>
+                  <exclude>io/netty/handler/codec/string/**</exclude>
+                  <exclude>io/netty/handler/flow/**</exclude>
+                  <exclude>io/netty/handler/flush/**</exclude>
                   <exclude>io/netty/handler/ipfilter/**</exclude>
                   <exclude>io/netty/handler/pcap/**</exclude>
+                  <exclude>io/netty/handler/ssl/util/*SelfSigned*</exclude>
                   <exclude>io/netty/handler/traffic/**</exclude>
+                  <exclude>io/netty/util/HashedWheelTimer*</exclude>
                   <exclude>io/netty/util/collection/Byte*</exclude>
                   <exclude>io/netty/util/collection/Long*</exclude>
                   <exclude>io/netty/util/collection/Short*</exclude>
