@@ -4,7 +4,7 @@
 # installation, and any of them can be skipped.
 
 # shellcheck disable=SC2034 # for kubernetes.sh
-readonly SCENARIOS=(upgrade lose_leader lose_claim lose_pods scale secure drill recover restore import)
+readonly SCENARIOS=(upgrade lose_leader lose_claim lose_pods scale spare secure drill recover restore import)
 # The timeout for pods to become ready. It allows for a busy machine and a restart backoff.
 readonly PATIENCE=5m
 
@@ -71,6 +71,19 @@ scale() {
   kubectl exec shop-0 -- cairn member remove shop-3 >/dev/null
   change shop --set replicas=3
   delete_claims data-shop-{3,4}
+  expect_nothing_lost
+}
+
+# The pod of a spare must become ready, or it would block rolling updates and use up the disruption budget.
+spare() {
+  documented spares.count=1
+  kubectl rollout status statefulset/shop --timeout="$PATIENCE" >/dev/null
+  expect "the spare" 'spare.*, shop-3, .*, true$' kubectl exec shop-0 -- cairn member list
+  expect_keys shop-3.shop-peers acknowledged
+  kubectl wait poddisruptionbudget/shop --for='jsonpath={.status.disruptionsAllowed}=1' >/dev/null
+  kubectl exec shop-0 -- cairn member remove shop-3 >/dev/null
+  change shop --set spares.count=0
+  delete_claims data-shop-3
   expect_nothing_lost
 }
 

@@ -66,10 +66,7 @@ public final class ApiServer implements AutoCloseable {
             throws IOException {
         this.resources = resources;
         info = new ReplicaInfo(
-                replicated.consensus().replica(),
-                host.consensus(),
-                () -> serves,
-                () -> replicated.store().cluster().revision());
+                replicated.consensus().replica(), host.consensus(), () -> serves, replicated.store()::cluster);
         backend = Backend.open(replicated, options, host, resources);
         frontend = resources.push(new CloseStack());
         Services services = new Services(backend, info, options, host, frontend);

@@ -8,16 +8,18 @@ import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
 import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.server.rpc.PeerInfo;
+import io.cairn.store.cluster.ClusterState;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
-import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 
 /**
  * Reports the Raft replica's status in the terms of the client API.
  *
  * @param serves whether the client port is open
  */
-public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupplier serves, LongSupplier revision)
+public record ReplicaInfo(
+        Replica replica, ConsensusOptions options, BooleanSupplier serves, Supplier<ClusterState> cluster)
         implements PeerInfo {
     @Override
     public long memberId() {
@@ -50,6 +52,12 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
     }
 
     @Override
+    public boolean isReadReplica() {
+        // A promoted spare changes its role before it loses its mark, so the mark is read first.
+        return cluster.get().spareTable().spare(memberId()).isEmpty() && role() == Role.LISTENER;
+    }
+
+    @Override
     public boolean isDiskStalled() {
         return replica.stalls().isDiskStalled();
     }
@@ -75,7 +83,7 @@ public record ReplicaInfo(Replica replica, ConsensusOptions options, BooleanSupp
                 .setLeaderId(replica.raft().leader())
                 .setTerm(term())
                 // The revision comes from memory, so that it does not appear to drop to 0 while the disk hangs.
-                .setRevision(revision.getAsLong())
+                .setRevision(cluster.get().revision())
                 .setIndex(status.raftLog().lastIndex())
                 .setCommit(status.commit())
                 .setApplied(status.applied())

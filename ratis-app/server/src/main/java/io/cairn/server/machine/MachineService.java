@@ -134,7 +134,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
 
     @Override
     public void query(QueryRequest request, StreamObserver<QueryResponse> call) {
-        EtcdError invalid = context.peer().isLearner() && !request.getSerializable() ? EtcdError.LEARNER : null;
+        EtcdError invalid = context.peer().isReadReplica() && !request.getSerializable() ? EtcdError.LEARNER : null;
         if (!context.rejectIfInvalid(call, invalid, request)) {
             Caller caller = Caller.ofCall();
             CompletableFuture<Outcome> outcome = machine.query(

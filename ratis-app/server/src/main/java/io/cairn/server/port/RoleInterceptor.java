@@ -109,7 +109,7 @@ final class RoleInterceptor implements ServerInterceptor {
         if (!open && !SERVED_EARLY.contains(method)) {
             return EtcdError.NOT_READY;
         }
-        if (peer.isLearner() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
+        if (peer.isReadReplica() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
             return EtcdError.LEARNER;
         }
         byte[] version = first(headers, CLIENT_API_VERSION);

@@ -19,9 +19,11 @@ public interface PeerInfo {
 
     Role role();
 
-    default boolean isLearner() {
-        return role() == Role.LISTENER;
-    }
+    /**
+     * Returns whether this peer is a learner that is not a spare, and therefore serves only serializable reads. A spare
+     * serves clients like a follower, so that a load balancer need not know which peers vote.
+     */
+    boolean isReadReplica();
 
     /** Returns whether the disk is stalled. If so, a call that must respond should not access the disk. */
     boolean isDiskStalled();

@@ -330,6 +330,11 @@ public final class FakePeer
     }
 
     @Override
+    public boolean isReadReplica() {
+        return role == Role.LISTENER;
+    }
+
+    @Override
     public boolean isDiskStalled() {
         return diskStalled;
     }

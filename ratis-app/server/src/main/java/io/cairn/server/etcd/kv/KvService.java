@@ -68,7 +68,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
-        EtcdError error = context.peer().isLearner() && !request.getSerializable()
+        EtcdError error = context.peer().isReadReplica() && !request.getSerializable()
                 ? EtcdError.LEARNER
                 : KvValidation.check(request);
         if (error != null) {

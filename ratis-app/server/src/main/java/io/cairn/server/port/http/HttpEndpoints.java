@@ -2,7 +2,6 @@ package io.cairn.server.port.http;
 
 import com.codahale.metrics.MetricRegistry;
 import com.google.gson.JsonObject;
-import io.cairn.api.admin.Role;
 import io.cairn.common.Version;
 import io.cairn.consensus.ClientId;
 import io.cairn.server.budget.FairPool;
@@ -166,7 +165,7 @@ public final class HttpEndpoints {
         checks.put("data_corruption", health::corruption);
         checks.put("serializable_read", health::serializableRead);
         checks.put("linearizable_read", health::linearizableRead);
-        checks.put("non_learner", () -> peer.status().getRole() == Role.LISTENER ? "the peer is a learner" : "");
+        checks.put("non_learner", () -> peer.isReadReplica() ? "the peer is a learner" : "");
         return checks;
     }
 

@@ -27,6 +27,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 class SpareIT {
     private static final int EXIT_REMOVED = 4;
+    private static final int WRITERS = 2;
+    private static final int WRITES = 100;
     private static final int VALUES = 40;
     private static final int VALUE_BYTES = 512 << 10;
 
@@ -54,10 +56,18 @@ class SpareIT {
     }
 
     @Test
-    void shouldTakeOverTwiceAndNotifyEachVoterThatItWasReplaced() throws Exception {
+    void shouldServeClientsTakeOverTwiceAndNotifyEachReplacedVoter() throws Exception {
         PeerProcess first = cluster.others(leader, spare).get(0);
         PeerProcess second = cluster.others(leader, spare).get(1);
-        assertTakeover(first, spare);
+        long before = leader.client().revision();
+        Writers writers = Writers.start(WRITERS, List.of(spare));
+        try (writers) {
+            writers.awaitMore(WRITES);
+            assertTakeover(first, spare);
+            writers.awaitMore(WRITES);
+        }
+        writers.assertNoneFailed();
+        writers.assertExactlyOnce(leader.client(), before);
 
         DirectoryReset.run(first.data(), leader.status().getClusterId());
         first.flags(cluster.joinerFlags(first));
