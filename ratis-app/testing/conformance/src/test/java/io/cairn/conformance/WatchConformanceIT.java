@@ -270,7 +270,11 @@ class WatchConformanceIT {
                 stream.cancel(i);
                 stream.cancel(i);
             }
-            stream.await(0, "the last is cancelled", r -> r.getWatchId() == 4999 && r.getCanceled());
+            // Cairn handles the requests of a stream one at a time, which is slow on a busy host. Waiting in steps
+            // distinguishes that from a stream that hangs.
+            for (long id : List.of(999L, 1999L, 2999L, 3999L, 4999L)) {
+                stream.await(0, id + " is cancelled", r -> r.getWatchId() == id && r.getCanceled());
+            }
             run(server, "Put key: \"hostile/1\"");
             run(server, "Put key: \"hostile\"");
             assertEquals(1, stream.awaitEvents(99_999, 1).size());
