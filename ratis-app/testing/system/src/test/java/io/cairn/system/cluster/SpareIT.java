@@ -59,6 +59,7 @@ class SpareIT {
     void shouldServeClientsTakeOverTwiceAndNotifyEachReplacedVoter() throws Exception {
         PeerProcess first = cluster.others(leader, spare).get(0);
         PeerProcess second = cluster.others(leader, spare).get(1);
+        assertServesOnlyWhileItIsASpare();
         long before = leader.client().revision();
         Writers writers = Writers.start(WRITERS, List.of(spare));
         try (writers) {
@@ -102,6 +103,17 @@ class SpareIT {
         awaitPromotion(spare);
     }
 
+    private void assertServesOnlyWhileItIsASpare() throws IOException {
+        cairn("member", "spare", spare.name(), "--off");
+        Await.until("it has lost its mark", () -> spare.status().getSpares().getCount() == 0);
+        assertThat(cairn(spare, 1, "log", "append", "orders", "pizza")).contains("not supported for learner");
+
+        cairn("member", "spare", spare.name(), "--after=2s");
+        Await.until("it serves linearizable reads", () -> spare.client().get("large/0") != null);
+        cairn(spare, 0, "log", "append", "orders", "salad");
+        assertThat(cairn(spare, 0, "log", "read", "orders")).contains("salad").doesNotContain("pizza");
+    }
+
     private void assertTakeover(PeerProcess voter, PeerProcess successor) {
         voter.kill();
         awaitPromotion(successor);
@@ -135,8 +147,12 @@ class SpareIT {
     }
 
     private String cairn(int exitCode, String... args) throws IOException {
+        return cairn(leader, exitCode, args);
+    }
+
+    private String cairn(PeerProcess endpoint, int exitCode, String... args) throws IOException {
         List<String> command = new ArrayList<>(
-                List.of("--endpoints=127.0.0.1:" + leader.address().clientPort()));
+                List.of("--endpoints=127.0.0.1:" + endpoint.address().clientPort()));
         command.addAll(List.of(args));
         return CliProcess.run(directory, exitCode, CliProcess.command(command));
     }
