@@ -7,6 +7,7 @@ import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
+import java.nio.file.Files;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,8 +21,8 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
     private static final Logger LOG = LoggerFactory.getLogger(CheckedRaftLog.class);
 
     /**
-     * Truncates an unacknowledged torn tail, completes an interrupted purge, and rejects any other corruption. The entries
-     * that remain are durable on return.
+     * Truncates an unacknowledged torn tail, completes an interrupted purge, purges corrupt segments that the peer no
+     * longer needs, and rejects any other corruption. The entries that remain are durable on return.
      *
      * @param covered the last index in the store or in a snapshot
      */
@@ -30,7 +31,7 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         if (files.exists()) {
             files.completePurge(covered);
         }
-        RaftLogContents contents = files.read(covered, null);
+        RaftLogContents contents = readPurgingCorruptSegments(directory, files, covered);
         RaftLogCorruption corruption = contents.corruption();
         long end = files.end(contents);
         if (corruption != null) {
@@ -43,13 +44,27 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         return new CheckedRaftLog(contents, end);
     }
 
+    private static RaftLogContents readPurgingCorruptSegments(DataDirectory directory, RaftLogFiles files, long covered)
+            throws IOException {
+        // Snapshots share files with the store, so a repair of the store may need every entry that is still readable.
+        boolean repairing = Files.exists(directory.corruptStore());
+        while (true) {
+            RaftLogContents contents = files.read(covered, null);
+            RaftLogCorruption corruption = contents.corruption();
+            if (corruption == null || repairing || !files.purgeCorrupt(corruption, covered)) {
+                return contents;
+            }
+            LOG.warn("purged a corrupt segment of the Raft log, which this peer no longer needs: {}", corruption);
+        }
+    }
+
     private static void cutTornTail(
             DataDirectory directory, RaftLogFiles files, RaftLogCorruption corruption, long covered)
             throws IOException, StartRefusedException {
         // A committed entry was synced, so corruption in it cannot be a torn write.
         if (!corruption.torn() || corruption.index() <= Math.max(covered, files.commitIndex())) {
             throw new StartRefusedException("the Raft log is corrupt in a possibly acknowledged entry: " + corruption
-                    + ". Nothing was changed. This peer must not vote without that entry. " + directory.remedy());
+                    + ". The file was not changed. This peer must not vote without that entry. " + directory.remedy());
         }
         LOG.warn("truncating a torn, unacknowledged write left by a power loss or a kill: {}", corruption);
         files.cut(corruption);

@@ -635,7 +635,7 @@ class OpenedStateTest {
         byte[] bytes = Files.readAllBytes(log);
         bytes[bytes.length - 101] ^= 1;
         Files.write(log, bytes);
-        refuses("its checksum is wrong. Nothing was changed");
+        refuses("its checksum is wrong. The file was not changed");
         assertArrayEquals(bytes, Files.readAllBytes(log));
     }
 }

@@ -130,12 +130,32 @@ public record RaftLogFiles(Path directory) {
      */
     public void completePurge(long covered) throws IOException {
         List<Segment> all = segments(0);
-        List<Segment> left = all.subList(0, purged(all, covered));
-        if (left.isEmpty()) {
+        purge(all.subList(0, purged(all, covered)), "left by an interrupted purge");
+    }
+
+    /**
+     * Purges the Raft log up to and including a corrupt segment, provided that the segment is closed and ends before the
+     * last entry of this peer's state. That entry must remain, because its term shows whether the later entries conflict
+     * with the state. Durable on return. Ratis must not be running.
+     *
+     * @param covered last index covered by this peer's state
+     * @return whether the segment was deleted
+     */
+    public boolean purgeCorrupt(RaftLogCorruption corruption, long covered) throws IOException {
+        List<Segment> needless = segments(0).stream()
+                .takeWhile(segment -> !segment.open() && segment.extent().lastIndex() < covered)
+                .toList();
+        int count = needless.stream().map(this::file).toList().indexOf(corruption.file()) + 1;
+        purge(needless.subList(0, count), "because the Raft log is corrupt in entry " + corruption.index());
+        return count > 0;
+    }
+
+    private void purge(List<Segment> oldest, String reason) throws IOException {
+        if (oldest.isEmpty()) {
             return;
         }
-        for (Segment segment : left) {
-            LOG.info("deleting {}, left by an interrupted purge", file(segment));
+        for (Segment segment : oldest) {
+            LOG.info("deleting {}, {}", file(segment), reason);
             Files.delete(file(segment));
         }
         DurableFiles.sync(directory);
