@@ -5,9 +5,10 @@ import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
 import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
-import java.nio.file.Files;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,13 +26,15 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
      * longer needs, and rejects any other corruption. The entries that remain are durable on return.
      *
      * @param covered the last index in the store or in a snapshot
+     * @param purgeable the oldest segments, which end before the last entry of a durable store or snapshot. That entry
+     *     must remain, because its term shows whether the later entries conflict with the store or snapshot.
      */
-    static CheckedRaftLog check(DataDirectory directory, RaftLogFiles files, long covered)
+    static CheckedRaftLog check(DataDirectory directory, RaftLogFiles files, long covered, List<Segment> purgeable)
             throws IOException, StartRefusedException {
         if (files.exists()) {
             files.completePurge(covered);
         }
-        RaftLogContents contents = readPurgingCorruptSegments(directory, files, covered);
+        RaftLogContents contents = readPurgingCorruptSegments(files, covered, purgeable);
         RaftLogCorruption corruption = contents.corruption();
         long end = files.end(contents);
         if (corruption != null) {
@@ -44,18 +47,18 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
         return new CheckedRaftLog(contents, end);
     }
 
-    private static RaftLogContents readPurgingCorruptSegments(DataDirectory directory, RaftLogFiles files, long covered)
+    private static RaftLogContents readPurgingCorruptSegments(RaftLogFiles files, long covered, List<Segment> purgeable)
             throws IOException {
-        // Snapshots share files with the store, so a repair of the store may need every entry that is still readable.
-        boolean repairing = Files.exists(directory.corruptStore());
-        while (true) {
-            RaftLogContents contents = files.read(covered, null);
-            RaftLogCorruption corruption = contents.corruption();
-            if (corruption == null || repairing || !files.purgeCorrupt(corruption, covered)) {
-                return contents;
-            }
-            LOG.warn("purged a corrupt segment of the Raft log, which this peer no longer needs: {}", corruption);
+        RaftLogContents contents = files.read(covered, null);
+        while (contents.corruption() != null && files.purgeCorrupt(contents.corruption(), purgeable)) {
+            LOG.warn(
+                    "purged a corrupt segment of the Raft log, which this peer no longer needs: {}",
+                    contents.corruption());
+            contents = files.read(covered, null);
+            // The recovery of the term and vote could not read the entries after the corruption.
+            files.raiseTerm(contents.last().term());
         }
+        return contents;
     }
 
     private static void cutTornTail(

@@ -5,6 +5,7 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
+import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
@@ -12,6 +13,7 @@ import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,21 +40,34 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
     }
 
     /**
-     * Installs a snapshot, and returns the entry that the Raft log continues from.
+     * Installs a snapshot on a running peer, and returns the entry that the Raft log continues from.
      *
-     * @param snapshot one of {@link #snapshots}; null to keep the store as it is
+     * @param snapshot one of {@link #snapshots}, whose checksums have been verified; null to keep the store as it is
      */
     public EntryId of(@Nullable Snapshot snapshot) throws IOException {
+        RaftLogFiles files = files();
+        // A running peer knows where its open segment ends, because its synced index is exact.
+        List<Segment> purgeable = snapshot == null
+                ? List.of()
+                : files.segmentsBefore(snapshot.lastIncluded().index(), files.syncedIndex());
         try {
-            return run(snapshot, checkRaftLog());
+            return run(snapshot, checkRaftLog(purgeable));
         } catch (StartRefusedException e) {
             throw new IOException(e.getMessage(), e);
         }
     }
 
+    /**
+     * Checks the Raft log at startup. Only the store can replace a corrupt segment then, because the snapshots have not
+     * been verified. The end of the open segment is unknown, because the synced index may predate a power loss.
+     */
     CheckedRaftLog checkRaftLog() throws IOException, StartRefusedException {
+        return checkRaftLog(files().segmentsBefore(store.lastEntry().index(), 0));
+    }
+
+    private CheckedRaftLog checkRaftLog(List<Segment> purgeable) throws IOException, StartRefusedException {
         long covered = Math.max(store.lastEntry().index(), snapshots.newestIndex());
-        return CheckedRaftLog.check(directory, files(), covered);
+        return CheckedRaftLog.check(directory, files(), covered, purgeable);
     }
 
     /**

@@ -13,6 +13,7 @@ import io.cairn.consensus.ratis.storage.WrittenRaftLog;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -49,15 +50,18 @@ class CheckedRaftLogTest {
 
     @Test
     void shouldCompleteThePurgeWhenItsStateReachesOverTheGap() throws Exception {
-        assertEquals(END, CheckedRaftLog.check(directory, files, GOES_ON_AT - 1).end());
+        assertEquals(
+                END,
+                CheckedRaftLog.check(directory, files, GOES_ON_AT - 1, List.of())
+                        .end());
         assertEquals(GOES_ON_AT, files.firstIndex());
         assertNull(files.read(0, null).corruption());
     }
 
     @Test
     void shouldRejectALogGapBeyondTheAppliedState() throws Exception {
-        StartRefusedException refused =
-                assertThrows(StartRefusedException.class, () -> CheckedRaftLog.check(directory, files, GOES_ON_AT - 2));
+        StartRefusedException refused = assertThrows(
+                StartRefusedException.class, () -> CheckedRaftLog.check(directory, files, GOES_ON_AT - 2, List.of()));
         assertTrue(String.valueOf(refused.getMessage()).contains("continues at entry " + GOES_ON_AT));
         assertEquals(1, files.firstIndex());
     }
@@ -74,9 +78,12 @@ class CheckedRaftLogTest {
         Path open = files.directory().resolve("log_inprogress_" + (GOES_ON_AT - 1));
         long padded = Files.size(open);
 
-        CheckedRaftLog.check(directory, files, GOES_ON_AT - 1);
+        CheckedRaftLog.check(directory, files, GOES_ON_AT - 1, List.of());
 
         assertEquals(padded - 10, Files.size(open));
-        assertEquals(END, CheckedRaftLog.check(directory, files, GOES_ON_AT - 1).end());
+        assertEquals(
+                END,
+                CheckedRaftLog.check(directory, files, GOES_ON_AT - 1, List.of())
+                        .end());
     }
 }

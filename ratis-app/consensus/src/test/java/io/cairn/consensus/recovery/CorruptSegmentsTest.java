@@ -1,5 +1,6 @@
 package io.cairn.consensus.recovery;
 
+import static io.cairn.consensus.ratis.storage.WrittenRaftLog.flipLastBit;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNull;
@@ -49,7 +50,7 @@ class CorruptSegmentsTest {
 
     @Test
     void shouldPurgeThroughACorruptSegmentThatTheStateCovers() throws Exception {
-        corrupt(second);
+        flipLastBit(second);
 
         assertEquals(6, check(5).end());
 
@@ -59,8 +60,8 @@ class CorruptSegmentsTest {
 
     @Test
     void shouldPurgeSeveralCorruptSegments() throws Exception {
-        corrupt(first);
-        corrupt(second);
+        flipLastBit(first);
+        flipLastBit(second);
 
         assertEquals(6, check(5).end());
         assertEquals(5, files.firstIndex());
@@ -68,7 +69,7 @@ class CorruptSegmentsTest {
 
     @Test
     void shouldKeepTheIntactSegmentsAfterTheCorruptOne() throws Exception {
-        corrupt(first);
+        flipLastBit(first);
 
         assertEquals(6, check(6).end());
         assertEquals(3, files.firstIndex());
@@ -76,32 +77,34 @@ class CorruptSegmentsTest {
 
     @Test
     void shouldStillDetectAConflictWithTheSnapshot() throws Exception {
-        corrupt(second);
+        flipLastBit(second);
 
         assertFalse(check(5).leadsTo(new EntryId(2, 5)));
     }
 
     @Test
     void shouldRejectACorruptSegmentThatHoldsTheLastEntryOfTheState() throws Exception {
-        corrupt(second);
+        flipLastBit(second);
 
         assertRejected(3);
         assertRejected(4);
     }
 
     @Test
-    void shouldRejectACorruptOpenSegmentBecauseItsEndIsUnknown() throws Exception {
-        corrupt(open);
+    void shouldRejectACorruptOpenSegmentWhoseEndIsUnknown() throws Exception {
+        flipLastBit(open);
 
         assertRejected(100);
     }
 
     @Test
-    void shouldKeepEverySegmentWhileTheStoreIsCorrupt() throws Exception {
-        corrupt(second);
-        Files.createDirectories(directory.corruptStore());
+    void shouldNotFallBehindTheTermOfTheEntriesAfterTheCorruption() throws Exception {
+        new WrittenRaftLog(directory.raft(), CLUSTER).from(5).other(1).other(3).open(0);
+        flipLastBit(first);
 
-        assertRejected(5);
+        check(5);
+
+        assertEquals(3, files.term());
     }
 
     private void assertRejected(long covered) {
@@ -111,7 +114,7 @@ class CorruptSegmentsTest {
     }
 
     private CheckedRaftLog check(long covered) throws IOException, StartRefusedException {
-        return CheckedRaftLog.check(directory, files, covered);
+        return CheckedRaftLog.check(directory, files, covered, files.segmentsBefore(covered, 0));
     }
 
     private WrittenRaftLog twoEntriesFrom(long index) throws IOException {
@@ -119,12 +122,5 @@ class CorruptSegmentsTest {
                 .from(index)
                 .other(1)
                 .other(1);
-    }
-
-    /** Flips a bit in the checksum of the segment's last entry. */
-    private static void corrupt(Path segment) throws IOException {
-        byte[] bytes = Files.readAllBytes(segment);
-        bytes[bytes.length - 1] ^= 1;
-        Files.write(segment, bytes);
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.consensus.recovery;
 
+import static io.cairn.consensus.ratis.storage.WrittenRaftLog.flipLastBit;
 import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
@@ -637,5 +638,67 @@ class OpenedStateTest {
         Files.write(log, bytes);
         refuses("its checksum is wrong. The file was not changed");
         assertArrayEquals(bytes, Files.readAllBytes(log));
+    }
+
+    @Test
+    void shouldStartWithoutACorruptSegmentThatTheStoreCovers() throws Exception {
+        storeAt(5, 0);
+        Path corrupt = corruptLogOfThree();
+
+        opensAt(5, 5);
+
+        assertFalse(Files.exists(corrupt));
+    }
+
+    @Test
+    void shouldKeepACorruptSegmentThatOnlyAnUnverifiedSnapshotCovers() throws Exception {
+        storeAt(5, 5);
+        Files.move(directory.store(), folder.resolve("aside"));
+        Path corrupt = corruptLogOfThree();
+
+        refuses("its checksum is wrong");
+
+        assertTrue(Files.exists(corrupt));
+    }
+
+    /** The synced index is that of the open segment, in which entry 3 is corrupt. The snapshot ends at entry 5. */
+    @ParameterizedTest
+    @CsvSource({"3, true", "0, false", "5, false"})
+    void shouldInstallOverACorruptOpenSegmentOnlyIfTheSnapshotCoversIt(long synced, boolean installs) throws Exception {
+        storeAt(5, 5);
+        Files.move(directory.store(), folder.resolve("aside"));
+        Path open = threeEntries().synced(synced).open(0);
+        flipLastBit(open);
+        SnapshotStore snapshots = SnapshotStore.open(directory.snapshots(), 2);
+
+        try (Store store = Store.open(directory.store(), StoreOptions.DEFAULTS)) {
+            SnapshotInstall install = new SnapshotInstall(directory, store, snapshots);
+            if (installs) {
+                assertEquals(5, install.of(snapshots.newest()).index());
+            } else {
+                assertThrows(IOException.class, () -> install.of(snapshots.newest()));
+            }
+        }
+
+        assertEquals(!installs, Files.exists(open));
+        if (installs) {
+            opensAt(5, 5);
+        }
+    }
+
+    /** Writes a corrupt closed segment with entries 1 to 3, followed by an intact open segment. */
+    private Path corruptLogOfThree() throws IOException {
+        Path closed = threeEntries().close();
+        flipLastBit(closed);
+        logFrom(4, 1);
+        return closed;
+    }
+
+    private WrittenRaftLog threeEntries() throws IOException {
+        return new WrittenRaftLog(directory.raft(), CLUSTER)
+                .term(1)
+                .other(1)
+                .other(1)
+                .other(1);
     }
 }

@@ -134,19 +134,30 @@ public record RaftLogFiles(Path directory) {
     }
 
     /**
-     * Purges the Raft log up to and including a corrupt segment, provided that the segment is closed and ends before the
-     * last entry of this peer's state. That entry must remain, because its term shows whether the later entries conflict
-     * with the state. Durable on return. Ratis must not be running.
+     * Returns the segments that end before the index, oldest first.
      *
-     * @param covered last index covered by this peer's state
-     * @return whether the segment was deleted
+     * @param lastIndex the last index that this peer may have acknowledged, or 0 if that is unknown. In that case, the
+     *     result never includes the open segment.
      */
-    public boolean purgeCorrupt(RaftLogCorruption corruption, long covered) throws IOException {
-        List<Segment> needless = segments(0).stream()
-                .takeWhile(segment -> !segment.open() && segment.extent().lastIndex() < covered)
+    public List<Segment> segmentsBefore(long index, long lastIndex) throws IOException {
+        if (!exists()) {
+            return List.of();
+        }
+        return segments(lastIndex == 0 ? Long.MAX_VALUE : lastIndex).stream()
+                .takeWhile(segment -> segment.extent().lastIndex() < index)
                 .toList();
-        int count = needless.stream().map(this::file).toList().indexOf(corruption.file()) + 1;
-        purge(needless.subList(0, count), "because the Raft log is corrupt in entry " + corruption.index());
+    }
+
+    /**
+     * Purges the Raft log up to and including the corrupt segment, if that is one of the given segments. Durable on
+     * return. Ratis must not be running.
+     *
+     * @param purgeable the oldest segments, in order
+     * @return whether the corrupt segment was deleted
+     */
+    public boolean purgeCorrupt(RaftLogCorruption corruption, List<Segment> purgeable) throws IOException {
+        int count = purgeable.stream().map(this::file).toList().indexOf(corruption.file()) + 1;
+        purge(purgeable.subList(0, count), "because the Raft log is corrupt in entry " + corruption.index());
         return count > 0;
     }
 
@@ -155,8 +166,9 @@ public record RaftLogFiles(Path directory) {
             return;
         }
         for (Segment segment : oldest) {
-            LOG.info("deleting {}, {}", file(segment), reason);
-            Files.delete(file(segment));
+            if (Files.deleteIfExists(file(segment))) {
+                LOG.info("deleted {}, {}", file(segment), reason);
+            }
         }
         DurableFiles.sync(directory);
     }

@@ -14,8 +14,9 @@
  *
  * <p>Ratis fails to start on an entry that a power loss has torn, but it silently drops entries from some corrupt
  * files. Cairn therefore reads the whole Raft log first. It removes only a torn write that was never acknowledged,
- * files left by an interrupted purge or truncation, and a Raft log that does not contain the store's last entry. Any
- * other corruption prevents startup. The cost is that the Raft log is read twice at each startup.
+ * files left by an interrupted purge or truncation, a Raft log that does not contain the store's last entry, and the
+ * segments up to a corrupt one whose entries the store or a received snapshot already holds. Any other corruption
+ * prevents startup. The cost is that the Raft log is read twice at each startup.
  *
  * <h2>The synced index distinguishes a torn write from lost data</h2>
  *

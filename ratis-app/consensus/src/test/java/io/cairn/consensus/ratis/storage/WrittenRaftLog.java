@@ -183,4 +183,11 @@ public final class WrittenRaftLog {
     RaftLogFiles files() {
         return new RaftLogFiles(current);
     }
+
+    /** Corrupts the checksum of the last entry in a segment without padding. */
+    public static void flipLastBit(Path segment) throws IOException {
+        byte[] bytes = Files.readAllBytes(segment);
+        bytes[bytes.length - 1] ^= 1;
+        Files.write(segment, bytes);
+    }
 }
