@@ -1,6 +1,7 @@
 package io.cairn.chaos.mutant;
 
 import io.cairn.chaos.mutant.Mutant.MethodChange;
+import io.cairn.common.Bytes;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -68,15 +69,15 @@ final class WriteMutants {
                 "dropped-write",
                 "a peer leaves out one row of an entry",
                 false,
-                List.of(MethodChange.around("io.cairn.store.engine.BatchWriter", "set", DroppedWrite.class)));
+                List.of(MethodChange.around("io.cairn.store.row.TableOverlay", "put", DroppedWrite.class)));
 
         private DroppedWrite() {}
 
         @Advice.OnMethodEnter(skipOn = Advice.OnNonDefaultValue.class)
-        static boolean enter(@Advice.Argument(2) byte[] key) {
+        static boolean enter(@Advice.Argument(0) Bytes key) {
             String dropped = System.getProperty(Mutants.DROPPED_KEY);
             return dropped != null
-                    && new String(key, StandardCharsets.ISO_8859_1).endsWith(dropped)
+                    && new String(key.unsafeArray(), StandardCharsets.ISO_8859_1).endsWith(dropped)
                     && System.clearProperty(Mutants.DROPPED_KEY) != null;
         }
     }
