@@ -4,7 +4,8 @@
 # A fault is injected every three minutes. n1 is never restarted, so its curves span the whole run.
 # Plots memory, heap, file descriptors, threads, disk usage, p99 latency and recovery times in data/soak.svg.
 # The test fails if a call fails, if data is lost, or if a figure is much higher in the last quarter of the run than in
-# the second quarter. A run of less than an hour injects as many faults of each kind as fit, but does not check growth.
+# the second quarter. Memory is checked in two parts, the live heap and the memory outside the heap.
+# A run of less than an hour injects as many faults of each kind as fit, but does not check growth.
 # Stop your local cluster first, because the benchmark uses the same ports.
 set -euo pipefail
 export LC_ALL=C
@@ -22,10 +23,11 @@ readonly SAMPLES=120
 readonly GROWTH_MAX=1.15 LATENCY_GROWTH_MAX=1.5 LATENCY="p99 of writes, ms"
 # With the default of an hour, the history of the keys would grow for half of the run.
 export CAIRN_AUTO_COMPACTION_RETENTION=5m
-# Read heap usage from the GC log, because a heap leak does not show in the process's memory usage. Forcing a collection
-# would distort the other curves.
-export CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-} -Xlog:gc:file=$DIR/gc-%p.log:none:filecount=0"
-readonly HEAP="heap after a collection, MB"
+# The resident memory of a peer rises and falls by hundreds of MB as the JVM resizes its heap, which can hide a leak or
+# imitate one. The live heap and the memory outside the heap are therefore checked separately. The GC log has the heap's
+# usage and address range. Forcing a collection would distort the other curves.
+export CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-} -Xlog:gc,gc+heap+coops=debug:file=$DIR/gc-%p.log:none:filecount=0"
+readonly HEAP="heap after a collection, MB" NATIVE="memory outside the heap, MB"
 
 minutes=120
 case ${1:-} in
@@ -122,13 +124,26 @@ lowest_heap() {
   awk -F'->' -v from="$from" -v to="$to" 'NR > from && NR <= to && NF == 2 { printf "%d\n", $2 * 2^20 / 1e6 }' "$log" | sort -g | sed -n 1p
 }
 
+# memory_outside_heap PID: prints the resident memory of all mappings except the Java heap, in MB.
+memory_outside_heap() {
+  local address mebibytes
+  read -r address mebibytes < <(awk -F'[ ,]+' '/^Heap address/ { print $3, $5 }' "$DIR/gc-$1.log") || return
+  # The addresses are compared as padded text, because mawk cannot parse hexadecimal numbers.
+  awk -F'[- ]+' -v from="$(printf 'x%16x' "$address")" -v to="$(printf 'x%16x' $((address + (mebibytes << 20))))" '
+    /^[0-9a-f]+-/ { start = sprintf("x%16s", $1); outside = start < from || start >= to }
+    outside && $1 == "Rss:" { kilobytes += $2 }
+    END { if (kilobytes) printf "%d\n", kilobytes / 1000 }' "/proc/$1/smaps"
+}
+
 # sample NAME MINUTE: prints the peer's resource usage, or nothing if the peer is down.
 sample() {
-  local pid files threads heap
+  local pid files threads heap native
   pid=$(peer_pid "$1") || return 0
   files=("/proc/$pid"/fd/*) threads=("/proc/$pid"/task/*)
   printf '%s\t%s\t%s\t%s\n' "memory, MB" "$1" "$2" "$(awk '/^VmRSS/ { printf "%d", $2 / 1000 }' "/proc/$pid/status")" \
     "descriptors" "$1" "$2" "${#files[@]}" "threads" "$1" "$2" "${#threads[@]}" "disk, MB" "$1" "$2" "$(megabytes "$CAIRN_DATA/$1")"
+  native=$(memory_outside_heap "$pid")
+  [[ -z $native ]] || printf '%s\t%s\t%s\t%s\n' "$NATIVE" "$1" "$2" "$native"
   heap=$(lowest_heap "$pid")
   [[ -z $heap ]] || printf '%s\t%s\t%s\t%s\n' "$HEAP" "$1" "$2" "$heap"
 }
@@ -155,7 +170,7 @@ judge() {
   local panel early late most grown=()
   say "| n1 | second quarter | last quarter |"
   say "|---|--:|--:|"
-  for panel in "memory, MB" "$HEAP" descriptors threads "disk, MB" "$LATENCY"; do
+  for panel in "$NATIVE" "$HEAP" descriptors threads "disk, MB" "$LATENCY"; do
     early=$(quarter "$panel" 2) late=$(quarter "$panel" 4) most=$GROWTH_MAX
     [[ $panel != "$LATENCY" ]] || most=$LATENCY_GROWTH_MAX
     say "| $panel | $early | $late |"
