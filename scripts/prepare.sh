@@ -21,6 +21,8 @@ source "$CAIRN_HOME/scripts/lib/ports.sh"
 readonly READY_SECONDS=120
 # The JVM writes the archive as it exits, which takes long on a slow machine.
 readonly STOP_SECONDS=180
+# How long the append may lag behind its input before it counts as failed. Its requests time out much sooner.
+readonly APPEND_LAG_SECONDS=30
 readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
 # This many appends make the JVM record the append path as code to compile.
 readonly APPENDS=150
@@ -29,8 +31,9 @@ readonly APPENDS=150
 readonly TRAINING_SECONDS=60 QUICK_TRAINING_SECONDS=15
 # The first peer writes the archive. The other two form a majority while it is down.
 readonly NAMES=(recorded second third)
-# The indexes in pids of the JVM that runs the commands, and of the one that writes the command line's archive.
-readonly LOOP_INDEX=3 CLI_INDEX=4
+# The indexes in pids of the JVM that runs the commands, of the one that writes the command line's archive, and of the
+# subshell that writes records.
+readonly LOOP_INDEX=3 CLI_INDEX=4 WRITER_INDEX=5
 # The flags of the JVMs that write no archive. They are too short-lived for the optimizing compiler, and they run only
 # code from this build, so they skip the verification of bytecode.
 readonly UNRECORDED='-XX:TieredStopAtLevel=1 -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote'
@@ -50,6 +53,7 @@ shared=()
 commands=
 responses=
 records=
+append_failed=
 
 clean_up() {
   local pid
@@ -152,9 +156,9 @@ await_ready() {
   done
 }
 
-# await_exit INDEX
+# await_exit INDEX [SECONDS]
 await_exit() {
-  local deadline=$((SECONDS + STOP_SECONDS))
+  local deadline=$((SECONDS + ${2:-$STOP_SECONDS}))
   while kill -0 "${pids[$1]}" 2>/dev/null; do
     ((SECONDS < deadline)) || return 1
     sleep 0.1
@@ -172,25 +176,45 @@ on() { attempt --endpoints="http://127.0.0.1:${clients[$1]}" "${@:2}"; }
 # load KIND DURATION: sends requests so that the peers load classes.
 load() { attempt --endpoints="http://127.0.0.1:${clients[0]},http://127.0.0.1:${clients[1]}" bench "$1" --duration="$2" "${LOAD[@]}"; }
 
-# use_logs: appends records while a subscriber reads them.
-use_logs() {
+# append SECONDS COMMAND...: passes the lines that the command prints in that time to the append in the background. If the
+# append has failed, nothing reads the pipe and a write blocks forever, so the command runs in a subshell with a deadline.
+append() {
+  [[ -z $append_failed ]] || return 0
+  "${@:2}" >&"$records" &
+  pids[WRITER_INDEX]=$!
+  await_exit "$WRITER_INDEX" $(($1 + APPEND_LAG_SECONDS)) && return
+  kill "${pids[WRITER_INDEX]}" 2>/dev/null || true
+  await_exit "$WRITER_INDEX"
+  append_failed=yes
+  warn "the class archive will be incomplete, because this command failed: cairn log append prepare"
+}
+
+print_slowly() {
   local i
-  on 0 log read prepare --follow --last=1 --limit="$APPENDS" '&'
   for ((i = 0; i < APPENDS; i++)); do
-    say "$i" >&"$records"
+    say "$i"
     sleep 0.01
   done
 }
 
-# append_for SECONDS RECORDS: appends this many records at a time. The read only pauses, because no command is running.
-append_for() {
+# use_logs: appends records while a subscriber reads them.
+use_logs() {
+  on 0 log read prepare --follow --last=1 --limit="$APPENDS" '&'
+  append $((APPENDS / 100)) print_slowly
+}
+
+# print_for SECONDS RECORDS: prints this many records at a time. The read only pauses, because no command is running.
+print_for() {
   local deadline=$((SECONDS + $1)) lines
   mapfile -t lines < <(seq "$2")
   while ((SECONDS < deadline)); do
-    printf '%256d\n' "${lines[@]}" >&"$records"
+    printf '%256d\n' "${lines[@]}"
     read -r -t 0.001 -u "$responses" || true
   done
 }
+
+# append_for SECONDS RECORDS
+append_for() { append "$1" print_for "$@"; }
 
 # train: mostly sends one write at a time, which runs the code of each Raft log entry most often.
 train() {

@@ -146,7 +146,7 @@ part_scripts() {
   # These run outside a network namespace, because they may have to download dependencies.
   "$DEV/test/embedded.sh" --installed
   "$DEV/test/languages.sh"
-  script_tests cluster page tutorial
+  script_tests cluster page tutorial prepare
   await_background
   slow_tests ratis-app/testing/system guides
 }
