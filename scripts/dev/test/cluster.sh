@@ -62,7 +62,7 @@ find_etcdctl() {
   if [[ -n $dir ]]; then
     etcdctl=$dir/etcdctl
   else
-    etcdctl=$(command -v etcdctl) || say "(no etcdctl here: trying endpoints with cairn only)"
+    etcdctl=$(command -v etcdctl) || say "NOT TRIED: the endpoints with etcdctl, which is missing"
   fi
 }
 
@@ -163,7 +163,7 @@ if [[ -d $examples ]]; then
   expect "the example" '^became the guide: true$' "$JAVA_HOME/bin/java" -cp "$examples:$CAIRN_DIST/lib/*" \
     io.cairn.client.examples.Example "$(endpoint n1)" "$(endpoint n2)" "$(endpoint n3)"
 else
-  say "(skipped: the tests are not compiled)"
+  say "NOT RUN: this step; the tests are not compiled"
 fi
 
 step "the leader is killed, and writing goes on"

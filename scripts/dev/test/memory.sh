@@ -83,7 +83,7 @@ cairn() { "$CAIRN_HOME/scripts/cairn" --endpoints="127.0.0.1:$(client_port n1),1
 load() { cairn bench put --duration="${LOAD_SECONDS}s" --warmup=0s "$@" >/dev/null; }
 
 if ! can_limit_memory; then
-  say "skipped: no memory cgroup can be made here"
+  say "NOT RUN: peers with little memory; that needs a memory cgroup"
   exit 0
 fi
 require_build

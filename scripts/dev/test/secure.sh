@@ -83,7 +83,7 @@ if [[ -n $etcdctl ]] || etcdctl=$(command -v etcdctl); then
   expect_failure "as alice elsewhere" 'permission denied' "${alice_there[@]}" get /other
   expect_failure "without a certificate" 'certificate|deadline exceeded' "${there[@]}" --command-timeout=5s get /app/greeting
 else
-  say "(no etcdctl here: tried with cairn only)"
+  say "NOT TRIED: etcdctl, which is missing"
 fi
 
 step "who wrote, and who causes the load, whichever peer they use"

@@ -40,7 +40,7 @@ expect "the wiped peer" '"balance":4' cairn --endpoints=127.0.0.1:32379 query --
 purge
 
 if [[ -z ${CAIRN_ETCD_BIN:-} ]]; then
-  say "SKIPPED: --from-etcd; set CAIRN_ETCD_BIN=\$(scripts/dev/test/etcd.sh)"
+  say "NOT RUN: --from-etcd; set CAIRN_ETCD_BIN=\$(scripts/dev/test/etcd.sh)"
   exit 0
 fi
 
