@@ -41,6 +41,9 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
             cutTornTail(directory, files, corruption, covered);
         }
         if (files.exists()) {
+            // The recovery of the term and vote cannot read past a corrupt segment, which this startup or an
+            // interrupted one may have purged.
+            files.raiseTerm(contents.last().term());
             files.sync(end, contents.last().term());
             files.trimPadding(contents);
         }
@@ -55,8 +58,6 @@ record CheckedRaftLog(RaftLogContents contents, long end) {
                     "purged a corrupt segment of the Raft log, which this peer no longer needs: {}",
                     contents.corruption());
             contents = files.read(covered, null);
-            // The recovery of the term and vote could not read the entries after the corruption.
-            files.raiseTerm(contents.last().term());
         }
         return contents;
     }

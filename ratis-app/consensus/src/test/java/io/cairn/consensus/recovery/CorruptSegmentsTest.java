@@ -107,6 +107,16 @@ class CorruptSegmentsTest {
         assertEquals(3, files.term());
     }
 
+    @Test
+    void shouldRaiseTheTermAfterACrashThatFollowedThePurge() throws Exception {
+        new WrittenRaftLog(directory.raft(), CLUSTER).from(5).other(1).other(3).open(0);
+        Files.delete(first);
+
+        check(5);
+
+        assertEquals(3, files.term());
+    }
+
     private void assertRejected(long covered) {
         StartRefusedException refused = assertThrows(StartRefusedException.class, () -> check(covered));
         assertTrue(String.valueOf(refused.getMessage()).contains("its checksum is wrong"), refused::getMessage);
