@@ -2,6 +2,8 @@ package io.cairn.chaos.run;
 
 import static java.util.Objects.requireNonNull;
 
+import com.google.protobuf.ByteString;
+import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.DataChecks;
 import io.cairn.chaos.cluster.PeerUnderTest;
@@ -38,6 +40,14 @@ final class Run {
     private static final int WARM_POLLS_MAX = 20;
 
     private static final int BETWEEN_FAULTS_MILLIS_MAX = 1_500;
+
+    /** Longer than a peer's own timeout for a write. */
+    private static final Duration WRITE_TIMEOUT = Duration.ofSeconds(12);
+
+    /** A write that leaves the history unchanged, because no client uses its key. */
+    private static final DeleteRangeRequest DELETE_NOTHING = DeleteRangeRequest.newBuilder()
+            .setKey(ByteString.copyFromUtf8("never"))
+            .build();
 
     private final Plan plan;
     private final long rateMin;
@@ -216,11 +226,31 @@ final class Run {
     private void heal() {
         cluster.network().heal();
         cluster.peers().forEach(PeerUnderTest::resume);
+        List<PeerUnderTest> mayStillExit = cluster.peers().stream()
+                .filter(peer -> peer.alive() && mayExit.contains(peer))
+                .toList();
         cluster.peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
+        mayStillExit.forEach(this::restartIfAWriteStopsIt);
         recorder.record(
                 new Healed(cluster.peers().stream().map(PeerUnderTest::name).toList(), System.nanoTime()));
         log.accept("healed");
         cluster.awaitFaultTolerant();
         log.accept("all peers are ready and one failure is tolerated");
+    }
+
+    /**
+     * RocksDB reports a failed flush only to a later write. A peer that applied no entries while its disk was full can
+     * therefore exit after the fault has ended.
+     */
+    private void restartIfAWriteStopsIt(PeerUnderTest peer) {
+        Await.until(peer.name() + " accepts a write or exits", () -> {
+            if (peer.alive()) {
+                peer.client().kv(WRITE_TIMEOUT).deleteRange(DELETE_NOTHING);
+            } else {
+                log.accept(peer.name() + " exited after the fault had ended");
+                peer.start();
+            }
+            return true;
+        });
     }
 }
