@@ -163,6 +163,7 @@ quarter() {
   local values
   values=$(awk -F'\t' -v panel="$1" -v from="$(($2 - 1))" -v minutes="$minutes" \
     '$1 == panel && $2 == "n1" && int(4 * $3 / minutes) == from { print $4 }' "$POINTS")
+  [[ -n $values ]] || ((minutes < 60)) || die "quarter $2 has no samples of '$1'"
   if [[ $1 == "$HEAP" ]]; then sort -g <<<"$values" | sed -n 1p; else median "$values"; fi
 }
 
@@ -171,7 +172,9 @@ judge() {
   say "| n1 | second quarter | last quarter |"
   say "|---|--:|--:|"
   for panel in "$NATIVE" "$HEAP" descriptors threads "disk, MB" "$LATENCY"; do
-    early=$(quarter "$panel" 2) late=$(quarter "$panel" 4) most=$GROWTH_MAX
+    early=$(quarter "$panel" 2)
+    late=$(quarter "$panel" 4)
+    most=$GROWTH_MAX
     [[ $panel != "$LATENCY" ]] || most=$LATENCY_GROWTH_MAX
     say "| $panel | $early | $late |"
     awk "BEGIN { exit !($late <= $most * $early) }" || grown+=("$panel")

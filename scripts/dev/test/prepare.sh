@@ -11,7 +11,7 @@ SETTLE_SECONDS=240
 
 find_java java
 if ((JAVA_MAJOR < 25)); then
-  say "passed: there is no training on Java $JAVA_MAJOR"
+  say "NOT RUN: the training of the class archive; it needs Java 25"
   exit 0
 fi
 
