@@ -18,6 +18,8 @@ readonly SOURCES=$CAIRN_HOME/scripts/dev/bench/soak POINTS=$DIR/points
 readonly FAULTS=(kill_leader pause_peer wipe_follower take_snapshots restart_follower kill_schedule kill_two)
 # Every curve has this many points.
 readonly SAMPLES=120
+# Longer than a fault pauses a peer.
+readonly HISTOGRAM_SECONDS=30
 # The maximum ratio of a figure in the last quarter of the run to the same figure in the second quarter. The limit for
 # latency is higher, because latency depends on other load on the machine.
 readonly GROWTH_MAX=1.15 LATENCY_GROWTH_MAX=1.5 LATENCY="p99 of writes, ms"
@@ -25,9 +27,9 @@ readonly GROWTH_MAX=1.15 LATENCY_GROWTH_MAX=1.5 LATENCY="p99 of writes, ms"
 export CAIRN_AUTO_COMPACTION_RETENTION=5m
 # The resident memory of a peer rises and falls by hundreds of MB as the JVM resizes its heap, which can hide a leak or
 # imitate one. The live heap and the memory outside the heap are therefore checked separately. The GC log has the heap's
-# usage and address range. Forcing a collection would distort the other curves.
-export CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-} -Xlog:gc,gc+heap+coops=debug:file=$DIR/gc-%p.log:none:filecount=0"
-readonly HEAP="heap after a collection, MB" NATIVE="memory outside the heap, MB"
+# address range.
+export CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-} -Xlog:gc+heap+coops=debug:file=$DIR/gc-%p.log:none:filecount=0"
+readonly HEAP="live heap, MB" NATIVE="memory outside the heap, MB"
 
 minutes=120
 case ${1:-} in
@@ -116,13 +118,9 @@ recoveries() {
 
 # ---- Figures ----
 
-# lowest_heap PID: prints the lowest post-GC heap usage since the last call, in MB, or nothing if no GC has run.
-lowest_heap() {
-  local log=$DIR/gc-$1.log seen=$DIR/gc-$1.seen from=0 to
-  [[ ! -e $seen ]] || from=$(<"$seen")
-  to=$(wc -l <"$log" | tee "$seen")
-  awk -F'->' -v from="$from" -v to="$to" 'NR > from && NR <= to && NF == 2 { printf "%d\n", $2 * 2^20 / 1e6 }' "$log" | sort -g | sed -n 1p
-}
+# live_heap PID: prints the size of the reachable objects, in MB. The histogram forces a full collection. After other
+# collections, the heap still holds up to as much garbage as live data.
+live_heap() { timeout "$HISTOGRAM_SECONDS" "$JAVA_HOME/bin/jcmd" "$1" GC.class_histogram | awk '$1 == "Total" { printf "%d\n", $3 / 1e6 }'; }
 
 # memory_outside_heap PID: prints the resident memory of all mappings except the Java heap, in MB.
 memory_outside_heap() {
@@ -144,7 +142,9 @@ sample() {
     "descriptors" "$1" "$2" "${#files[@]}" "threads" "$1" "$2" "${#threads[@]}" "disk, MB" "$1" "$2" "$(megabytes "$CAIRN_DATA/$1")"
   native=$(memory_outside_heap "$pid")
   [[ -z $native ]] || printf '%s\t%s\t%s\t%s\n' "$NATIVE" "$1" "$2" "$native"
-  heap=$(lowest_heap "$pid")
+  # Only n1 is checked, so the other peers are spared the pause.
+  [[ $1 == n1 ]] || return 0
+  heap=$(live_heap "$pid")
   [[ -z $heap ]] || printf '%s\t%s\t%s\t%s\n' "$HEAP" "$1" "$2" "$heap"
 }
 
@@ -157,14 +157,13 @@ keep_sampling() {
   done >"$POINTS"
 }
 
-# quarter PANEL NUMBER: prints the median of n1's curve in that quarter of the run. For the heap it prints the minimum,
-# because the heap also holds garbage that only a marking cycle frees.
+# quarter PANEL NUMBER: prints the median of n1's curve in that quarter of the run.
 quarter() {
   local values
   values=$(awk -F'\t' -v panel="$1" -v from="$(($2 - 1))" -v minutes="$minutes" \
     '$1 == panel && $2 == "n1" && int(4 * $3 / minutes) == from { print $4 }' "$POINTS")
   [[ -n $values ]] || ((minutes < 60)) || die "quarter $2 has no samples of '$1'"
-  if [[ $1 == "$HEAP" ]]; then sort -g <<<"$values" | sed -n 1p; else median "$values"; fi
+  median "$values"
 }
 
 judge() {
