@@ -181,6 +181,7 @@ final class Run {
             }
             costly |= fault.mayLoseData();
             if (costly) {
+                restartStoppedPeers();
                 cluster.awaitFaultTolerant();
             }
             inject(fault, context);
@@ -226,16 +227,21 @@ final class Run {
     private void heal() {
         cluster.network().heal();
         cluster.peers().forEach(PeerUnderTest::resume);
-        List<PeerUnderTest> mayStillExit = cluster.peers().stream()
-                .filter(peer -> peer.alive() && mayExit.contains(peer))
-                .toList();
-        cluster.peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
-        mayStillExit.forEach(this::restartIfAWriteStopsIt);
+        restartStoppedPeers();
         recorder.record(
                 new Healed(cluster.peers().stream().map(PeerUnderTest::name).toList(), System.nanoTime()));
         log.accept("healed");
         cluster.awaitFaultTolerant();
         log.accept("all peers are ready and one failure is tolerated");
+    }
+
+    /** Does the work of a supervisor, once for each peer. */
+    private void restartStoppedPeers() {
+        List<PeerUnderTest> mayStillExit = cluster.peers().stream()
+                .filter(peer -> peer.alive() && mayExit.contains(peer))
+                .toList();
+        cluster.peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
+        mayStillExit.forEach(this::restartIfAWriteStopsIt);
     }
 
     /**
