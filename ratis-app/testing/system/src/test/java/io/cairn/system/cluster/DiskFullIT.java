@@ -256,11 +256,13 @@ class DiskFullIT {
 
     @Test
     void shouldExitWhenTheReserveIsUsedUpAndStartWhenSpaceIsFreed() {
-        PeerProcess full = cluster.others(cluster.awaitLeader()).get(0);
-        List<PeerProcess> others = cluster.others(full);
-        PeerProcess other = others.get(0);
+        // The leader must keep its space. After an election, a peer that cannot write the new term accepts no entries,
+        // so it waits for space instead of exiting.
+        PeerProcess other = cluster.awaitLeader();
+        List<PeerProcess> followers = cluster.others(other);
+        PeerProcess full = followers.get(0);
         other.client().put("before", "v");
-        exhaustSpace(full, other, others.get(1));
+        exhaustSpace(full, other, followers.get(1));
         assertEquals(EXIT_FAULT, full.exitCode(Await.LONG));
         assertOneLine(full.errors(), "cairn: stopped: ");
         assertNotNull(other.client().get("before"), "the others go on");
