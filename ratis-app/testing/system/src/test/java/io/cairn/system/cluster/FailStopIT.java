@@ -5,8 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
-import io.cairn.api.etcd.AuthGrpc;
-import io.cairn.api.etcd.AuthRoleAddRequest;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -34,6 +32,9 @@ class FailStopIT {
     /** Much shorter than an idle peer takes to start its next segment. */
     private static final Duration SOON = Duration.ofSeconds(60);
 
+    /** Much longer than the second after which a peer syncs its commit index and its synced index. */
+    private static final Duration IDLE = Duration.ofSeconds(5);
+
     /** Makes the log need a new segment soon. */
     private static final String BALLAST = "x".repeat(64 << 10);
 
@@ -60,11 +61,8 @@ class FailStopIT {
     void shouldExitSoonWhenItsLogIsDeletedWhileIdle() {
         Cluster cluster = clusters.of(3, directory).start();
         PeerProcess broken = cluster.others(cluster.awaitLeader()).get(0);
-        // Send an auth command, which syncs the commit index immediately. A sync that was still pending would fail
-        // after the deletion, and stop the peer with a different message.
-        AuthGrpc.newBlockingStub(broken.client().channel())
-                .withDeadlineAfter(SOON)
-                .roleAdd(AuthRoleAddRequest.newBuilder().setName("any").build());
+        // A sync that was still pending would fail after the deletion, and stop the peer with a different message.
+        Await.stable("the peer is idle", IDLE, () -> broken.status().getApplied());
         Directories.delete(broken.data().resolve("raft"));
         assertEquals(FAULT, broken.exitCode(SOON), "exit code of the peer whose log is gone");
         String line = assertOneLine(broken);
