@@ -46,6 +46,12 @@ public interface Replica {
     /** Returns the cluster's time in epoch milliseconds, or this peer's clock while the cluster's time is unknown. */
     long timeMillis();
 
+    /** Returns whether this peer is the only voter, and ignores its clock because it is implausibly far ahead. */
+    boolean ignoresClockJump();
+
+    /** Makes the cluster's time follow a clock that {@link #ignoresClockJump} reports. */
+    void confirmClockJump();
+
     DiskHeadroom disk();
 
     SnapshotStore snapshotFiles();

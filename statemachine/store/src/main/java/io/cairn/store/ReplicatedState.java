@@ -62,6 +62,9 @@ public interface ReplicatedState extends AutoCloseable {
      */
     long nextDueMillis();
 
+    /** Returns the time of the last restore that led to this cluster, or 0 if there was none. Costs one lookup. */
+    long restoredMillis();
+
     /** Returns the memory that each member has for applying an entry, in bytes by member ID. Costs one lookup. */
     Map<Long, Long> entryLimits();
 

@@ -30,6 +30,7 @@ import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Restore;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
@@ -416,6 +417,13 @@ public final class Store implements ReplicatedState {
     @Override
     public long nextDueMillis() {
         return nextDueMillis;
+    }
+
+    @Override
+    public long restoredMillis() {
+        try (View view = view()) {
+            return view.lineage().stream().mapToLong(Restore::millis).max().orElse(0);
+        }
     }
 
     @Override

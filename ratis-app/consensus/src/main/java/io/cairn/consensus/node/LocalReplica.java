@@ -154,6 +154,16 @@ record LocalReplica(
     }
 
     @Override
+    public boolean ignoresClockJump() {
+        return requests.clock().ignoresJump();
+    }
+
+    @Override
+    public void confirmClockJump() {
+        requests.clock().confirmJump();
+    }
+
+    @Override
     public long timeMillis() {
         return context.clock().currentTimeMillis() - clockSkewMillis();
     }

@@ -47,7 +47,12 @@ record RequestPath(
         Runnable wake = context.proposerLoop()::wake;
         LongSupplier applyBegan = context.progress().meter()::begunAt;
 
-        var clock = new ClusterClock(context.id(), raft::configuration, context.controlCalls(), local, context.tasks());
+        // The age of a backup does not make the present a clock jump.
+        long restoredMillis = context.store().restoredMillis();
+        LongSupplier stored =
+                () -> Math.max(restoredMillis, context.store().cluster().timeMillis());
+        var clock = new ClusterClock(
+                context.id(), raft::configuration, stored, context.controlCalls(), local, context.tasks());
         var slow = new SlowRequests(context.options().slowRequest(), local);
         var lag = new ReplicaLag(
                 raft::clusterCommit, () -> context.progress().delivered().index(), storage::isCutOff, local);
@@ -76,8 +81,10 @@ record RequestPath(
 
         LongSupplier now = () ->
                 Math.max(context.store().cluster().timeMillis(), clock.millis().orElse(0));
-        listeners.add(resources.push(
-                new Ticker(raft::leads, context.store()::nextDueMillis, now, proposer, context.tasks())));
+        Ticker ticker =
+                resources.push(new Ticker(raft::leads, context.store()::nextDueMillis, now, proposer, context.tasks()));
+        ticker.keepRecent(stored);
+        listeners.add(ticker);
         context.serve(CallCase.CLOCK, clock);
         context.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
         return new RequestPath(clock, lag, groupCommit, forwarder, proposer, readIndex, reads, gate);

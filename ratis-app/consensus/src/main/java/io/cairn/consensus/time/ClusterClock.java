@@ -1,7 +1,6 @@
 package io.cairn.consensus.time;
 
 import io.cairn.common.Majority;
-import io.cairn.common.WarningThrottle;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.peer.PeerCalls;
@@ -22,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,8 +46,8 @@ public final class ClusterClock implements PeerService.Call {
     private static final Duration TIMEOUT = Duration.ofSeconds(1);
 
     /**
-     * The longest forward clock jump that a peer accepts if it is the only voter. A jump of up to this length may mean
-     * that the host was suspended.
+     * The longest forward clock jump that a peer accepts without a confirmation if it is the only voter. A jump of up to
+     * this length may mean that the host was suspended or shut down.
      */
     static final Duration SOLE_JUMP_MAX = Duration.ofDays(30);
 
@@ -60,20 +60,30 @@ public final class ClusterClock implements PeerService.Call {
 
     private final long ownId;
     private final Supplier<Configuration> members;
+    private final LongSupplier storedMillis;
     private final PeerCalls calls;
     private final Clock clock;
     private final Scheduler scheduler;
-    private final WarningThrottle throttle = new WarningThrottle();
+
     private final Map<Long, Sample> samples = new HashMap<>();
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
     /** The cluster's time. Null until a majority has been sampled. */
     private volatile @Nullable Sample agreed;
 
+    private volatile boolean ignoresJump;
+
+    /** @param storedMillis the latest time that the stored data has seen, or 0 for a new cluster */
     public ClusterClock(
-            long ownId, Supplier<Configuration> members, PeerCalls calls, Clock clock, Scheduler scheduler) {
+            long ownId,
+            Supplier<Configuration> members,
+            LongSupplier storedMillis,
+            PeerCalls calls,
+            Clock clock,
+            Scheduler scheduler) {
         this.ownId = ownId;
         this.members = members;
+        this.storedMillis = storedMillis;
         this.calls = calls;
         this.clock = clock;
         this.scheduler = scheduler;
@@ -91,12 +101,29 @@ public final class ClusterClock implements PeerService.Call {
      * so callers should retry soon.
      */
     public OptionalLong millis() {
+        if (ignoresJump) {
+            // At startup, the stored time catches up while the Raft log is replayed.
+            record(ownId, clock.currentTimeMillis());
+        }
         Sample now = agreed;
         if (now == null) {
             sampleAll();
             now = agreed;
         }
         return now == null ? OptionalLong.empty() : OptionalLong.of(now.millisAt(clock.nanoTime()));
+    }
+
+    /** Returns whether the cluster's time is held back, because the clock of the only voter is implausibly far ahead. */
+    public boolean ignoresJump() {
+        return ignoresJump;
+    }
+
+    /** Adopts the time of this peer's clock, if a jump of that clock is being ignored. */
+    public synchronized void confirmJump() {
+        if (ignoresJump) {
+            agreed = new Sample(clock.currentTimeMillis(), clock.nanoTime());
+            ignoresJump = false;
+        }
     }
 
     private void sampleAll() {
@@ -125,14 +152,26 @@ public final class ClusterClock implements PeerService.Call {
                 .map(Participant::id)
                 .toList();
         Sample next = reachedByMajority(voters);
-        if (next != null && voters.equals(List.of(ownId)) && isJump(next)) {
-            throttle.log(
-                    LOG::warn,
-                    "ignoring a jump of this machine's clock, of more than " + SOLE_JUMP_MAX.toDays()
-                            + " days; if the new time is right, restart this peer");
-        } else {
-            agreed = next;
+        Sample known = lastKnown();
+        boolean jumps = next != null
+                && known != null
+                && voters.equals(List.of(ownId))
+                && next.millis() - known.millisAt(next.nanos()) > SOLE_JUMP_MAX.toMillis();
+        if (jumps && !ignoresJump) {
+            LOG.warn(
+                    "this machine's clock is more than {} days ahead of the cluster's time, and is ignored. Correct the"
+                            + " clock, or confirm it with `cairn backup overdue --release`",
+                    SOLE_JUMP_MAX.toDays());
         }
+        ignoresJump = jumps;
+        agreed = jumps ? known : next;
+    }
+
+    /** Returns the later of the time that this process has counted and the stored time, or null if there is neither. */
+    private @Nullable Sample lastKnown() {
+        Sample stored = new Sample(storedMillis.getAsLong(), clock.nanoTime());
+        Sample counted = agreed;
+        return stored.millis() > (counted == null ? 0 : counted.millisAt(stored.nanos())) ? stored : counted;
     }
 
     private @Nullable Sample reachedByMajority(List<Long> voters) {
@@ -145,11 +184,6 @@ public final class ClusterClock implements PeerService.Call {
                 .skip(Majority.of(voters.size()) - 1L)
                 .findFirst()
                 .orElse(null);
-    }
-
-    private boolean isJump(Sample next) {
-        Sample last = agreed;
-        return last != null && next.millis() - last.millisAt(next.nanos()) > SOLE_JUMP_MAX.toMillis();
     }
 
     @Override

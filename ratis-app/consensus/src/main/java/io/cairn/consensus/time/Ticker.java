@@ -31,6 +31,11 @@ public final class Ticker implements Consensus.Listener, AutoCloseable {
      */
     static final Duration WAIT_MAX = Duration.ofSeconds(1);
 
+    /** How old the time of the last entry may become in an idle cluster. It is far below {@link ClusterClock#SOLE_JUMP_MAX}. */
+    static final Duration IDLE_MAX = Duration.ofDays(1);
+
+    private static final Duration IDLE_CHECK_INTERVAL = Duration.ofHours(1);
+
     private final BooleanSupplier leads;
     private final LongSupplier nextDueMillis;
     private final LongSupplier nowMillis;
@@ -59,6 +64,18 @@ public final class Ticker implements Consensus.Listener, AutoCloseable {
         this.nowMillis = nowMillis;
         this.proposals = proposals;
         this.scheduler = scheduler;
+    }
+
+    /** Also ticks once per day in an idle cluster, so that a restart after weeks without a write is not taken for a clock jump. */
+    public void keepRecent(LongSupplier storedMillis) {
+        scheduler.every(IDLE_CHECK_INTERVAL, () -> {
+            if (!closed
+                    && !ticking
+                    && leads.getAsBoolean()
+                    && nowMillis.getAsLong() - storedMillis.getAsLong() >= IDLE_MAX.toMillis()) {
+                tick();
+            }
+        });
     }
 
     @Override

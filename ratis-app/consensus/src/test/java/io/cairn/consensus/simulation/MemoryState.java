@@ -147,6 +147,11 @@ final class MemoryState implements ReplicatedState {
     }
 
     @Override
+    public long restoredMillis() {
+        return 0;
+    }
+
+    @Override
     public Map<Long, Long> entryLimits() {
         return Map.of();
     }

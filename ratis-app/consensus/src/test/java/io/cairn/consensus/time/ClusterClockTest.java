@@ -1,6 +1,8 @@
 package io.cairn.consensus.time;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.SimulatedTime;
@@ -40,6 +42,7 @@ class ClusterClockTest {
             () -> 0,
             String::valueOf);
     private final ClusterClock clock = clockOf(1);
+    private long storedMillis;
 
     private ClusterClock clockOf(long id) {
         Clock own = new Clock() {
@@ -53,7 +56,8 @@ class ClusterClockTest {
                 return time.currentTimeMillis() + errors.get(id);
             }
         };
-        return new ClusterClock(id, () -> new Configuration(members, List.of()), calls, own, time.newScheduler());
+        return new ClusterClock(
+                id, () -> new Configuration(members, List.of()), () -> storedMillis, calls, own, time.newScheduler());
     }
 
     private void add(boolean voter, long error) {
@@ -145,5 +149,35 @@ class ClusterClockTest {
         clock.start();
         members.set(1, new Participant(2, "2", false));
         assertEquals(0, errorAfterSampling());
+    }
+
+    @Test
+    void shouldContinueFromTheStoredTimeUntilAWrongClockAtStartupIsCorrected() {
+        storedMillis = time.currentTimeMillis();
+        voters(YEAR);
+        clock.start();
+        assertEquals(0, errorAfterSampling());
+        assertTrue(clock.ignoresJump());
+        errors.put(1L, 7L);
+        assertEquals(7, errorAfterSampling());
+        assertFalse(clock.ignoresJump());
+    }
+
+    @Test
+    void shouldAdoptALongJumpOnceItIsConfirmed() {
+        storedMillis = time.currentTimeMillis();
+        voters(YEAR);
+        clock.start();
+        clock.confirmJump();
+        assertEquals(YEAR, errorAfterSampling());
+    }
+
+    @Test
+    void shouldTrustTheClockAsSoonAsTheReplayedEntriesMakeItPlausible() {
+        storedMillis = time.currentTimeMillis();
+        voters(YEAR);
+        clock.start();
+        storedMillis += YEAR - 1000;
+        assertEquals(YEAR, error());
     }
 }

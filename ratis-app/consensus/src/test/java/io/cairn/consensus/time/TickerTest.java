@@ -97,4 +97,12 @@ class TickerTest {
         ticker.leadershipChanged();
         assertEquals(1, ticksAfter(Ticker.CHECK_DELAY.toMillis()));
     }
+
+    @Test
+    void shouldTickInAnIdleClusterOnceItsStoredTimeIsADayOld() {
+        long stored = time.currentTimeMillis();
+        ticker.keepRecent(() -> stored);
+        assertEquals(0, ticksAfter(Ticker.IDLE_MAX.toMillis() - 1));
+        assertEquals(1, ticksAfter(3_600_000));
+    }
 }

@@ -211,8 +211,7 @@ public final class AdminMessages {
                 .build();
     }
 
-    static DescribeOverdueResponse overdue(View view) {
-        RestorePause pause = view.logs().hold();
+    static DescribeOverdueResponse overdue(View view, RestorePause pause) {
         Overdue overdue = view.logs().overdue(Math.max(view.timeMillis(), System.currentTimeMillis()));
         return DescribeOverdueResponse.newBuilder()
                 .setHoldsExpiry(pause.expiry())

@@ -73,6 +73,7 @@ import io.cairn.store.command.ClusterCommand.SetMaintenance;
 import io.cairn.store.command.ClusterCommand.SetSpare;
 import io.cairn.store.command.ClusterCommand.SpareCommand;
 import io.cairn.store.command.Command;
+import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.session.IdempotencyKeys;
@@ -324,16 +325,33 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void describeOverdue(DescribeOverdueRequest request, StreamObserver<DescribeOverdueResponse> call) {
         Executor lane = replies.lane(Workers.Lane.SCAN, Caller.ofCall().client());
-        replies.respond(context.reads().linearizable(), lane, call, AdminMessages::overdue);
+        replies.respond(context.reads().linearizable(), lane, call, view -> AdminMessages.overdue(view, pause(view)));
+    }
+
+    /** While a jump of the clock is ignored, nothing becomes due by that clock. */
+    private RestorePause pause(View view) {
+        return peer.ignoresClockJump()
+                ? new RestorePause(true, true)
+                : view.logs().hold();
     }
 
     @Override
     public void releaseOverdue(ReleaseOverdueRequest request, StreamObserver<ReleaseOverdueResponse> call) {
         Audit audit = Audit.ofCall();
-        replies.write(Caller.ofCall().propose(context.proposals(), new Command.ReleaseHold()), call, outcome -> {
-            audit.changed("the timers and retention that were paused after a restore were resumed");
+        CompletableFuture<Outcome> released = Caller.ofCall().propose(context.proposals(), new Command.ReleaseHold());
+        replies.write(released.thenCompose(this::confirmClockJump), call, outcome -> {
+            audit.changed("the timers and retention that were paused were resumed");
             return ReleaseOverdueResponse.getDefaultInstance();
         });
+    }
+
+    /** Runs after the release, which has checked the caller's permission. The tick stores the new time. */
+    private CompletableFuture<Outcome> confirmClockJump(Outcome released) {
+        if (!(released instanceof Outcome.Published) || !peer.ignoresClockJump()) {
+            return CompletableFuture.completedFuture(released);
+        }
+        peer.confirmClockJump();
+        return context.proposals().propose(new Command.Tick(), Requester.CLUSTER);
     }
 
     @Override
@@ -442,7 +460,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                     .setCompactRevision(view.compactedRevision())
                     .setUserData(AdminMessages.userData(view))
                     .setMachine(machine.apply(view))
-                    .setHoldsOverdue(!view.logs().hold().equals(RestorePause.NONE))
+                    .setHoldsOverdue(!pause(view).equals(RestorePause.NONE))
                     .setBackupAgeMs(schedule.ageMillis(System.currentTimeMillis()))
                     .setBackupContinuous(schedule.continuous())
                     .setBackupIntervalMs(schedule.intervalMillis());

@@ -58,6 +58,16 @@ public record ReplicaInfo(
     }
 
     @Override
+    public boolean ignoresClockJump() {
+        return replica.ignoresClockJump();
+    }
+
+    @Override
+    public void confirmClockJump() {
+        replica.confirmClockJump();
+    }
+
+    @Override
     public boolean isDiskStalled() {
         return replica.stalls().isDiskStalled();
     }

@@ -392,7 +392,8 @@ public final class HealthRules {
         return when(
                 status.getHoldsOverdue(),
                 () -> Rule.OVERDUE_HELD.ofCluster(
-                        "retention by age or timers have been paused since the cluster was restored", -1));
+                        "retention by age or timers are paused, after a restore or a jump of the only voter's clock",
+                        -1));
     }
 
     private static Optional<Finding> spareUsed(SpareStatus spares) {

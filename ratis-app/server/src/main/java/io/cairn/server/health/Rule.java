@@ -32,8 +32,8 @@ enum Rule {
     MACHINE_NONDETERMINISTIC("run `cairn machine status` to see the call; fix the code, and deploy it"),
     TIMER_DROPPED("run `cairn machine status` to see the last failure, and `cairn machine timers --failed` to list the"
             + " timers; they run again when other code is activated, or after `cairn machine retry-timers`"),
-    OVERDUE_HELD("run `cairn backup overdue` to see what is overdue; save the records that you need, and"
-            + " then run it again with --release"),
+    OVERDUE_HELD("correct the clock if it is wrong. Otherwise run `cairn backup overdue` to see what is overdue,"
+            + " save the records that you need, and run it again with --release"),
     SPARE_USED("add a new spare with `cairn member add NAME --peer-urls=URL --spare`"),
     TAKEOVER_STUCK(
             "start the voter, or fix the members that `cairn doctor` lists; the takeover then continues automatically"),

@@ -28,6 +28,12 @@ public interface PeerInfo {
     /** Returns whether the disk is stalled. If so, a call that must respond should not access the disk. */
     boolean isDiskStalled();
 
+    /** Returns whether this peer is the only voter, and ignores its clock because it is implausibly far ahead. */
+    boolean ignoresClockJump();
+
+    /** Makes the cluster's time follow a clock that {@link #ignoresClockJump} reports. */
+    void confirmClockJump();
+
     /**
      * Returns the status without the store's fields. This method accesses the disk unless the disk is stalled, so do
      * not call it for every request.

@@ -335,6 +335,14 @@ public final class FakePeer
     }
 
     @Override
+    public boolean ignoresClockJump() {
+        return false;
+    }
+
+    @Override
+    public void confirmClockJump() {}
+
+    @Override
     public boolean isDiskStalled() {
         return diskStalled;
     }

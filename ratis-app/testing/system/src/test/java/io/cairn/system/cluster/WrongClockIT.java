@@ -1,5 +1,6 @@
 package io.cairn.system.cluster;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -108,6 +109,31 @@ class WrongClockIT {
                     .getMessage();
 
             assertTrue(error.contains("is ambiguous") && error.contains("the revisions 2 to 3"), error);
+        }
+    }
+
+    @Test
+    void shouldKeepTheRecordsOfASoleVoterThatStartsAYearAheadUntilTheTimeIsConfirmed() throws IOException {
+        PeerProcess peer = clusters.of(List.of(OwnClocks.address(directory, "n1")), directory)
+                .start()
+                .peer(1);
+        try (CairnClient client = CairnClient.builder(List.of(peer.address().clientUrl()))
+                .requestTimeout(Await.LONG)
+                .build()) {
+            Log orders = client.log("orders");
+            orders.append("one");
+            orders.retain(Log.Retention.NONE.age(Duration.ofDays(3)));
+            OwnClocks.set(directory, peer, YEAR);
+            peer.kill();
+            peer.start();
+            peer.awaitReady();
+
+            assertTrueTime(client);
+            assertEquals(1, orders.info().first());
+            assertEquals(List.of("orders"), client.backups().overdue().names());
+
+            client.backups().releaseOverdue();
+            Await.until("the record expires", () -> orders.info().first() == 2);
         }
     }
 }
