@@ -60,6 +60,11 @@ public final class Tables {
         return Math.min(bytes(), quotaBytes("rocksdb.estimate-live-data-size"));
     }
 
+    /** Returns the part of {@link #bytes} that idempotency keys take. */
+    public long idempotencyBytes() {
+        return store.usage().idempotencyBytes();
+    }
+
     private long quotaBytes(String tableProperty) {
         return sum(tableProperty, QUOTA_TABLES)
                 + sum(MEMTABLE_BYTES, QUOTA_MEMTABLES)

@@ -31,6 +31,7 @@ public final class SpaceMaintenance implements AutoCloseable {
     private final Reclaimer reclaimer;
     private final CompactionGuard compactions;
     private final Quota quota;
+    private final Proposals admission;
     private final @Nullable AutoCompactor autoCompactor;
 
     /**
@@ -72,6 +73,8 @@ public final class SpaceMaintenance implements AutoCloseable {
                 Clock.SYSTEM,
                 failStop,
                 replicated.consensus().backgroundScheduler("quota"));
+        admission = new IdempotencyKeyLimit(
+                quota, quotaBytes, size::bytes, () -> store.tables().idempotencyBytes(), Clock.SYSTEM);
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
                 ? null
                 : new AutoCompactor(
@@ -123,7 +126,7 @@ public final class SpaceMaintenance implements AutoCloseable {
 
     /** Returns the entry point for proposals to the Raft log, which rejects commands that would exceed the quota. */
     public Proposals proposals() {
-        return quota;
+        return admission;
     }
 
     /**

@@ -84,4 +84,19 @@ public final class GrowthEstimate {
         }
         return command instanceof Operation operation && operation.contains(Operation.Submit.class::isInstance);
     }
+
+    /** Returns whether the command, or an operation in it, stores an idempotency key. */
+    public static boolean hasIdempotencyKey(Command command) {
+        if (command instanceof UserCommand userCommand) {
+            return hasIdempotencyKey(userCommand.command());
+        }
+        if (command instanceof SessionWrite sessionWrite) {
+            return hasIdempotencyKey(sessionWrite.write());
+        }
+        return command instanceof Operation operation
+                && operation.contains(inner -> (inner instanceof Operation.Append append
+                                && !append.key().isEmpty())
+                        || (inner instanceof Operation.Submit submit
+                                && !submit.key().isEmpty()));
+    }
 }
