@@ -201,7 +201,7 @@ groups:
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "Overdue timers or retention of {{ $labels.job }} have been paused since a restore."
+          summary: "Overdue timers or retention of {{ $labels.job }} are paused."
           runbook: docs/reference/alerts.md#cairnoverdueheld
 
       - alert: CairnCursorNeedsReset
@@ -335,6 +335,14 @@ groups:
         annotations:
           summary: "The cursor {{ $labels.cursor }} of {{ $labels.job }} is more than ten minutes behind."
           runbook: docs/reference/alerts.md#cairnconsumerlagging
+
+      - alert: CairnConsumerBlocked
+        expr: min by (namespace, job, cursor) (cairn_cursor_stalled_seconds) > 60
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "The consumer of the cursor {{ $labels.cursor }} of {{ $labels.job }} is stuck before a record."
+          runbook: docs/reference/alerts.md#cairnconsumerblocked
 
       - alert: CairnDeadLetters
         expr: max by (namespace, job, cursor) (delta(cairn_cursor_dead_letters[1h])) > 0

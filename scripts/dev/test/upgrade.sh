@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-readonly FROM=7 TO=8
+readonly FROM=8 TO=9
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
 readonly MEMBERS=n1=http://127.0.1.1:2380,n2=http://127.0.1.2:2380,n3=http://127.0.1.3:2380
 readonly START_SECONDS=180
@@ -24,6 +24,7 @@ readonly RELEASE
 
 work=$(realpath "$(mktemp -d)")
 cd "$work"
+tls=()
 declare -A pid home=([release]=$RELEASE [current]=$CAIRN_DIST)
 
 clean_up() {
@@ -39,9 +40,10 @@ cairn() { "${home[${build:-current}]}/scripts/cairn" --command-timeout=30s --dia
 
 # start BUILD NAME
 start() {
-  local host=http://127.0.1.${2#n}
+  local host=${scheme:-http}://127.0.1.${2#n}
   local settings=("initial-cluster=${members:-$MEMBERS}" "listen-client-urls=$host:2379" "advertise-client-urls=$host:2379"
-    "listen-peer-urls=$host:2380" "initial-advertise-peer-urls=$host:2380" "listen-metrics-urls=$host:2381")
+    "listen-peer-urls=$host:2380" "initial-advertise-peer-urls=$host:2380" "listen-metrics-urls=http://127.0.1.${2#n}:2381"
+    "${tls[@]}")
   rm -f "$2.log"
   "${home[$1]}/scripts/start-peer.sh" --name="$2" --data-dir="$root/$2" "${settings[@]/#/--}" >"$2.log" 2>&1 &
   pid[$2]=$!
@@ -131,7 +133,6 @@ found release
 "${JAVA[@]}" -cp "$RELEASE/ratis-app/target/cairn/lib/*" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
 pid[load]=$!
 sign='filled the log' serving load
-compgen -G "$root/n?/store/live-*/*.records" >/dev/null || die "the release wrote no record file"
 
 step "one peer of this build, which gets a snapshot of the release; each build leads"
 replace current
@@ -149,6 +150,7 @@ build=release leads n2
 step "all peers run this build, at the release's cluster version"
 restart current n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
+expect_failure "a new command" 'upgrade finalize' cairn log cursor reset --skip-removed events copier
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
 expect "the finding" 'upgrade_not_finalized"} 1' curl -s 127.0.1.1:2381/metrics
 
@@ -173,7 +175,7 @@ build=release expect "the release's comparison" . cairn hash
 step "forwards again, and finalize"
 restart current n1 n2 n3
 expect "finalize" "^Finalized the upgrade from cluster version $FROM to cluster version $TO" cairn upgrade finalize
-! compgen -G "$root/n?/store/live-*/*.records" || die "a record file was not converted"
+cairn log cursor reset --skip-removed events copier
 expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
 
 step "the release is refused: after a crash, on its own data, and as a new member"
@@ -205,5 +207,21 @@ expect "status" " $FROM -> $TO " cairn status --wide
 restart release n1
 stop n1
 unset members
+
+step "a cluster with the release's certificates is upgraded; each build leads"
+root=$work/secure scheme=https members=${MEMBERS//http:/https:}
+build=release cairn cert ca --dir=tls >/dev/null
+build=release cairn cert peer --dir=tls --hosts=127.0.1.1,127.0.1.2,127.0.1.3 >/dev/null
+build=release cairn cert client app --dir=tls >/dev/null
+tls=({,peer-}{cert-file=tls/peer.pem,key-file=tls/peer.key,trusted-ca-file=tls/ca.pem,client-cert-auth=true})
+export CAIRN_CACERT=tls/ca.pem CAIRN_CERT=tls/app.pem CAIRN_KEY=tls/app.key
+found release
+restart current n1
+leads n1
+build=release leads n2
+restart current n2 n3
+expect "finalize" "^Finalized" cairn upgrade finalize
+leads n3
+stop n1 n2 n3
 
 say "passed: a rolling upgrade from the last release, and from cluster version $FROM to $TO"

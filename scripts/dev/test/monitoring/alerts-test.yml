@@ -411,7 +411,7 @@ tests:
         exp_alerts:
           - exp_labels: {job: bad, severity: warning}
             exp_annotations:
-              summary: Overdue timers or retention of bad have been paused since a restore.
+              summary: Overdue timers or retention of bad are paused.
               runbook: docs/reference/alerts.md#cairnoverdueheld
 
   - interval: 1m
@@ -578,6 +578,19 @@ tests:
             exp_annotations:
               summary: The cursor billing of bad is more than ten minutes behind.
               runbook: docs/reference/alerts.md#cairnconsumerlagging
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_cursor_stalled_seconds{cursor="billing",job="bad",instance="a"}', values: 0+60x60}
+      - {series: 'cairn_cursor_stalled_seconds{cursor="billing",job="good",instance="a"}', values: 5+0x60}
+    alert_rule_test:
+      - alertname: CairnConsumerBlocked
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: {cursor: billing, job: bad, severity: warning}
+            exp_annotations:
+              summary: The consumer of the cursor billing of bad is stuck before a record.
+              runbook: docs/reference/alerts.md#cairnconsumerblocked
 
   - interval: 1m
     input_series:

@@ -1,5 +1,6 @@
 import io.cairn.client.CairnClient;
 import io.cairn.client.KeyValue;
+import io.cairn.client.Op;
 import io.cairn.client.Start;
 import io.cairn.common.Bytes;
 import java.nio.file.Files;
@@ -9,8 +10,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * Writes and reads until STOP-FILE exists: Load.java ENDPOINTS STOP-FILE. Fails on any error, lost write or duplicate
- * write.
+ * Writes, reads and consumes until STOP-FILE exists: Load.java ENDPOINTS STOP-FILE. Fails on any error, lost write or
+ * duplicate write.
  */
 public final class Load {
     /** This exceeds one segment, so that the Raft log can be purged and a wiped peer needs a snapshot. */
@@ -32,19 +33,25 @@ public final class Load {
             for (int i = 0; i < FILLER_MEGABYTES; i++) {
                 client.kv().put("filler", "x".repeat(1 << 20));
             }
-            // Version 1.1 stores these in record files, which later versions convert.
             Bytes bulk = incompressible();
             for (int i = 0; i < BULK_RECORDS; i++) {
                 client.log("bulk").append(bulk);
             }
+            client.log("events").consume("copier", event -> List.of(Op.append("copies", event.value())));
             System.out.println("filled the log");
+            long last = 0;
             while (!Files.exists(Path.of(args[1]))) {
                 long revision = client.kv().put("load", Long.toString(++writes)).header().revision();
                 KeyValue read = client.kv().get("load").orElseThrow();
                 if (read.version() != writes || read.modRevision() != revision) {
                     throw new IllegalStateException("after " + writes + " writes, the key has version " + read.version());
                 }
+                last = client.log("events").appendSequenced(List.of(Bytes.utf8("" + writes)), "").sequence();
                 Thread.sleep(10);
+            }
+            if (!client.log("events").awaitCursor("copier", last, Duration.ofSeconds(60))
+                    || client.log("copies").info().next() - 1 != writes) {
+                throw new IllegalStateException("the consumer has not copied each event once");
             }
             if (client.log("bulk").read(Start.OLDEST).filter(record -> record.value().equals(bulk)).count() != BULK_RECORDS) {
                 throw new IllegalStateException("the large records have changed");

@@ -245,7 +245,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
                 } else if (flag.group(2).equals("true")) {
                     normalized.add(flag.group(1));
                 } else if (option.negatable()) {
-                    // A negatable flag is on by default, so omitting it would not turn it off.
+                    // A negatable flag may be on by default, so omitting it would not turn it off.
                     normalized.add(flag.group(1).replaceFirst("--", "--no-"));
                 }
             }

@@ -5,6 +5,7 @@ import io.cairn.common.Shard;
 import io.cairn.common.concurrent.Backoff;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.OptionalInt;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 
@@ -21,8 +22,9 @@ import java.util.stream.IntStream;
 public final class ConsumerOptions {
     /**
      * The default options. A new cursor has one shard, and starts at the oldest record. A batch has up to 50 records. A
-     * record gets ten attempts with a backoff of up to 5 seconds, which takes about 20 seconds in total. The dead-letter
-     * log is {@code dead-letter/CURSOR}, where CURSOR is the cursor's name. The takeover timeout is 10 seconds.
+     * failing record is retried indefinitely, with a backoff of up to 5 seconds. The dead-letter log is
+     * {@code dead-letter/CURSOR}, where CURSOR is the cursor's name. The takeover timeout is 10 seconds, and the handler
+     * timeout is 5 minutes. Removed records are not skipped.
      */
     public static final ConsumerOptions DEFAULTS = new ConsumerOptions(new Values());
 
@@ -31,7 +33,9 @@ public final class ConsumerOptions {
         private int shards = 1;
         private int concurrency = 1;
         private int batchSize = 50;
-        private int maxAttempts = 10;
+        private OptionalInt maxAttempts = OptionalInt.empty();
+        private boolean skipsRemoved;
+        private Duration handlerTimeout = Duration.ofMinutes(5);
         private Duration maxBackoff = Duration.ofSeconds(5);
         private Duration takeoverTimeout = Duration.ofSeconds(10);
         private String deadLetterLog = "";
@@ -41,9 +45,10 @@ public final class ConsumerOptions {
     private final Values values;
 
     private ConsumerOptions(Values values) {
-        if (IntStream.of(values.shards, values.concurrency, values.batchSize, values.maxAttempts)
+        if (IntStream.of(values.shards, values.concurrency, values.batchSize, values.maxAttempts.orElse(1))
                         .anyMatch(count -> count < 1)
                 || values.maxBackoff.toMillis() < 1
+                || values.handlerTimeout.toMillis() < 1
                 || values.takeoverTimeout.toMillis() < 1) {
             throw new IllegalArgumentException(
                     "a consumer's counts must be at least 1, and its durations at least 1 ms");
@@ -64,6 +69,8 @@ public final class ConsumerOptions {
         copy.takeoverTimeout = values.takeoverTimeout;
         copy.deadLetterLog = values.deadLetterLog;
         copy.start = values.start;
+        copy.skipsRemoved = values.skipsRemoved;
+        copy.handlerTimeout = values.handlerTimeout;
         change.accept(copy);
         return new ConsumerOptions(copy);
     }
@@ -100,11 +107,12 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Returns a copy with the given number of attempts before a record becomes a {@link DeadLetter}. With
-     * {@link Integer#MAX_VALUE}, the consumer retries a failing record forever, unless the handler throws a {@link NonRetryableException}.
+     * Returns a copy with the given number of attempts before a record becomes a {@link DeadLetter}. By default, and
+     * with {@link Integer#MAX_VALUE}, there is no limit. Set one only if later records may be processed without an
+     * earlier one, because an outage of a system that the handler calls also uses up attempts.
      */
     public ConsumerOptions maxAttempts(int attempts) {
-        return with(copy -> copy.maxAttempts = attempts);
+        return with(copy -> copy.maxAttempts = OptionalInt.of(attempts));
     }
 
     /**
@@ -116,9 +124,8 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Returns a copy with the given dead-letter log, which receives the records that fail in every attempt. The user
-     * needs permission to append to this log. If the log rejects a dead letter as often as a record is attempted, the
-     * consumer logs an error and skips the record.
+     * Returns a copy with the given dead-letter log, which receives the records that the consumer gives up on. The user
+     * needs permission to append to this log. While the log rejects a dead letter, the shard stays before that record.
      */
     public ConsumerOptions deadLetterLog(String log) {
         return with(copy -> copy.deadLetterLog = log);
@@ -131,6 +138,31 @@ public final class ConsumerOptions {
      */
     public ConsumerOptions takeoverTimeout(Duration timeout) {
         return with(copy -> copy.takeoverTimeout = timeout);
+    }
+
+    /**
+     * Returns a copy with the given handler timeout. If a call of the handler takes longer, the instance offers that
+     * shard to the other instances. The call is not interrupted, and its operations are still committed if no other
+     * instance has taken the shard. The instance then doubles its timeout, so that a slow record is finished eventually.
+     */
+    public ConsumerOptions handlerTimeout(Duration timeout) {
+        return with(copy -> copy.handlerTimeout = timeout);
+    }
+
+    /**
+     * Returns a copy with which the consumer continues after records were trimmed or deleted before it had processed
+     * them, as if {@link LogSource#skipRemoved} were called. It logs a warning each time. Needs cluster version 9.
+     */
+    public ConsumerOptions skipRemoved(boolean skips) {
+        return with(copy -> copy.skipsRemoved = skips);
+    }
+
+    Duration handlerTimeout() {
+        return values.handlerTimeout;
+    }
+
+    boolean skipsRemoved() {
+        return values.skipsRemoved;
     }
 
     int shards() {
@@ -146,7 +178,11 @@ public final class ConsumerOptions {
     }
 
     int maxAttempts() {
-        return values.maxAttempts;
+        return values.maxAttempts.orElse(Integer.MAX_VALUE);
+    }
+
+    boolean hasExplicitlyUnlimitedAttempts() {
+        return values.maxAttempts.equals(OptionalInt.of(Integer.MAX_VALUE));
     }
 
     Start start() {

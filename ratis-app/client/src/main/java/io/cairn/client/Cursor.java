@@ -4,6 +4,7 @@ import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.CursorSummary;
 import io.cairn.api.log.MoveCursorRequest;
+import io.cairn.common.Preview;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -67,10 +68,13 @@ public final class Cursor implements Follower {
      * @param oldest the time of the oldest record that is not committed yet
      * @param error the reason why the cursor must be reset, or empty if it can continue
      * @param holdsRetention whether {@link Log.Retention#waitingForCursors()} and {@link Log#delete()} take this cursor
-     *     into account. This is true once a user with write permission on the cursor's logs has acquired or reset the
-     *     cursor.
+     *     into account. This is true once a user with write permission on the cursor's logs has acquired, reset or
+     *     {@linkplain LogSource#protectCursor protected} it, or has made the retention of one of those logs wait.
      * @param shards the number of shards. The other components describe all shards together.
      * @param deadLetters the number of records that the cursor's consumers have given up on
+     * @param failures the highest number of failed attempts to process the next record of a shard
+     * @param stalled for how long a shard has stayed before one record, although a consumer holds it or has failed on
+     *     that record
      */
     public record Info(
             String name,
@@ -83,7 +87,9 @@ public final class Cursor implements Follower {
             Optional<String> error,
             boolean holdsRetention,
             int shards,
-            long deadLetters) {
+            long deadLetters,
+            long failures,
+            Duration stalled) {
         /** Creates the state of a cursor with one shard and no dead letters. */
         public Info(
                 String name,
@@ -95,7 +101,20 @@ public final class Cursor implements Follower {
                 Optional<Instant> oldest,
                 Optional<String> error,
                 boolean holdsRetention) {
-            this(name, logs, isPrefix, after, lag, lagIncomplete, oldest, error, holdsRetention, 1, 0);
+            this(
+                    name,
+                    logs,
+                    isPrefix,
+                    after,
+                    lag,
+                    lagIncomplete,
+                    oldest,
+                    error,
+                    holdsRetention,
+                    1,
+                    0,
+                    0,
+                    Duration.ZERO);
         }
 
         /** Creates the state of a cursor, with {@code holdsRetention} set to true. */
@@ -126,7 +145,9 @@ public final class Cursor implements Follower {
                     Optional.of(wire.getError()).filter(text -> !text.isEmpty()),
                     !wire.getIgnoredByRetention(),
                     Math.max(1, wire.getShards()),
-                    wire.getDeadLetters());
+                    wire.getDeadLetters(),
+                    wire.getFailures(),
+                    Duration.ofMillis(wire.getStalledMs()));
         }
     }
 
@@ -236,6 +257,12 @@ public final class Cursor implements Follower {
     private LogRecord delivering(LogRecord record) {
         delivered = record.sequence();
         return record;
+    }
+
+    @Preview
+    @Override
+    public Checkpoint checkpoint() {
+        return records.checkpoint();
     }
 
     @Override

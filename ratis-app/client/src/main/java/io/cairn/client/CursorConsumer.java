@@ -3,14 +3,15 @@ package io.cairn.client;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Deadline;
 import io.cairn.common.Preview;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Processes the records of a named cursor in the background. {@link LogSource#consume(String, RecordHandler)} starts a
@@ -26,22 +27,24 @@ import org.jspecify.annotations.Nullable;
  * {@link LogRecord#sequence} as an idempotency key.
  *
  * <ul>
- *   <li>If the handler throws, or the cluster rejects its operations, the consumer retries the record with a backoff.
- *       After {@link ConsumerOptions#maxAttempts(int)} attempts or a {@link NonRetryableException}, it appends the record to
- *       the dead-letter log as a {@link DeadLetter} and continues with the next record.
- *   <li>The consumer logs failures that the record did not cause, and retries without limit. Examples are an outage, a
- *       full quota, a suspended state machine, a missing permission, and records that were trimmed before the cursor
- *       reached them.
+ *   <li>If the handler throws, or the cluster rejects its operations, the consumer retries the record with a backoff,
+ *       by default indefinitely.
+ *   <li>A record becomes a {@link DeadLetter} after a {@link NonRetryableException}, if its value cannot be decoded, or
+ *       after {@link ConsumerOptions#maxAttempts(int)} attempts. The consumer continues once the dead letter is stored.
+ *   <li>Failures that the record did not cause never count as attempts. Examples are an outage of the cluster, a full
+ *       quota, a suspended state machine, a missing permission, and records that were trimmed before the cursor reached
+ *       them.
+ *   <li>A consumer that cannot continue logs an error through SLF4J, and reports it in {@link #problems}.
  *   <li>The instances that use the same cursor divide its {@linkplain ConsumerOptions#shards(int) shards} among
- *       themselves. An instance holds its shards with a lease, and hands a shard over only between two records. An
- *       instance that has just started gets at least one shard. An instance without a shard is a standby.
+ *       themselves. An instance holds its shards with a lease, and hands a shard over between two records, or after the
+ *       {@linkplain ConsumerOptions#handlerTimeout(Duration) handler timeout}. An instance without a shard is a standby.
  * </ul>
  *
  * <p>The consumer keeps the JVM running until it or its client is closed, or the cursor is deleted.
  */
 @Preview
 public final class CursorConsumer implements AutoCloseable {
-    private static final Logger LOG = System.getLogger(CursorConsumer.class.getName());
+    private static final Logger LOG = LoggerFactory.getLogger(CursorConsumer.class);
 
     /** How long stopping waits for the handler before interrupting it. This equals the grace period of Kubernetes. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
@@ -83,6 +86,7 @@ public final class CursorConsumer implements AutoCloseable {
     private final String name;
     private final ConsumerOptions options;
     private final ShardGroup shards;
+    private final ConsumerReport report;
     private final Thread thread;
     private final Semaphore events = new Semaphore(0);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -95,6 +99,7 @@ public final class CursorConsumer implements AutoCloseable {
         this.name = settings.cursor();
         this.options = settings.options();
         this.shards = new ShardGroup(settings, events::release, this::fail);
+        this.report = new ConsumerReport(settings.source(), name);
         this.thread = new Thread(this::run, "cairn-consumer-" + name);
     }
 
@@ -112,6 +117,16 @@ public final class CursorConsumer implements AutoCloseable {
     /** Returns the number of shards that this consumer is processing. */
     public int activeShards() {
         return shards.activeShards();
+    }
+
+    /**
+     * Returns what keeps this instance from continuing, each with its remedy, or an empty list. A shard is reported if it
+     * has failed ten times in a row, cannot store a dead letter, has missed records, or has a handler that hangs.
+     */
+    public List<String> problems() {
+        return Stream.concat(report.problem().stream(), shards.problems())
+                .distinct()
+                .toList();
     }
 
     /**
@@ -141,7 +156,7 @@ public final class CursorConsumer implements AutoCloseable {
     private void run() {
         try {
             for (int outages = 0; !stopping; ) {
-                outages = poll() ? 0 : outages + 1;
+                outages = poll(outages) ? 0 : outages + 1;
                 awaitEvent(outages == 0 ? POLL_INTERVAL : options.backoff(outages));
             }
         } catch (InterruptedException | RuntimeException | Error e) {
@@ -153,30 +168,30 @@ public final class CursorConsumer implements AutoCloseable {
         if (cause == null) {
             stopped.complete(null);
         } else {
-            LOG.log(Level.ERROR, "the consumer " + name + " has stopped", cause);
+            LOG.error("the consumer {} has stopped", name, cause);
             stopped.completeExceptionally(cause);
         }
     }
 
     /** Returns false after a failure that may pass. */
-    private boolean poll() {
+    private boolean poll(int outages) {
         try {
-            if (paused) {
+            if (shards.offerHungShards() || paused) {
                 shards.leave();
             } else {
                 shards.rebalance();
             }
+            report.recovered();
             return true;
         } catch (CairnException e) {
             if (e.kind() == Kind.NOT_FOUND || e.kind() == Kind.INVALID_REQUEST) {
                 throw e;
             }
-            LOG.log(
-                    Level.WARNING,
-                    "the consumer " + name + " encountered an error, and will retry: " + e
-                            + (e.kind() == Kind.UNIMPLEMENTED
-                                    ? "; upgrade all members, then run `cairn upgrade finalize`"
-                                    : ""));
+            if (RecordFailures.isGap(e)) {
+                report.needsReset(e);
+            } else {
+                report.callFailed(e, outages + 1);
+            }
             return false;
         }
     }
@@ -194,7 +209,7 @@ public final class CursorConsumer implements AutoCloseable {
                 awaitEvent(deadline.left());
             }
         } catch (InterruptedException | RuntimeException e) {
-            LOG.log(Level.WARNING, "the consumer " + name + " keeps its shards until its lease expires: " + e);
+            LOG.warn("the consumer {} keeps its shards until its lease expires: {}", name, e.toString());
         }
         shards.abandon();
     }

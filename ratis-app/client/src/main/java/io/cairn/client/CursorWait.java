@@ -4,6 +4,7 @@ import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorShard;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
+import io.cairn.api.log.SequenceRange;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Deadline;
 import io.cairn.common.Shard;
@@ -51,7 +52,7 @@ record CursorWait(LogSource source, String cursor, long sequence) {
             return false;
         } catch (CairnException e) {
             // Records are missing if the cursor has advanced since it was listed, and they were then removed.
-            if (e.isTransient() || e.kind() == CairnException.Kind.TRIMMED || e.kind() == CairnException.Kind.DELETED) {
+            if (e.isTransient() || RecordFailures.isGap(e)) {
                 return false;
             }
             throw e;
@@ -64,33 +65,41 @@ record CursorWait(LogSource source, String cursor, long sequence) {
     }
 
     private boolean hasPassed(Cursor.Info info, Deadline deadline) throws InterruptedException, TimeoutException {
-        if (info.shards() == 1) {
-            return hasPassed(Shard.ALL, info.after(), deadline);
-        }
-        if (info.lag() == 0 && !info.lagIncomplete() && info.error().isEmpty()) {
-            return true;
-        }
+        CursorName.Builder name = CursorName.newBuilder().setName(cursor);
         List<CursorShard> shards = get(
-                source.calls.shards(CursorName.newBuilder()
-                        .setPrefix(info.logs())
-                        .setName(cursor)
-                        .build()),
+                source.calls.shards((info.isPrefix() ? name.setPrefix(info.logs()) : name.setLog(info.logs())).build()),
                 deadline);
+        boolean caughtUp =
+                info.lag() == 0 && !info.lagIncomplete() && info.error().isEmpty();
+        boolean passed = !shards.isEmpty();
         for (int index = 0; index < shards.size(); index++) {
-            if (!hasPassed(new Shard(index, shards.size()), shards.get(index).getAfter(), deadline)) {
-                return false;
+            Shard shard = new Shard(index, shards.size());
+            if (source.isPrefix() || shard.contains(source.text())) {
+                requireNoDeadLetter(shards.get(index));
+                passed = passed && (caughtUp || hasPassed(shard, shards.get(index), deadline));
             }
         }
-        return !shards.isEmpty();
+        return passed;
     }
 
-    /** Returns whether the source has no record in the shard that follows {@code after} and must be waited for. */
-    private boolean hasPassed(Shard shard, long after, Deadline deadline)
-            throws InterruptedException, TimeoutException {
-        if (!source.isPrefix() && !shard.contains(source.text())) {
-            return true;
+    private void requireNoDeadLetter(CursorShard shard) {
+        for (SequenceRange range : shard.getDeadLettersList()) {
+            if (range.getFirst() <= sequence && sequence <= range.getLast()) {
+                throw new CairnException(
+                        CairnException.Kind.FAILED_PRECONDITION,
+                        CairnException.Applied.NO,
+                        "the cursor " + cursor + " has not processed all records up to " + sequence
+                                + ": the record with the sequence number " + range.getFirst() + " became a dead letter",
+                        null);
+            }
         }
-        for (Start start = Start.after(after); start.request().getAfter() < sequence; ) {
+    }
+
+    /** Returns whether the source has no record in the shard that follows its position and must be waited for. */
+    private boolean hasPassed(Shard shard, CursorShard stored, Deadline deadline)
+            throws InterruptedException, TimeoutException {
+        for (Start start = Start.resume(stored.getAfter(), stored.getChecked());
+                start.request().getAfter() < sequence; ) {
             ReadRequest.Builder request = source.request(start).setLimit(1);
             ReadResponse page = get(
                     source.calls.readAsync(source.isPrefix() ? request.setShard(ShardCursor.wire(shard)) : request),

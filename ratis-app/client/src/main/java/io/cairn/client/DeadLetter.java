@@ -22,12 +22,26 @@ import java.util.stream.IntStream;
  *
  * @param record the original record, which can be passed to the handler again
  * @param error the last failure with its causes, as one line of text
- * @param hasValue false if the value was omitted because it did not fit into one request or into the dead-letter log
+ * @param hasValue false if the dead letter lacks the value. Version 1.2 of the client omitted values that did not fit.
  */
 @Preview
 public record DeadLetter(LogRecord record, String error, boolean hasValue) {
     private static final int FIELDS = 6;
     private static final int ERROR_LENGTH_MAX = 1000;
+
+    /**
+     * Returns the original record.
+     *
+     * @throws IllegalStateException if the dead letter lacks the value
+     */
+    @Override
+    public LogRecord record() {
+        if (!hasValue) {
+            throw new IllegalStateException("the dead letter lacks its value; read record " + record.position()
+                    + " of the log " + record.log() + " instead");
+        }
+        return record;
+    }
 
     /**
      * Decodes a record of a dead-letter log.
@@ -58,7 +72,7 @@ public record DeadLetter(LogRecord record, String error, boolean hasValue) {
         byte[] line = (record.log() + "\t" + record.position() + "\t" + record.sequence() + "\t" + record.time() + "\t"
                         + record.value().length() + "\t" + reason + "\n")
                 .getBytes(StandardCharsets.UTF_8);
-        byte[] value = hasValue ? record.value().unsafeArray() : new byte[0];
+        byte[] value = record().value().unsafeArray();
         return Bytes.unsafeWrap(ByteBuffer.allocate(line.length + value.length)
                 .put(line)
                 .put(value)

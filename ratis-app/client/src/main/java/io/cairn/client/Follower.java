@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.common.Preview;
 import java.time.Duration;
 import java.util.Optional;
 
@@ -44,6 +45,15 @@ public sealed interface Follower extends AutoCloseable permits LogSubscriber, Cu
      * old. Use this method to distinguish an idle log from an outage.
      */
     boolean isConnected();
+
+    /**
+     * Returns the point after the last record that was returned, for {@link Start#at}. It also advances while this
+     * subscriber's logs are idle. Call it on the thread that reads.
+     *
+     * @throws IllegalStateException if no record has been returned yet
+     */
+    @Preview
+    Checkpoint checkpoint();
 
     @Override
     void close();

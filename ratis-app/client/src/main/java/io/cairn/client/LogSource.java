@@ -14,7 +14,6 @@ import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
 import java.util.stream.Stream;
 
 /**
@@ -69,13 +68,13 @@ public abstract sealed class LogSource permits Log, Logs {
 
     /**
      * Acquires a named cursor exclusively, and subscribes from its stored position. If the cursor does not exist, it is
-     * created before the oldest record. Any previous consumer is fenced, which means that all of its later commits
-     * fail.
+     * created before the oldest record. Whoever acquired it with this method before is fenced, which means that all of
+     * their later commits fail.
      *
      * @param name the cursor's name, which follows the rules for log names. The user needs write permission on the key
      *     with this name.
      * @throws CairnException with TRIMMED or DELETED if records were removed before the cursor's consumer committed
-     *     them. Use {@link #resetCursor} to recover.
+     *     them. Use {@link #skipRemoved} to recover. The kind is REJECTED while a {@link CursorConsumer} holds the cursor.
      */
     public final Cursor cursor(String name) {
         CursorResponse acquired =
@@ -100,7 +99,7 @@ public abstract sealed class LogSource permits Log, Logs {
      * Like {@link #consume(String, CursorConsumer.RecordHandler)}, with options.
      *
      * @throws IllegalArgumentException if the dead-letter log is one of the logs that are consumed, unless the number
-     *     of attempts is unlimited, or if a single log is given several shards
+     *     of attempts was set to {@link Integer#MAX_VALUE}, or if a single log is given several shards
      */
     @Preview
     public final CursorConsumer consume(String cursor, ConsumerOptions options, CursorConsumer.RecordHandler handler) {
@@ -108,7 +107,8 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but passes the decoded value and its {@link Delivery} to the handler. A value that cannot be decoded counts as a failed attempt.
+     * Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but passes the decoded value and its
+     * {@link Delivery} to the handler. A value that cannot be decoded becomes a {@link DeadLetter}.
      *
      * <pre>{@code
      * client.logs("order/").consume("billing", options, RecordCodec.of(Order.class), (order, delivery) -> bill(order));
@@ -121,12 +121,12 @@ public abstract sealed class LogSource permits Log, Logs {
                 cursor,
                 options,
                 false,
-                (records, first) -> handler.handle(first.record().value(codec), first));
+                (records, first) -> handler.handle(NonRetryableException.decode(first.record(), codec), first));
     }
 
     private CursorConsumer start(
             String cursor, ConsumerOptions options, boolean batches, ShardConsumer.Handler handler) {
-        if (includes(options.deadLetterLogOf(cursor)) && options.maxAttempts() != Integer.MAX_VALUE) {
+        if (includes(options.deadLetterLogOf(cursor)) && !options.hasExplicitlyUnlimitedAttempts()) {
             throw new IllegalArgumentException("the consumer " + cursor + " would consume its own dead-letter log "
                     + options.deadLetterLogOf(cursor));
         }
@@ -134,8 +134,8 @@ public abstract sealed class LogSource permits Log, Logs {
             throw new IllegalArgumentException("the consumer " + cursor
                     + " cannot have shards, because the records of one log stay in order; consume a prefix");
         }
-        return calls.start(new CursorConsumer(new ShardConsumer.Settings(
-                this, cursor, options, batches, handler, new Semaphore(options.concurrency(), true))));
+        return calls.start(new CursorConsumer(
+                new ShardConsumer.Settings(this, cursor, options, batches, handler, new HandlerCalls(options))));
     }
 
     /**
@@ -151,10 +151,13 @@ public abstract sealed class LogSource permits Log, Logs {
     /**
      * Waits until the named cursor has committed all of its records up to a sequence number. Afterwards, the caller can
      * read what the cursor's consumer wrote for those records. The sequence number may come from a write that also
-     * appended to other logs. A record that became a {@link DeadLetter} counts as committed. On a {@link Log}, the cursor may also be one on a prefix of the log's name.
+     * appended to other logs. On a {@link Log}, the cursor may also be one on a prefix of the log's name.
      *
      * @param sequence a {@link Sequenced#sequence} or a {@link LogRecord#sequence}
      * @return true if the cursor has committed the records, or false if the timeout expired first
+     * @throws CairnException with FAILED_PRECONDITION if a record of that write became a {@link DeadLetter}. The dead
+     *     letter of another write has this effect only if both were appended in the same millisecond, or if 16 later
+     *     writes in the shard have dead letters too.
      * @throws IllegalArgumentException if the sequence number is {@link Sequenced#UNKNOWN}
      */
     @Preview
@@ -175,11 +178,17 @@ public abstract sealed class LogSource permits Log, Logs {
     }
 
     /**
-     * Creates a cursor at the given start, or moves an existing cursor with all its shards there, and fences the cursor's consumer. With
+     * Creates a cursor at the given start, or moves an existing cursor with all its shards there, and fences the
+     * cursor's consumer. With
      * {@link Start#time}, the cursor skips records that have already been removed. With {@link Start#position} or
-     * {@link Start#after}, the call fails in the same cases as a read. To continue with the oldest remaining record,
-     * use {@link Start#OLDEST}.
+     * {@link Start#after}, the call fails in the same cases as a read. To continue in place after records were
+     * removed, use {@link #skipRemoved}.
      *
+     * <p>The shards of a cursor have different positions, so {@link Start#skippingRemovedAfter} never moves a shard
+     * back. To process records again, use any other start.
+     *
+     * @throws CairnException with REJECTED for {@link Start#skippingRemovedAfter} if a shard is ahead of that start, and
+     *     no shard has missed records
      * @throws IllegalArgumentException if the start is a time in the future, because a cursor always points between two
      *     records
      */
@@ -187,8 +196,41 @@ public abstract sealed class LogSource permits Log, Logs {
         if (start.isAfter(Instant.now())) {
             throw new IllegalArgumentException("a cursor cannot be reset to a time in the future");
         }
-        calls.acquire(
-                AcquireCursorRequest.newBuilder().setCursor(cursorName(name)).setResetAfter(sequenceBefore(start)));
+        new StoredCursor(this, name).reset(start);
+    }
+
+    /**
+     * Lets a cursor continue after records were trimmed or deleted before it had passed them. Each shard keeps its
+     * position, so no other record is repeated or skipped. Needs cluster version 9.
+     *
+     * @throws CairnException with NOT_FOUND if the cursor does not exist
+     */
+    @Preview
+    public final void skipRemoved(String cursor) {
+        new StoredCursor(this, cursor).skipRemoved(0);
+    }
+
+    /**
+     * Makes {@link Log.Retention#waitingForCursors()} and {@link Log#delete()} take a cursor into account, although its
+     * consumer may only read the logs. The cursor keeps its position and its consumer. Needs cluster version 9.
+     *
+     * @throws CairnException with NOT_FOUND if the cursor does not exist, or with REJECTED unless the user may write all
+     *     logs of this source
+     */
+    @Preview
+    public final void protectCursor(String cursor) {
+        new StoredCursor(this, cursor).protect();
+    }
+
+    /**
+     * Reads the records that a cursor has not passed, like {@link #read(Start)}. The cursor and its consumer are not
+     * affected.
+     *
+     * @throws CairnException with NOT_FOUND if the cursor does not exist
+     */
+    @Preview
+    public final Stream<LogRecord> peek(String cursor) {
+        return new StoredCursor(this, cursor).pending();
     }
 
     final long sequenceBefore(Start start) {

@@ -16,6 +16,11 @@ final class LogSubscriber implements Follower {
     private final FollowStream.Subscription subscription;
     private final String log;
     private Iterator<StoredRecord> page = Collections.emptyIterator();
+    private long checked;
+
+    /** The sequence number of the last record that was returned, or 0. */
+    private long last;
+
     private volatile boolean closed;
 
     LogSubscriber(FollowStream.Subscription subscription, String log) {
@@ -31,9 +36,28 @@ final class LogSubscriber implements Follower {
     @Override
     public Optional<LogRecord> poll(Duration timeout) throws InterruptedException {
         if (closed || !page.hasNext()) {
-            page = subscription.take(timeout).iterator();
+            FollowStream.Page taken = subscription.take(timeout);
+            if (taken.records().isEmpty()) {
+                return Optional.empty();
+            }
+            page = taken.records().iterator();
+            checked = taken.checked();
         }
-        return page.hasNext() ? Optional.of(LogRecord.of(page.next(), log)) : Optional.empty();
+        LogRecord record = LogRecord.of(page.next(), log);
+        last = record.sequence();
+        return Optional.of(record);
+    }
+
+    @Override
+    public Checkpoint checkpoint() {
+        if (last == 0) {
+            throw new IllegalStateException("a subscriber has a checkpoint only after it has returned a record");
+        }
+        return subscription
+                .resumption()
+                .filter(request -> !page.hasNext())
+                .map(request -> new Checkpoint(request.getAfter(), request.getChecked()))
+                .orElse(new Checkpoint(last, checked));
     }
 
     @Override

@@ -50,6 +50,11 @@ final class RecordFailures {
         }
     }
 
+    /** Returns whether records were removed before a cursor had passed them. */
+    static boolean isGap(CairnException failure) {
+        return failure.kind() == Kind.TRIMMED || failure.kind() == Kind.DELETED;
+    }
+
     static boolean isFinal(Throwable failure) {
         return causes(failure).anyMatch(NonRetryableException.class::isInstance);
     }

@@ -21,12 +21,8 @@ import java.util.function.ToIntFunction;
  * @param request the indexes of the shards to request from their holders
  */
 record ShardAssignment(Set<Integer> acquire, List<Integer> request) {
-    /**
-     * @param lease this consumer's lease
-     * @param isNew whether this consumer has just started. It then gets at least one shard, so that in a rolling
-     *     deployment, the work moves to the new instances before the old ones stop.
-     */
-    static ShardAssignment of(List<CursorShard> shards, long lease, boolean isNew, Random random) {
+    /** @param lease this consumer's lease */
+    static ShardAssignment of(List<CursorShard> shards, long lease, Random random) {
         Set<Integer> acquire = new HashSet<>();
         Map<Long, Integer> counts = new HashMap<>(Map.of(lease, 0));
         List<Integer> others = new ArrayList<>();
@@ -49,7 +45,7 @@ record ShardAssignment(Set<Integer> acquire, List<Integer> request) {
         while (!others.isEmpty()) {
             Integer index = Collections.max(others, Comparator.comparingInt(holderCount));
             int own = counts.getOrDefault(lease, 0);
-            if (holderCount.applyAsInt(index) - own < 2 && !(isNew && own == 0)) {
+            if (holderCount.applyAsInt(index) - own < 2) {
                 break;
             }
             others.remove(index);

@@ -1,22 +1,17 @@
 package io.cairn.client;
 
 import io.cairn.client.CairnException.Kind;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Processes the records of one shard in order, until it is stopped or another consumer has the shard. */
 final class ShardConsumer {
-    private static final Logger LOG = System.getLogger(CursorConsumer.class.getName());
 
     /** How long records without operations may stay uncommitted. A crash repeats at most this much of their work. */
     private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
@@ -24,22 +19,21 @@ final class ShardConsumer {
     /** How soon a shard that waits for the handler call of another shard notices that it should stop. */
     private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(250);
 
-    /** The minimum number of attempts to append a dead letter. They take about 20 seconds with the default backoff. */
-    private static final int DEAD_LETTER_ATTEMPTS_MIN = 10;
+    /** How long a blocked shard must be without an error and without a record to count as recovered. */
+    private static final Duration RECOVERY_TIME = Duration.ofSeconds(1);
 
     /** Processes a record or a batch. */
     interface Handler {
         List<Op> handle(List<LogRecord> records, Delivery first) throws Exception;
     }
 
-    /** @param permits limits the concurrent calls of the handler, over all shards */
     record Settings(
             LogSource source,
             String cursor,
             ConsumerOptions options,
             boolean batches,
             Handler handler,
-            Semaphore permits) {}
+            HandlerCalls calls) {}
 
     /** @param isRejection whether the cluster rejected the handler's operations */
     private record Failure(Throwable cause, boolean isRejection) {}
@@ -49,7 +43,10 @@ final class ShardConsumer {
     private final ShardCursor cursor;
     private final LeaseKeeper lease;
     private final CountDownLatch stopping = new CountDownLatch(1);
+    private final ConsumerReport report;
     private volatile @Nullable LogSubscriber subscriber;
+    private volatile HandlerCalls.@Nullable Call call;
+    private volatile boolean hasOfferedShard;
 
     // The following fields are used only by the thread that runs this consumer.
     private int failures;
@@ -61,6 +58,7 @@ final class ShardConsumer {
         this.options = settings.options();
         this.cursor = cursor;
         this.lease = lease;
+        this.report = new ConsumerReport(settings.source(), settings.cursor());
     }
 
     boolean isActive() {
@@ -70,6 +68,29 @@ final class ShardConsumer {
     /** Returns whether this consumer was asked to stop, rather than having lost its shard. */
     boolean wasStopped() {
         return stopping.getCount() == 0;
+    }
+
+    /** Thread-safe. */
+    Optional<String> problem() {
+        return report.problem();
+    }
+
+    /**
+     * Returns whether the handler hangs, and then leaves the shard to other instances. Releasing a shard does not fence
+     * its consumer, so the call can still commit unless another instance acquires the shard. Thread-safe.
+     */
+    boolean offerShardIfHung() {
+        HandlerCalls.Call current = call;
+        if (current == null || !current.isOverdue()) {
+            return false;
+        }
+        report.hangs(current);
+        stop();
+        if (!hasOfferedShard) {
+            cursor.timedOut(lease.id());
+            hasOfferedShard = true;
+        }
+        return true;
     }
 
     void run() {
@@ -85,7 +106,7 @@ final class ShardConsumer {
     /** Returns whether to try again. */
     private boolean acquireAndConsume() throws InterruptedException {
         try {
-            if (cursor.acquire(lease.id())) {
+            if (acquire()) {
                 failures = cursor.failures();
                 consume();
             }
@@ -94,11 +115,32 @@ final class ShardConsumer {
             if (e.kind() == Kind.FENCED) {
                 cursor.discardProgress();
             } else if (!isStopping()) {
-                log(Level.WARNING, "encountered an error, and will retry: " + e);
-                pause(options.backoff(++outages));
+                report.callFailed(e, ++outages);
+                pause(options.backoff(outages));
             }
             return true;
         }
+    }
+
+    /** Returns false if another consumer has the shard. Waits while the shard needs a reset. */
+    private boolean acquire() throws InterruptedException {
+        for (int waits = 1; !isStopping(); waits++) {
+            try {
+                return cursor.acquire(lease.id());
+            } catch (CairnException e) {
+                if (!RecordFailures.isGap(e)) {
+                    throw e;
+                }
+                if (options.skipsRemoved()) {
+                    cursor.skipRemoved();
+                    report.skippedRemoved(e);
+                } else {
+                    report.needsReset(e);
+                    pause(options.backoff(waits));
+                }
+            }
+        }
+        return false;
     }
 
     private void consume() throws InterruptedException {
@@ -115,7 +157,7 @@ final class ShardConsumer {
     }
 
     private List<LogRecord> nextBatch(LogSubscriber records) throws InterruptedException {
-        List<LogRecord> batch = new ArrayList<>(List.of(records.next()));
+        List<LogRecord> batch = new ArrayList<>(List.of(next(records)));
         while (batch.size() < options.batchSize()
                 && records.poll(Duration.ZERO).map(batch::add).isPresent()) {
             // Takes the records that have already arrived.
@@ -123,16 +165,26 @@ final class ShardConsumer {
         return batch;
     }
 
+    private LogRecord next(LogSubscriber records) throws InterruptedException {
+        Optional<LogRecord> soon = records.poll(RECOVERY_TIME);
+        if (soon.isPresent()) {
+            return soon.get();
+        }
+        if (records.isConnected()) {
+            outages = 0;
+        }
+        report.recovered();
+        return records.next();
+    }
+
     private void process(List<LogRecord> records) throws InterruptedException {
         if (settings.batches() && records.size() > 1 && failures == 0) {
             Optional<Failure> failure = attempt(records, Optional.empty());
             if (failure.isEmpty()) {
+                report.recovered();
                 return;
             }
-            log(
-                    Level.WARNING,
-                    "failed on a batch of " + records.size() + " records, and will process them one by one: "
-                            + RecordFailures.describe(failure.get().cause()));
+            report.batchFailed(records.size(), failure.get().cause());
         }
         for (int i = 0; i < records.size() && !isStopping(); i++) {
             process(records.get(i));
@@ -154,13 +206,14 @@ final class ShardConsumer {
                 break;
             }
             cursor.failed();
-            log(
-                    Level.WARNING,
-                    "failed on " + describe(record) + ", attempt " + failures + ": " + RecordFailures.describe(cause));
+            report.recordFailed(record, failures, cause);
             pause(options.backoff(failures));
             attempted = attempt(List.of(record), rejection(attempted));
         }
         failures = 0;
+        if (!isStopping()) {
+            report.recovered();
+        }
     }
 
     private static Optional<CairnException> rejection(Optional<Failure> attempted) {
@@ -176,11 +229,14 @@ final class ShardConsumer {
     private Optional<Failure> attempt(List<LogRecord> records, Optional<CairnException> rejection)
             throws InterruptedException {
         List<Op> operations;
-        while (!settings.permits().tryAcquire(STOP_CHECK_INTERVAL.toNanos(), TimeUnit.NANOSECONDS)) {
+        Optional<HandlerCalls.Call> begun = Optional.empty();
+        while (begun.isEmpty()) {
             if (isStopping()) {
                 return Optional.empty();
             }
+            begun = settings.calls().tryBegin(records.get(0), STOP_CHECK_INTERVAL);
         }
+        call = begun.get();
         try {
             if (isStopping()) {
                 return Optional.empty();
@@ -198,7 +254,8 @@ final class ShardConsumer {
             RecordFailures.throwIfOutage(e);
             return Optional.of(new Failure(e, false));
         } finally {
-            settings.permits().release();
+            call = null;
+            settings.calls().end(begun.get());
             // Clear any interrupt flag that the handler has left set, because it would make the commit fail.
             Thread.interrupted();
         }
@@ -214,60 +271,36 @@ final class ShardConsumer {
         return cursor.commit(last, operations, false);
     }
 
-    /**
-     * Moves the cursor past a record that cannot be processed. If the dead-letter log accepts nothing, the record is
-     * skipped without a dead letter, because it would otherwise block its shard forever.
-     */
+    /** Moves the cursor past a record that cannot be processed, as soon as the record is stored in the dead-letter log. */
     private void giveUp(LogRecord record, Throwable cause) throws InterruptedException {
         cursor.flush();
         String log = options.deadLetterLogOf(settings.cursor());
-        Optional<CairnException> refusal = appendDeadLetter(log, record, cause);
-        // A permission may be missing only briefly.
-        int attempts = Math.max(options.maxAttempts(), DEAD_LETTER_ATTEMPTS_MIN);
-        for (int retry = 1; refusal.isPresent() && retry < attempts && !isStopping(); retry++) {
-            pause(options.backoff(retry));
-            refusal = appendDeadLetter(log, record, cause);
-        }
-        if (refusal.isEmpty()) {
-            LOG.log(Level.ERROR, subject() + " has moved " + describe(record) + " to " + log, cause);
-        } else if (!isStopping()) {
-            cursor.commit(record, List.of(), true).ifPresent(rejection -> {
-                throw rejection;
-            });
-            LOG.log(
-                    Level.ERROR,
-                    subject() + " has skipped " + describe(record) + ", and cannot append it to " + log + ": "
-                            + refusal.get().getMessage(),
-                    cause);
+        for (int attempts = 1; !isStopping(); attempts++) {
+            Optional<String> rejection = appendDeadLetter(log, record, cause);
+            if (rejection.isEmpty()) {
+                report.deadLetterStored(record, log, cause);
+                return;
+            }
+            cursor.failed();
+            report.deadLetterRejected(record, log, rejection.get(), cause);
+            pause(options.backoff(attempts));
         }
     }
 
-    /** Commits a dead letter, without the value if that does not fit. Returns the reason if the log accepts neither. */
-    private Optional<CairnException> appendDeadLetter(String log, LogRecord record, Throwable cause) {
-        Function<Boolean, Optional<CairnException>> append = hasValue -> cursor.commit(
-                record,
-                List.of(Op.append(log, new DeadLetter(record, RecordFailures.describe(cause), hasValue).encode())),
-                true);
+    /** Commits a dead letter. Returns the reason if the log does not accept it. */
+    private Optional<String> appendDeadLetter(String log, LogRecord record, Throwable cause) {
+        if (record.log().equals(log)) {
+            return Optional.of("the record is a dead letter itself");
+        }
+        Op append = Op.append(log, new DeadLetter(record, RecordFailures.describe(cause), true).encode());
         try {
-            return append.apply(true).flatMap(rejected -> append.apply(false));
+            return cursor.commit(record, List.of(append), true).map(CairnException::toString);
         } catch (CairnException e) {
             if (e.kind() != Kind.PERMISSION_DENIED) {
                 throw e;
             }
-            return Optional.of(e);
+            return Optional.of(e.toString());
         }
-    }
-
-    private static String describe(LogRecord record) {
-        return "record " + record.position() + " of " + record.log();
-    }
-
-    private String subject() {
-        return "the consumer " + settings.cursor();
-    }
-
-    private void log(Level level, String predicate) {
-        LOG.log(level, subject() + " " + predicate);
     }
 
     /** A consumer whose lease may have expired stops too, because another one may be processing the same records. */

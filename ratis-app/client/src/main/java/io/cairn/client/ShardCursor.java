@@ -22,7 +22,7 @@ final class ShardCursor {
 
     private final LogSource source;
     private final CursorName name;
-    private long epoch;
+    private volatile long epoch;
 
     /** The stored position. */
     private long after = -1;
@@ -140,6 +140,22 @@ final class ShardCursor {
     void failed() {
         flush();
         source.calls.claim(claim().setFail(epoch));
+    }
+
+    /** Counts a hung handler as a failed attempt, so that the cluster reports it, and releases the shard. Thread-safe. */
+    void timedOut(long lease) {
+        try {
+            source.calls.claim(claim().setFail(epoch));
+        } catch (CairnException e) {
+            if (e.kind() != CairnException.Kind.FENCED) {
+                throw e;
+            }
+        }
+        release(lease);
+    }
+
+    void skipRemoved() {
+        source.calls.claim(claim().setSkipRemoved(0));
     }
 
     void release(long lease) {

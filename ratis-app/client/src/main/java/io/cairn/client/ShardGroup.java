@@ -12,6 +12,7 @@ import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -30,7 +31,6 @@ final class ShardGroup {
     private final Map<Shard, Running> running = new ConcurrentHashMap<>();
     private @Nullable LeaseKeeper lease;
     private boolean exists;
-    private boolean isNew = true;
 
     /** Both callbacks run on the thread of a shard. */
     ShardGroup(ShardConsumer.Settings settings, Runnable shardEnded, Consumer<Throwable> shardFailed) {
@@ -54,7 +54,7 @@ final class ShardGroup {
                 ? lease
                 : source.calls.leases().keepForCursors(settings.options().leaseSeconds());
         lease = held;
-        ShardAssignment assignment = ShardAssignment.of(shards, held.id(), isNew, random);
+        ShardAssignment assignment = ShardAssignment.of(shards, held.id(), random);
         running.forEach((shard, one) -> {
             if (shard.count() != shards.size() || !assignment.acquire().contains(shard.index())) {
                 one.consumer().stop();
@@ -73,7 +73,20 @@ final class ShardGroup {
                 cursor(shard).release(held.id());
             }
         }
-        isNew = false;
+    }
+
+    /** Offers the shards whose handler hangs to the other instances. Returns whether no other shard can call the handler. */
+    boolean offerHungShards() {
+        int hung = 0;
+        for (Running one : running.values()) {
+            hung += one.consumer().offerShardIfHung() ? 1 : 0;
+        }
+        return hung >= settings.options().concurrency();
+    }
+
+    /** Thread-safe. */
+    Stream<String> problems() {
+        return running.values().stream().flatMap(one -> one.consumer().problem().stream());
     }
 
     /** Creates the cursor only once. If it were recreated after a deletion, all records would take effect again. */
@@ -84,6 +97,10 @@ final class ShardGroup {
         if (!exists && shards.size() < settings.options().shards()) {
             long after =
                     shards.isEmpty() ? source.sequenceBefore(settings.options().start()) : 0;
+            if (settings.options().skipsRemoved() && !shards.isEmpty()) {
+                // A cursor that has missed records cannot be split.
+                source.skipRemoved(settings.cursor());
+            }
             source.calls.claim(ClaimCursorRequest.newBuilder().setCursor(name).setCreateAfter(after));
             exists = true;
             shards = Calls.await(source.calls.shards(name));

@@ -3,6 +3,7 @@ package io.cairn.client;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.common.Preview;
 import java.time.Instant;
+import java.util.OptionalLong;
 
 /**
  * The starting point of a read or a subscription. For example, {@code log.read(Start.last(10))} reads the last ten
@@ -30,6 +31,15 @@ public final class Start {
      */
     public static Start after(long sequence) {
         return new Start(ReadRequest.newBuilder().setAfter(nonNegative(sequence)));
+    }
+
+    /**
+     * Starts where a subscriber was when it returned the checkpoint. The read fails like that of {@link #after}, but only
+     * if records were removed since then.
+     */
+    @Preview
+    public static Start at(Checkpoint checkpoint) {
+        return resume(checkpoint.after(), checkpoint.checked());
     }
 
     /** Like {@link #after}, but skips the records that have been trimmed or deleted so far. */
@@ -67,6 +77,13 @@ public final class Start {
     /** Makes a time-based start skip removed records. Returns any other start unchanged. */
     Start skippingRemoved() {
         return wire.hasSinceMs() ? new Start(request().setChecked(Long.MAX_VALUE)) : this;
+    }
+
+    /** Returns the argument of {@link #skippingRemovedAfter}, or empty for any other start. */
+    OptionalLong skipsRemovedAfter() {
+        return wire.hasAfter() && wire.getChecked() == Long.MAX_VALUE
+                ? OptionalLong.of(wire.getAfter())
+                : OptionalLong.empty();
     }
 
     boolean isAfter(Instant time) {

@@ -48,7 +48,7 @@ class ShardAssignmentTest {
     private static void round(List<CursorShard.Builder> shards, List<Long> leases, Random random) {
         List<CursorShard> view = shards.stream().map(CursorShard.Builder::build).toList();
         for (long lease : leases) {
-            ShardAssignment assignment = ShardAssignment.of(view, lease, false, random);
+            ShardAssignment assignment = ShardAssignment.of(view, lease, random);
             for (int index = 0; index < shards.size(); index++) {
                 CursorShard.Builder shard = shards.get(index);
                 if (assignment.acquire().contains(index) && shard.getHolder() == 0) {
@@ -63,10 +63,8 @@ class ShardAssignmentTest {
     }
 
     @Test
-    void shouldRequestTheOnlyShardOnlyWhenItStarts() {
+    void shouldLeaveTheOnlyShardToItsHolder() {
         List<CursorShard> held = List.of(CursorShard.newBuilder().setHolder(1).build());
-
-        assertEquals(List.of(0), ShardAssignment.of(held, 2, true, new Random()).request());
-        assertEquals(List.of(), ShardAssignment.of(held, 2, false, new Random()).request());
+        assertEquals(List.of(), ShardAssignment.of(held, 2, new Random(1)).request());
     }
 }

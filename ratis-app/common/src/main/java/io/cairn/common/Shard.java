@@ -29,12 +29,14 @@ public record Shard(int index, int count) {
         return 0 <= index && index < count && count <= COUNT_MAX;
     }
 
-    public boolean contains(String log) {
-        if (count == 1) {
-            return true;
-        }
+    /** Returns the shard that a log belongs to. */
+    public static Shard of(String log, int count) {
         CRC32C hash = new CRC32C();
         hash.update(log.getBytes(StandardCharsets.UTF_8));
-        return hash.getValue() % count == index;
+        return new Shard((int) (hash.getValue() % count), count);
+    }
+
+    public boolean contains(String log) {
+        return count == 1 || of(log, count).index == index;
     }
 }

@@ -35,6 +35,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -231,7 +232,9 @@ class ConsumerIT {
         CursorConsumer first = log.consume("takeover", QUICK, ConsumerIT::copy);
         Await.until("the first is active", first::isActive);
         CursorConsumer second = log.consume("takeover", QUICK, ConsumerIT::copy);
+        first.pause();
         Await.until("the first stands by", () -> !first.isActive() && second.isActive());
+        first.resume();
 
         log.append(records.stream().map(Bytes::utf8).toList());
         Await.until("some are processed", () -> !read("takeover-copy").isEmpty());
@@ -386,5 +389,38 @@ class ConsumerIT {
         });
         assertThrows(ExecutionException.class, () -> Await.result(consumer.stopped()));
         assertEquals(List.of("a"), read("deleted-copy"));
+    }
+
+    @Test
+    void shouldRejectOnlyWritesWithANewKeyWhenIdempotencyKeysFillTheQuota() {
+        try (CairnCluster small = CairnCluster.builder()
+                .peers(1)
+                .setting("quota-backend-bytes", "4MiB")
+                .start()) {
+            Log log = small.client().log("keyed");
+            log.retain(Log.Retention.NONE.records(1));
+            List<Bytes> records = List.of(Bytes.EMPTY);
+            long first = log.append(records, "first");
+            Await.until(
+                    "keyed writes are rejected",
+                    () -> IntStream.range(0, 100)
+                            .mapToObj(i -> log.async()
+                                    .append(
+                                            records,
+                                            UUID.randomUUID().toString().repeat(3))
+                                    .exceptionally(full -> 0L))
+                            .toList()
+                            .stream()
+                            .map(CompletableFuture::join)
+                            .toList()
+                            .contains(0L));
+            assertEquals(
+                    Kind.NO_SPACE,
+                    assertThrows(CairnException.class, () -> log.append(records, "new"))
+                            .kind());
+            assertEquals(first, log.append(records, "first"));
+            log.append(List.of(Bytes.unsafeWrap(new byte[100_000])));
+            assertEquals(List.of(), small.client().maintenance().alarms().alarms());
+        }
     }
 }

@@ -132,7 +132,10 @@ class SharedConsumerIT {
                 .orElseThrow();
         long last = good.appendSequenced(List.of(Bytes.utf8("1")), "").sequence();
         CursorConsumer consumer =
-                logs.consume("bad", SHARDED.maxAttempts(Integer.MAX_VALUE), Codec.LONG, (value, delivery) -> List.of());
+                logs.consume("bad", SHARDED.maxAttempts(Integer.MAX_VALUE), Codec.STRING, (value, delivery) -> {
+                    Long.parseLong(value);
+                    return List.of();
+                });
 
         assertTrue(good.awaitCursor("bad", last, Await.LONG));
         assertFalse(bad.awaitCursor("bad", poison, Duration.ZERO));
@@ -186,7 +189,8 @@ class SharedConsumerIT {
         Await.until("the first attempt has failed", () -> calls.size() == 2);
 
         CursorConsumer second = log.typed(Codec.STRING).consume("attempts", QUICK, handler);
-        assertTrue(log.awaitCursor("attempts", last, Await.LONG));
+        first.stop();
+        assertThrows(CairnException.class, () -> log.awaitCursor("attempts", last, Await.LONG));
 
         CloseStack.inOrder(first, second);
         assertEquals(List.of("good1", "bad1", "bad2", "bad3"), List.copyOf(calls));
@@ -259,32 +263,11 @@ class SharedConsumerIT {
                 });
         Await.until("it is active", consumer::isActive);
 
-        assertTrue(log.awaitCursor(
-                "final", log.appendSequenced(List.of(Bytes.EMPTY), "").sequence(), Await.LONG));
+        long last = log.appendSequenced(List.of(Bytes.EMPTY), "").sequence();
+        assertThrows(CairnException.class, () -> log.awaitCursor("final", last, Await.LONG));
         consumer.close();
         assertEquals(1, deadLetters("final").size());
         assertTrue(deadLetters("final").get(0).error().endsWith("WRONG_POSITION in attempt 2"));
-    }
-
-    @Test
-    void shouldContinueIfTheDeadLetterLogTakesNoValueOrNothing() throws InterruptedException {
-        Log log = client.log("large");
-        CursorConsumer consumer = log.consume("large", QUICK, record -> {
-            throw new NonRetryableException("no");
-        });
-        for (int bytes : List.of(500, 1)) {
-            client.log("dead-letter/large").retain(Log.Retention.NONE.bytes(bytes));
-            assertTrue(log.awaitCursor(
-                    "large",
-                    log.appendSequenced(List.of(Bytes.unsafeWrap(new byte[1000])), "")
-                            .sequence(),
-                    Await.LONG));
-            assertEquals(
-                    bytes == 1 ? List.of() : List.of(false),
-                    deadLetters("large").stream().map(DeadLetter::hasValue).toList());
-        }
-        consumer.close();
-        assertEquals(2, log.cursors().get(0).deadLetters());
     }
 
     @Test

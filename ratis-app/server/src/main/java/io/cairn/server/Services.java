@@ -87,7 +87,7 @@ final class Services {
     private final AdminService admin;
     private final GrpcServices grpc;
     private final Subscriptions subscriptions;
-    private final CursorLags cursorLags = new CursorLags();
+    private final CursorLags cursorLags = new CursorLags(Clock.SYSTEM);
 
     /**
      * Creates the services.

@@ -30,7 +30,7 @@ public final class CairnHealthAutoConfiguration {
         return new CairnHealthIndicator(client, listeners);
     }
 
-    /** Reports the status UP if a majority of the cluster confirms a read, and no listener has stopped. */
+    /** Reports the status UP if a majority of the cluster confirms a read, and no listener has stopped or is blocked. */
     static final class CairnHealthIndicator extends AbstractHealthIndicator {
         /** The key that etcd's own health check reads. It need not exist. */
         private static final KeyRange ANY = KeyRange.key("health");
@@ -57,6 +57,10 @@ public final class CairnHealthAutoConfiguration {
                     .map(CairnListeners::failures)
                     .filter(failures -> !failures.isEmpty())
                     .forEach(failures -> health.down().withDetail("stoppedListeners", failures));
+            listeners.stream()
+                    .map(CairnListeners::problems)
+                    .filter(problems -> !problems.isEmpty())
+                    .forEach(problems -> health.down().withDetail("blockedListeners", problems));
             try {
                 health.withDetail(
                         "revision",

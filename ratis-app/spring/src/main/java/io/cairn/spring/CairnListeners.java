@@ -69,6 +69,13 @@ public final class CairnListeners implements SmartLifecycle {
         return failures;
     }
 
+    /** Returns what keeps running consumers from continuing. */
+    List<String> problems() {
+        return consumers.stream()
+                .flatMap(one -> one.consumer().problems().stream())
+                .toList();
+    }
+
     /** Validates all listeners before starting any, so that an invalid listener leaves no consumer that keeps the JVM running. */
     @Override
     public synchronized void start() {

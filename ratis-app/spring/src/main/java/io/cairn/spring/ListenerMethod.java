@@ -5,6 +5,7 @@ import io.cairn.client.CursorConsumer;
 import io.cairn.client.Delivery;
 import io.cairn.client.LogRecord;
 import io.cairn.client.LogSource;
+import io.cairn.client.NonRetryableException;
 import io.cairn.client.Op;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
@@ -60,7 +61,7 @@ final class ListenerMethod {
             return LogRecord::value;
         }
         Codec<?> codec = own != null ? own : raw == String.class ? Codec.STRING : json(raw);
-        return record -> record.value(codec);
+        return record -> NonRetryableException.decode(record, codec);
     }
 
     private Codec<?> json(Class<?> type) {

@@ -20,10 +20,12 @@ import org.springframework.core.env.Environment;
  * @param concurrency Number of shards for which one instance calls the method at the same time.
  * @param start Where a new cursor starts.
  * @param batchSize Maximum number of records in a batch.
- * @param maxAttempts Number of attempts before a record becomes a dead letter.
+ * @param maxAttempts Number of attempts before a record becomes a dead letter. There is no limit by default.
  * @param maxBackoff Maximum delay between two attempts.
  * @param deadLetterLog Log that receives the dead letters.
  * @param takeoverTimeout Time after which other instances take over the shards of an instance that has crashed.
+ * @param handlerTimeout Time after which a shard whose method has not returned is offered to other instances.
+ * @param skipRemoved Whether to continue after records were trimmed or deleted before they were processed.
  */
 record ListenerProperties(
         @Nullable Boolean enabled,
@@ -34,7 +36,9 @@ record ListenerProperties(
         @Nullable Integer maxAttempts,
         @Nullable Duration maxBackoff,
         @Nullable String deadLetterLog,
-        @Nullable Duration takeoverTimeout) {
+        @Nullable Duration takeoverTimeout,
+        @Nullable Duration handlerTimeout,
+        @Nullable Boolean skipRemoved) {
     enum Position {
         OLDEST,
         END
@@ -59,6 +63,8 @@ record ListenerProperties(
         options = maxAttempts == null ? options : options.maxAttempts(maxAttempts);
         options = maxBackoff == null ? options : options.maxBackoff(maxBackoff);
         options = deadLetterLog == null ? options : options.deadLetterLog(deadLetterLog);
+        options = handlerTimeout == null ? options : options.handlerTimeout(handlerTimeout);
+        options = skipRemoved == null ? options : options.skipRemoved(skipRemoved);
         return takeoverTimeout == null ? options : options.takeoverTimeout(takeoverTimeout);
     }
 }

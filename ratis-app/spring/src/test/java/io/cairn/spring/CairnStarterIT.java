@@ -323,6 +323,9 @@ class CairnStarterIT {
         @Override
         @CairnListener(prefix = "scan/", cursor = "doors")
         public Op open(Scan scan, Delivery delivery) {
+            if (scan.door().equals("stuck") && delivery.attempt() < 100) {
+                throw new IllegalStateException("the door is stuck");
+            }
             if (scan.door().equals("fatal")) {
                 throw new OutOfMemoryError("simulated");
             }
@@ -358,6 +361,7 @@ class CairnStarterIT {
                 endpoints(cluster),
                 "spring.aop.auto=false",
                 "cairn.listener.shards=2",
+                "cairn.listener.max-backoff=10ms",
                 "cairn.listeners.doors.shards=4",
                 "cairn.listeners.off.enabled=false")) {
             assertTrue(AopUtils.isJdkDynamicProxy(spring.getBean("doors")));
@@ -371,6 +375,16 @@ class CairnStarterIT {
             assertEquals(4, client.logs("scan/").cursors().get(0).shards());
             assertEquals(List.of(), spring.getBean(CairnListeners.class).consumers("off"));
             HealthIndicator health = spring.getBean("cairnHealthIndicator", HealthIndicator.class);
+            assertEquals("UP", health.health().getStatus().getCode());
+
+            client.log("scan/1").append("{\"door\": \"stuck\"}");
+            Await.until(
+                    "it is blocked",
+                    () -> String.valueOf(health.health().getDetails().get("blockedListeners"))
+                            .contains("the door is stuck"));
+            client.log("scan/1").append("not JSON");
+            Await.until(
+                    "it continues", () -> client.log("dead-letter/doors").info().next() == 2);
             assertEquals("UP", health.health().getStatus().getCode());
 
             client.log("scan/1").append("{\"door\": \"fatal\"}");

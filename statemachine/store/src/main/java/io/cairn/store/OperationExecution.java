@@ -1,6 +1,5 @@
 package io.cairn.store;
 
-import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.Operation.DeleteRange;
 import io.cairn.store.command.Operation.Put;
@@ -13,6 +12,7 @@ import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.kv.TxnPlan;
 import io.cairn.store.machine.MachineRunner;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.LogSelector;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -117,13 +117,16 @@ record OperationExecution(EntryRules rules, AtomicSteps steps, Predicate<State> 
                 && !rules.logs().exists(write.log())) {
             throw new CommandRejectedException(Reason.NO_SPACE);
         }
-        return rules.logs().write(write, sender.user());
+        return rules.logs().write(write, sender.user(), this::mayWrite);
     }
 
     private Outcome write(Operation.CursorWrite write) {
-        KeyRange logs = write.cursor().logs().range();
-        boolean mayWriteLogs = sender.access().mayWrite(rules.state(), sender.tenant(), logs);
-        return rules.logs().write(write, sender.tenant(), mayWriteLogs);
+        return rules.logs()
+                .write(write, sender.tenant(), mayWrite(write.cursor().logs()));
+    }
+
+    private boolean mayWrite(LogSelector logs) {
+        return sender.access().mayWrite(rules.state(), sender.tenant(), logs.range());
     }
 
     private Outcome submit(Operation.Submit submit, boolean inTransaction) {

@@ -13,8 +13,13 @@ import picocli.CommandLine.Parameters;
 
 @Command(
         name = "cursor",
-        description = "Lists, resets and deletes named cursors",
-        subcommands = {CursorCommand.ListCursors.class, CursorCommand.Reset.class, CursorCommand.Delete.class})
+        description = "Lists, resets, protects and deletes named cursors",
+        subcommands = {
+            CursorCommand.ListCursors.class,
+            CursorCommand.Reset.class,
+            CursorCommand.Protect.class,
+            CursorCommand.Delete.class
+        })
 final class CursorCommand extends CommandGroup {
     @Command(name = "list", description = "Lists cursors and their lag")
     static final class ListCursors extends ClientCommand {
@@ -38,9 +43,11 @@ final class CursorCommand extends CommandGroup {
                 "Moves a cursor, or creates it if it does not exist",
                 "",
                 "The current consumer of the cursor is fenced and can no longer commit. Specify the new"
-                        + " position with --from, --after, --since or --last.",
+                        + " position with --from, --after, --since or --last. With only --skip-removed, a cursor that has missed"
+                        + " records continues in place, and no other record is repeated or skipped.",
                 "",
                 "Examples:",
+                "  cairn log cursor reset orders billing --skip-removed",
                 "  cairn log cursor reset orders billing --from=0",
                 "  cairn log cursor reset --prefix order/ mailer --since=-1h"
             })
@@ -56,17 +63,45 @@ final class CursorCommand extends CommandGroup {
 
         @Override
         protected void check() {
-            start.value();
+            if (!start.onlySkipsRemoved()) {
+                start.value();
+            }
             if (!start.isGiven()) {
                 throw CliException.badArguments(
-                        "specify where to move the cursor, for example --from=0 for the oldest record or --last=0 for"
-                                + " the end");
+                        "specify where to move the cursor, for example --from=0 for the oldest record, --last=0 for"
+                                + " the end, or --skip-removed to continue in place");
             }
         }
 
         @Override
         protected int run(CairnClient client) {
-            source.in(client).resetCursor(name, start.value());
+            if (start.onlySkipsRemoved()) {
+                source.in(client).skipRemoved(name);
+            } else {
+                source.in(client).resetCursor(name, start.value());
+            }
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "protect",
+            description = {
+                "Makes retention and deletion wait for a reader's cursor",
+                "",
+                "They ignore the cursor of a user who may only read its logs, until a user who may write them"
+                        + " consents. The cursor keeps its position and its consumer."
+            })
+    static final class Protect extends ClientCommand {
+        @Mixin
+        private final SourceOptions source = new SourceOptions();
+
+        @Parameters(index = "1", paramLabel = "CURSOR", description = "name of the cursor")
+        private String name = "";
+
+        @Override
+        protected int run(CairnClient client) {
+            source.in(client).protectCursor(name);
             return ExitCode.OK;
         }
     }

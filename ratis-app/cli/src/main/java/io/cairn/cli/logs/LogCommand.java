@@ -68,7 +68,8 @@ public final class LogCommand extends CommandGroup {
                 "Sets the retention limits of a log",
                 "",
                 "The oldest records are trimmed automatically while any limit is exceeded. This command"
-                        + " replaces all previous limits. To keep all records, pass only --records=0.",
+                        + " replaces all previous limits, but a log that waits for cursors continues to. To keep all"
+                        + " records, pass only --records=0.",
                 "",
                 "Example:",
                 "  cairn log retain orders --age=72h --bytes=64MiB"
@@ -91,8 +92,11 @@ public final class LogCommand extends CommandGroup {
 
         @Option(
                 names = "--wait-for-cursors",
-                description = "keep records that exceed the limits until all cursors have passed them")
-        private boolean waitsForCursors;
+                negatable = true,
+                fallbackValue = "true",
+                description =
+                        "keep records that exceed the limits until all cursors have passed them (default: as before)")
+        private @Nullable Boolean waitsForCursors;
 
         private Log.Retention retention = Log.Retention.NONE;
 
@@ -106,7 +110,7 @@ public final class LogCommand extends CommandGroup {
                         records == null ? 0 : records,
                         bytes == null ? 0 : size(bytes),
                         age == null ? Duration.ZERO : age,
-                        waitsForCursors);
+                        false);
             } catch (IllegalArgumentException e) {
                 throw CliException.badArguments(e);
             }
@@ -114,7 +118,17 @@ public final class LogCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            return show(client.log(name).retain(retention));
+            Log log = client.log(name);
+            boolean waits = waitsForCursors == null ? log.info().retention().waitsForCursors() : waitsForCursors;
+            Log.Info info = log.retain(waits ? retention.waitingForCursors() : retention);
+            if (waits) {
+                log.cursors().stream()
+                        .filter(cursor -> !cursor.holdsRetention())
+                        .forEach(cursor -> console()
+                                .error("retention does not wait for the cursor " + cursor.name()
+                                        + " of a reader. If it should, run " + CursorAdvice.protect(cursor)));
+            }
+            return show(info);
         }
     }
 

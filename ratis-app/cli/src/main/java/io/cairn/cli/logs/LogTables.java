@@ -69,6 +69,7 @@ final class LogTables {
                     Long.toString(cursor.after()),
                     cursor.lag() + (cursor.lagIncomplete() ? "+" : ""),
                     state(cursor)
+                            + (cursor.failures() > 0 ? "; failed attempts: " + cursor.failures() : "")
                             + (cursor.deadLetters() > 0 ? "; dead letters: " + cursor.deadLetters() : "")
                             + (cursor.holdsRetention() ? "" : "; retention does not wait for it"));
         }
@@ -91,6 +92,8 @@ final class LogTables {
                 .put("lag_incomplete", cursor.lagIncomplete())
                 .put("shards", cursor.shards())
                 .put("dead_letters", cursor.deadLetters())
+                .put("failures", cursor.failures())
+                .put("stalled_ms", cursor.stalled().toMillis())
                 .put("holds_retention", cursor.holdsRetention());
         cursor.oldest().ifPresent(time -> json.put("oldest", time));
         cursor.error().ifPresent(error -> json.put("error", error));

@@ -12,13 +12,19 @@ import io.cairn.client.LogSource;
 import io.cairn.client.Start;
 import java.io.PrintStream;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.Base64;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Model.CommandSpec;
 import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+import picocli.CommandLine.Spec;
 
 @Command(
         name = "read",
@@ -27,9 +33,14 @@ import picocli.CommandLine.Option;
             "",
             "Prints one record per line, starting at the oldest record by default.",
             "",
+            "With --cursor and a COMMAND, runs the command for each record, with the record on its standard input,"
+                    + " and advances the cursor only if it exits with 0. Without a COMMAND, a record counts as"
+                    + " processed once it is printed, even if the program behind a pipe fails.",
+            "",
             "Examples:",
             "  cairn log read orders --last=10 --follow",
-            "  cairn log read --prefix order/ --cursor=mailer"
+            "  cairn log read --prefix order/ --cursor=mailer -- ./send-mail.sh",
+            "  cairn log read --prefix order/ --cursor=mailer --peek"
         })
 final class ReadCommand extends ClientCommand {
     /**
@@ -47,8 +58,20 @@ final class ReadCommand extends ClientCommand {
     @Option(
             names = "--cursor",
             paramLabel = "NAME",
-            description = "start at this cursor, and advance the cursor past the printed records")
+            description = "start at this cursor, and advance the cursor past the processed records")
     private @Nullable String cursor;
+
+    @Option(names = "--peek", description = "with --cursor, print the records without advancing the cursor")
+    private boolean peek;
+
+    @Parameters(
+            index = "1..*",
+            paramLabel = "COMMAND",
+            description = "with --cursor, the command to run for each record. It must follow --")
+    private List<String> command = new ArrayList<>();
+
+    @Spec
+    private @Nullable CommandSpec spec;
 
     @Option(names = "--limit", paramLabel = "COUNT", description = "stop after this many records")
     private long limit = Long.MAX_VALUE;
@@ -83,18 +106,38 @@ final class ReadCommand extends ClientCommand {
                     "--cursor cannot be combined with a start position. To move the cursor, use `cairn log cursor"
                             + " reset`");
         }
+        if (peek && (cursor == null || follow)) {
+            throw CliException.badArguments("--peek needs --cursor, and cannot be combined with --follow");
+        }
+        if (!command.isEmpty()) {
+            checkCommand();
+        }
         start.value();
+    }
+
+    private void checkCommand() {
+        List<String> given =
+                Objects.requireNonNull(spec).commandLine().getParseResult().originalArgs();
+        if (given.indexOf("--") < 0 || given.indexOf("--") >= given.size() - command.size()) {
+            throw CliException.badArguments("unexpected argument " + command.get(0) + "; a command must follow --");
+        }
+        if (cursor == null || peek || sequences || positions || wantsJson()) {
+            throw CliException.badArguments(
+                    "a command needs --cursor, and cannot be combined with --peek, --sequences, --positions or JSON output");
+        }
     }
 
     @Override
     protected CairnClient connect() {
-        return cursor == null ? super.connect() : globals().connectExactlyOnce();
+        return cursor == null || peek ? super.connect() : globals().connectExactlyOnce();
     }
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
         LogSource logs = source.in(client);
-        if (cursor != null) {
+        if (cursor != null && peek) {
+            logs.peek(cursor).limit(limit).forEach(this::show);
+        } else if (cursor != null) {
             consume(logs, cursor);
         } else if (follow) {
             try (Follower subscriber = logs.follow(start.value())) {
@@ -111,9 +154,21 @@ final class ReadCommand extends ClientCommand {
             long end = follow
                     ? Long.MAX_VALUE
                     : logs.read(Start.last(1), 1).mapToLong(LogRecord::sequence).sum();
-            if (consumer.startedAfter() < end) {
+            if (!command.isEmpty()) {
+                runCommand(consumer, end);
+            } else if (consumer.startedAfter() < end) {
                 follow(consumer, end, consumer::commit);
             }
+        }
+    }
+
+    private void runCommand(Cursor consumer, long end) throws InterruptedException {
+        RecordCommand worker = new RecordCommand(command, raw);
+        for (long done = 0, reached = consumer.startedAfter(); done < limit && reached < end; done++) {
+            LogRecord record = consumer.next();
+            worker.run(record);
+            consumer.commit(record);
+            reached = record.sequence();
         }
     }
 

@@ -25,7 +25,7 @@ final class StartOptions {
 
     @Option(
             names = "--skip-removed",
-            description = "with --after or --since, skip trimmed or deleted records instead of failing")
+            description = "skip trimmed or deleted records instead of failing. A read also needs --after or --since")
     private boolean skipsRemoved;
 
     @Option(
@@ -40,6 +40,10 @@ final class StartOptions {
 
     boolean isGiven() {
         return count() > 0 || skipsRemoved;
+    }
+
+    boolean onlySkipsRemoved() {
+        return skipsRemoved && count() == 0;
     }
 
     private long count() {

@@ -243,6 +243,11 @@ record ClusterDiagnosis(
                 .toList();
     }
 
+    /** Returns whether a linearizable read is likely to succeed, so that a diagnosis need not wait for it in vain. */
+    boolean servesReads() {
+        return clusters.size() == 1 && leading().isPresent() && alarms.isSuccess();
+    }
+
     /** Returns whether any member knows a leader. This client may be unable to reach that leader. */
     private boolean hasLeader() {
         return reportedStatuses().stream().anyMatch(status -> status.leaderId() != 0);

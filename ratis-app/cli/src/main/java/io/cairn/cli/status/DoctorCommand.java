@@ -4,6 +4,7 @@ import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -39,7 +40,23 @@ public final class DoctorCommand extends CliCommand {
         }
         try (CairnClient client = globals().connect()) {
             ClusterDiagnosis diagnosis = ClusterDiagnosis.of(client, globals());
-            return report(diagnosis.findings(), diagnosis.summary());
+            List<Finding> findings = new ArrayList<>(diagnosis.findings());
+            if (diagnosis.servesReads()) {
+                addCursors(client, findings);
+            }
+            return report(findings, diagnosis.summary());
+        }
+    }
+
+    /** Reports a failure only if there is no other finding, because another problem has probably caused it. */
+    private static void addCursors(CairnClient client, List<Finding> findings) {
+        try {
+            findings.addAll(CursorDiagnosis.of(client));
+        } catch (CairnException e) {
+            if (findings.isEmpty() && e.isTransient()) {
+                findings.add(new Finding(
+                        "", "the cursors could not be checked: " + e.getMessage(), "run `cairn doctor` again"));
+            }
         }
     }
 

@@ -133,6 +133,9 @@ public final class FollowStream implements AutoCloseable {
         locked(() -> endAll(Errors.closed(null)));
     }
 
+    /** @param checked the sequence number up to which removals do not affect a reader that resumes within these records */
+    public record Page(List<StoredRecord> records, long checked) {}
+
     /** Delivers the records of one subscriber, one page at a time. */
     public final class Subscription {
         private final long id;
@@ -146,6 +149,9 @@ public final class FollowStream implements AutoCloseable {
 
         /** The records that were received and not yet taken. */
         private List<StoredRecord> page = new ArrayList<>();
+
+        /** The value of {@link Page#checked} for {@link #page}. */
+        private long pageChecked;
 
         /** Whether the peer is waiting for an acknowledgment before it sends more records. */
         private boolean unacknowledged;
@@ -172,7 +178,7 @@ public final class FollowStream implements AutoCloseable {
          *
          * @throws CairnException if the subscription has failed and all its records were taken
          */
-        public List<StoredRecord> take(Duration timeout) throws InterruptedException {
+        public Page take(Duration timeout) throws InterruptedException {
             lock.lock();
             try {
                 long left = TimeUnit.NANOSECONDS.convert(timeout);
@@ -187,7 +193,17 @@ public final class FollowStream implements AutoCloseable {
                 if (!taken.isEmpty() && failure == null && call != null) {
                     requestMore(call);
                 }
-                return taken;
+                return new Page(taken, pageChecked);
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Returns the request that resumes after the pages that were taken, unless further records have arrived or were discarded. */
+        public Optional<ReadRequest> resumption() {
+            lock.lock();
+            try {
+                return page.isEmpty() && failure == null ? Optional.of(request) : Optional.empty();
             } finally {
                 lock.unlock();
             }
@@ -226,6 +242,10 @@ public final class FollowStream implements AutoCloseable {
             }
             clusterId = response.getClusterId();
             advance(response.getAfter(), response.getChecked());
+            if (page.isEmpty()) {
+                // The check for a later response does not cover the records that are already waiting.
+                pageChecked = response.getChecked();
+            }
             page.addAll(response.getRecordsList());
             unacknowledged |= response.getRecordsCount() > 0 && !response.getContinues();
             changed.signalAll();

@@ -1,7 +1,5 @@
 package io.cairn.common.concurrent;
 
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.HashSet;
@@ -14,6 +12,8 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Runs an application's callbacks, so that they cannot block a network thread or the apply thread. Short callbacks run
@@ -22,7 +22,7 @@ import org.jspecify.annotations.Nullable;
  * does not need to be closed, because idle threads terminate. Thread-safe.
  */
 public final class CallbackExecutor implements Executor {
-    private static final Logger LOG = System.getLogger(CallbackExecutor.class.getName());
+    private static final Logger LOG = LoggerFactory.getLogger(CallbackExecutor.class);
 
     /**
      * The time after which a callback that has started is considered blocked, if its thread is in a waiting state. A
@@ -119,7 +119,7 @@ public final class CallbackExecutor implements Executor {
             try {
                 callback.run();
             } catch (RuntimeException | Error e) {
-                LOG.log(Level.ERROR, "a callback failed", e);
+                LOG.error("a callback failed", e);
             }
         }
     }

@@ -98,6 +98,11 @@ public enum MetricFamily {
             Type.GAUGE,
             "Age of the oldest record that the cursor has not passed yet, or 0 if there is none.",
             "cursor"),
+    CURSOR_STALLED_SECONDS(
+            "cairn_cursor_stalled_seconds",
+            Type.GAUGE,
+            "Time for which the consumer of the cursor has been unable to get past one record, or 0.",
+            "cursor"),
     CURSOR_DEAD_LETTERS(
             "cairn_cursor_dead_letters",
             Type.GAUGE,

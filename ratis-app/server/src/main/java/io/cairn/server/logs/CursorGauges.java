@@ -51,21 +51,16 @@ public final class CursorGauges implements AutoCloseable {
 
     private Map<String, Long> measure(View view) {
         Map<String, Long> measured = new HashMap<>();
-        for (CursorLags.Lag lag : lags.of(view.logs(), cursor -> true)) {
-            long ageMillis = lag.backlog().records() == 0
-                    ? 0
-                    : System.currentTimeMillis() - lag.backlog().oldestMillis();
+        for (CursorLag lag : lags.of(view, cursor -> true)) {
+            long ageMillis = lag.records() == 0 ? 0 : System.currentTimeMillis() - lag.oldestMillis();
             Map.of(
-                            MetricFamily.CURSOR_LAG_RECORDS,
-                            lag.backlog().records(),
-                            MetricFamily.CURSOR_LAG_SECONDS,
-                            TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
-                            MetricFamily.CURSOR_DEAD_LETTERS,
-                            lag.cursor().claim().deadLetters(),
-                            MetricFamily.CURSOR_NEEDS_RESET,
-                            lag.cursor().gap() == null ? 0L : 1L)
+                            MetricFamily.CURSOR_LAG_RECORDS, lag.records(),
+                            MetricFamily.CURSOR_LAG_SECONDS, TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
+                            MetricFamily.CURSOR_STALLED_SECONDS, lag.stalled().toSeconds(),
+                            MetricFamily.CURSOR_DEAD_LETTERS, lag.deadLetters(),
+                            MetricFamily.CURSOR_NEEDS_RESET, lag.gap().isEmpty() ? 0L : 1L)
                     .forEach((metric, value) ->
-                            measured.merge(metric.series(lag.cursor().id().name()), value, Math::max));
+                            measured.merge(metric.series(lag.id().name()), value, Math::max));
         }
         return measured;
     }

@@ -1,19 +1,22 @@
 package io.cairn.server.logs;
 
 import io.cairn.common.Shard;
+import io.cairn.common.concurrent.Clock;
+import io.cairn.store.View;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogReader.Backlog;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
+import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
-import java.util.stream.LongStream;
-import java.util.stream.Stream;
+import java.util.stream.Collectors;
 
 /**
  * Counts the records after each cursor, which its consumer has yet to process. For a cursor on a prefix of log names,
@@ -28,67 +31,51 @@ public final class CursorLags {
 
     private final Map<LogView.Cursor, Backlog> counted = new HashMap<>();
 
-    /**
-     * The lag of one cursor, over all its shards.
-     *
-     * @param isComplete false if counting stopped before the last record
-     */
-    record Lag(LogView.Cursor cursor, Backlog backlog, boolean isComplete, int shards) {
-        private boolean isBehind() {
-            return backlog.records() > 0 || !isComplete;
-        }
+    private final Map<CursorId, Stall> stalls = new HashMap<>();
+    private final Clock clock;
 
-        private Lag plus(Lag other) {
-            LogView.Cursor theirs = other.cursor;
-            return new Lag(
-                    new LogView.Cursor(
-                            cursor.id().with(Shard.ALL),
-                            afterWith(other),
-                            cursor.gap() == null ? theirs.gap() : cursor.gap(),
-                            cursor.holdsRetention() || theirs.holdsRetention(),
-                            new CursorClaim(
-                                    0,
-                                    0,
-                                    0,
-                                    cursor.claim().deadLetters()
-                                            + theirs.claim().deadLetters())),
-                    new Backlog(
-                            backlog.records() + other.backlog.records(),
-                            LongStream.of(backlog.oldestMillis(), other.backlog.oldestMillis())
-                                    .filter(millis -> millis > 0)
-                                    .min()
-                                    .orElse(0),
-                            Math.min(backlog.through(), other.backlog.through())),
-                    isComplete && other.isComplete,
-                    shards + other.shards);
-        }
+    /** The position of a shard that has a record to process, and when it was first seen there. */
+    private record Stall(long after, long sinceNanos) {}
 
-        /** Returns a position up to which neither has a record left. A shard without records keeps an old position, which does not count. */
-        private long afterWith(Lag other) {
-            return Stream.of(this, other)
-                    .filter(Lag::isBehind)
-                    .mapToLong(lag -> lag.cursor.after())
-                    .min()
-                    .orElse(Math.max(cursor.after(), other.cursor.after()));
-        }
+    public CursorLags(Clock clock) {
+        this.clock = clock;
     }
 
-    synchronized List<Lag> of(LogView logs, Predicate<CursorId> wanted) {
-        List<LogView.Cursor> all = logs.cursors();
+    synchronized List<CursorLag> of(View view, Predicate<CursorId> wanted) {
+        List<LogView.Cursor> all = view.logs().cursors();
         counted.keySet().retainAll(Set.copyOf(all));
+        stalls.keySet().retainAll(all.stream().map(LogView.Cursor::id).collect(Collectors.toSet()));
         List<LogView.Cursor> chosen =
                 all.stream().filter(cursor -> wanted.test(cursor.id())).toList();
-        Map<CursorId, Lag> merged = new LinkedHashMap<>();
+        Map<CursorId, List<CursorLag.OfShard>> shards = new LinkedHashMap<>();
         for (LogView.Cursor cursor : chosen) {
-            merged.merge(
-                    cursor.id().with(Shard.ALL),
-                    of(logs.reader(cursor.id().logs()), cursor, ROWS_MAX / chosen.size()),
-                    Lag::plus);
+            LogReader reader = view.logs().reader(cursor.id().logs());
+            Backlog backlog = backlog(reader, cursor, ROWS_MAX / chosen.size());
+            shards.computeIfAbsent(cursor.id().with(Shard.ALL), whole -> new ArrayList<>())
+                    .add(new CursorLag.OfShard(
+                            cursor, backlog, backlog.through() >= reader.end(), stalled(view, cursor, backlog)));
         }
-        return List.copyOf(merged.values());
+        return shards.entrySet().stream()
+                .map(cursor -> new CursorLag(cursor.getKey(), cursor.getValue()))
+                .toList();
     }
 
-    private Lag of(LogReader reader, LogView.Cursor cursor, int rowsMax) {
+    /** A cursor without a consumer is merely behind. A hung consumer releases its shard, but first counts a failure. */
+    private Duration stalled(View view, LogView.Cursor cursor, Backlog backlog) {
+        CursorClaim claim = cursor.claim().among(lease -> view.lease(lease) != null);
+        if (backlog.records() == 0 || (claim.holder() == 0 && claim.failures() == 0)) {
+            stalls.remove(cursor.id());
+            return Duration.ZERO;
+        }
+        long now = clock.nanoTime();
+        Stall stall = stalls.merge(
+                cursor.id(),
+                new Stall(cursor.after(), now),
+                (known, seen) -> known.after() == seen.after() ? known : seen);
+        return Duration.ofNanos(now - stall.sinceNanos());
+    }
+
+    private Backlog backlog(LogReader reader, LogView.Cursor cursor, int rowsMax) {
         Backlog known = cursor.id().logs().isPrefix() ? counted.get(cursor) : null;
         Backlog backlog = reader.backlog(known == null ? cursor.after() : known.through(), rowsMax);
         if (known != null) {
@@ -97,6 +84,6 @@ public final class CursorLags {
                     known.records() + backlog.records(), oldest, Math.max(known.through(), backlog.through()));
         }
         counted.put(cursor, backlog);
-        return new Lag(cursor, backlog, backlog.through() >= reader.end(), 1);
+        return backlog;
     }
 }

@@ -32,6 +32,8 @@ public final class LogAudit {
     private static boolean isAudited(Operation operation) {
         return operation instanceof Operation.LogWrite && !(operation instanceof Operation.Append)
                 || operation instanceof Operation.DeleteCursor
+                || operation instanceof Operation.ClaimCursor claim
+                        && claim.step().isMaintenance()
                 || operation instanceof Operation.AcquireCursor acquire
                         && acquire.resetAfter().isPresent();
     }

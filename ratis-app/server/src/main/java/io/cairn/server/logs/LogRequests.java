@@ -102,7 +102,7 @@ public final class LogRequests {
     static @Nullable EtcdError check(ClaimCursorRequest request) {
         return request.getStepCase() == ClaimCursorRequest.StepCase.STEP_NOT_SET
                 ? EtcdError.NO_STEP
-                : check(request.getCursor(), request.getCreateAfter());
+                : check(request.getCursor(), request.getCreateAfter(), request.getSkipRemoved());
     }
 
     static @Nullable EtcdError check(CursorName cursor, long... numbers) {
@@ -167,6 +167,8 @@ public final class LogRequests {
             case ACQUIRE -> new ClaimCursor(cursor, Step.ACQUIRE, request.getAcquire());
             case REQUEST -> new ClaimCursor(cursor, Step.REQUEST, request.getRequest());
             case RELEASE -> new ClaimCursor(cursor, Step.RELEASE, request.getRelease());
+            case SKIP_REMOVED -> new ClaimCursor(cursor, Step.SKIP_REMOVED, request.getSkipRemoved());
+            case PROTECT -> new ClaimCursor(cursor, Step.PROTECT, 0);
             case FAIL, STEP_NOT_SET -> new ClaimCursor(cursor, Step.FAIL, request.getFail());
         };
     }

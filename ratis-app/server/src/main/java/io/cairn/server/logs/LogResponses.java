@@ -3,6 +3,7 @@ package io.cairn.server.logs;
 import io.cairn.api.log.AppendResponse;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.CursorShard;
 import io.cairn.api.log.CursorSummary;
 import io.cairn.api.log.DescribeCursorResponse;
 import io.cairn.api.log.LogRetention;
@@ -62,33 +63,40 @@ public final class LogResponses {
         DescribeCursorResponse.Builder response = DescribeCursorResponse.newBuilder();
         for (LogView.Cursor shard : view.logs().shards(cursor)) {
             CursorClaim claim = shard.claim().among(lease -> view.lease(lease) != null);
-            response.addShardsBuilder()
+            CursorShard.Builder described = response.addShardsBuilder()
                     .setAfter(shard.after())
                     .setHolder(claim.holder())
                     .setSuccessor(claim.successor())
-                    .setFailures(claim.failures());
+                    .setFailures(claim.failures())
+                    .setChecked(shard.epoch())
+                    .setMissedRecords(shard.gap() != null);
+            shard.deadLetters()
+                    .ranges()
+                    .forEach(range -> described
+                            .addDeadLettersBuilder()
+                            .setFirst(range.first())
+                            .setLast(range.last()));
         }
         return response.build();
     }
 
-    static CursorSummary summary(CursorLags.Lag lag) {
-        LogView.Cursor cursor = lag.cursor();
-        LogSelector logs = cursor.id().logs();
-        CursorName.Builder name = CursorName.newBuilder().setName(cursor.id().name());
+    static CursorSummary summary(CursorLag lag) {
+        LogSelector logs = lag.id().logs();
+        CursorName.Builder name = CursorName.newBuilder().setName(lag.id().name());
         return CursorSummary.newBuilder()
                 .setCursor(logs.isPrefix() ? name.setPrefix(logs.text()) : name.setLog(logs.text()))
-                .setAfter(cursor.after())
-                .setShards(lag.shards())
-                .setDeadLetters(cursor.claim().deadLetters())
-                .setLag(lag.backlog().records())
-                .setIgnoredByRetention(!cursor.holdsRetention())
+                .setAfter(lag.after())
+                .setShards(lag.shards().size())
+                .setDeadLetters(lag.deadLetters())
+                .setFailures(lag.failures())
+                .setStalledMs(lag.stalled().toMillis())
+                .setLag(lag.records())
+                .setIgnoredByRetention(!lag.holdsRetention())
                 .setLagIncomplete(!lag.isComplete())
-                .setOldestTimeMs(lag.backlog().oldestMillis())
-                .setError(
-                        cursor.gap() == null
-                                ? ""
-                                : String.valueOf(
-                                        LogErrors.of(cursor.gap()).getStatus().getDescription()))
+                .setOldestTimeMs(lag.oldestMillis())
+                .setError(lag.gap()
+                        .map(gap -> LogErrors.of(gap).getStatus().getDescription())
+                        .orElse(""))
                 .build();
     }
 }

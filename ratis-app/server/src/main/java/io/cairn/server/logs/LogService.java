@@ -229,7 +229,7 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
             caller.check(view, RequiredPermission.USER);
             ListCursorsResponse.Builder response = ListCursorsResponse.newBuilder();
             lags.of(
-                            view.logs(),
+                            view,
                             cursor -> cursor.logs().overlaps(logs)
                                     && caller.denial(view, LogRequests.toRead(cursor.logs())) == null)
                     .forEach(lag -> response.addCursors(LogResponses.summary(lag)));

@@ -138,7 +138,7 @@ public final class TestServer implements AutoCloseable {
         AuthorizedMembers members = new AuthorizedMembers(context, peer);
         List<BindableService> services = List.of(
                 new KvService(context, peer, new KvCounts(registry)),
-                new LogService(context, subscriptions, new CursorLags()),
+                new LogService(context, subscriptions, new CursorLags(Clock.SYSTEM)),
                 new MachineService(
                         context,
                         (query, after, caller, check) -> after.thenApply(view -> {

@@ -22,6 +22,12 @@ public final class ClusterVersion {
     /** The version of Cairn 1.2. A session can have several appends in flight. Cursors can have shards, and be held with a lease. */
     public static final int V1_2 = 8;
 
+    /**
+     * The version of Cairn 2.0. A cursor can skip removed records in place, remembers its dead letters, and cannot be
+     * taken from a running consumer. Retention that begins to wait for cursors also waits for those of readers.
+     */
+    public static final int V2_0 = 9;
+
     private ClusterVersion() {}
 
     /** Rejects data that was written at a version below {@link #OLDEST}. */
@@ -35,7 +41,7 @@ public final class ClusterVersion {
 
     /** Returns the highest version that this build can run at. */
     public static int latest() {
-        return V1_2;
+        return V2_0;
     }
 
     /** Returns the version from which a command may enter the Raft log. */
@@ -44,7 +50,10 @@ public final class ClusterVersion {
             return requiredBy(user.command());
         }
         if (command instanceof Command.SessionWrite write) {
-            return write.id().pipelined() ? V1_2 : requiredBy(write.write());
+            return Math.max(write.id().pipelined() ? V1_2 : OLDEST, requiredBy(write.write()));
+        }
+        if (command instanceof Operation.ClaimCursor claim && claim.step().isMaintenance()) {
+            return V2_0;
         }
         if (command instanceof Command.LeaseGrant grant && grant.forCursors()
                 || command instanceof Operation operation && operation.contains(ClusterVersion::isOfLeasedCursor)) {

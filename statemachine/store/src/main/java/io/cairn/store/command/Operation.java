@@ -193,7 +193,8 @@ public sealed interface Operation {
 
     /**
      * Makes the caller the cursor's only consumer. A new cursor starts before the oldest record. Unless the cursor is
-     * reset, the command fails with {@link Outcome.Gap} if records were removed before the cursor consumed them.
+     * reset, the command fails with {@link Outcome.Gap} if records were removed before the cursor consumed them, and is
+     * rejected while a lease holds the cursor.
      *
      * @param resetAfter the sequence number to reset the cursor to, or empty to leave the cursor where it is. A reset moves all shards, and is the only way in which this command can change a cursor with shards */
     record AcquireCursor(CursorId cursor, OptionalLong resetAfter) implements CursorWrite {}
@@ -215,7 +216,8 @@ public sealed interface Operation {
     /**
      * A step of the consumers that share a cursor, or one of its shards, by means of leases.
      *
-     * @param number the sequence number for {@link Step#CREATE}, the epoch for {@link Step#FAIL}, and otherwise the consumer's lease
+     * @param number the sequence number for {@link Step#CREATE} and {@link Step#SKIP_REMOVED}, the epoch for
+     *     {@link Step#FAIL}, 0 for {@link Step#PROTECT}, and otherwise the consumer's lease
      */
     record ClaimCursor(CursorId cursor, Step step, long number) implements CursorWrite {
         /** The steps, as described in {@code log.proto}. They are stored by their ordinals. */
@@ -224,7 +226,14 @@ public sealed interface Operation {
             ACQUIRE,
             REQUEST,
             RELEASE,
-            FAIL
+            FAIL,
+            SKIP_REMOVED,
+            PROTECT;
+
+            /** Returns whether the step changes the rules of a cursor, rather than which consumer holds it. */
+            public boolean isMaintenance() {
+                return this == SKIP_REMOVED || this == PROTECT;
+            }
         }
     }
 

@@ -60,6 +60,11 @@ public record Versions(int cluster, @Nullable Machine machine) {
         return cluster >= ClusterVersion.V1_1;
     }
 
+    /** Returns whether the rules of {@link ClusterVersion#V2_0} apply. */
+    public boolean hasV20() {
+        return cluster >= ClusterVersion.V2_0;
+    }
+
     /** See {@code Transaction.version}. */
     public int machineVersion() {
         return machine == null ? 1 : machine.version();

@@ -59,6 +59,25 @@ record ChunkIndex(
                 .findFirst();
     }
 
+    /**
+     * Returns a sequence number that separates the records before a time from the later records. A binary search finds
+     * it, because times in the index never decrease.
+     */
+    static long before(RowTable table, long millis) {
+        long low = 0;
+        long high = Sequences.last(table);
+        while (low < high) {
+            long middle = (low + high) >>> 1;
+            Optional<ChunkIndex> row = first(table, middle);
+            if (row.isPresent() && row.get().timeMillis() < millis) {
+                low = row.get().lastSequence();
+            } else {
+                high = middle;
+            }
+        }
+        return low;
+    }
+
     private static ChunkIndex decode(long lastSequence, byte[] row) {
         return MetaRows.parse(
                 row,

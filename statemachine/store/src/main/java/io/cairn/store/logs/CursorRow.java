@@ -7,6 +7,7 @@ import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
+import io.cairn.store.model.DeadLetterRanges;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
@@ -22,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key = 'u' ('l' | 'p') logs 0 name (0 shard:byte)?          'p' for a prefix
- * row = id (0 owner flags:byte claim?)? epoch:varint after:varint removal?
+ * row = id (0 owner flags:byte claim? deadLetters?)? epoch:varint after:varint removal?
  * </pre>
  *
  * <p>An epoch is never 0, so a 0 after the ID shows that the optional owner fields follow.
@@ -36,6 +37,7 @@ record CursorRow(
         CursorId id,
         Owner owner,
         CursorClaim claim,
+        DeadLetterRanges deadLetters,
         long epoch,
         long after,
         @Nullable LogRemoval missed) {
@@ -50,7 +52,7 @@ record CursorRow(
     record Owner(String user, boolean holdsRetention) {
         static final Owner NONE = new Owner("", true);
 
-        /** A cursor can delay the retention of its logs only after a user who may write those logs has acquired it. */
+        /** A cursor can delay the retention of its logs only with the consent of a user who may write those logs. */
         Owner acquiredBy(boolean isWriter) {
             return new Owner(user, holdsRetention || isWriter);
         }
@@ -58,6 +60,7 @@ record CursorRow(
 
     private static final int HOLDS_RETENTION = 1;
     private static final int HAS_CLAIM = 2;
+    private static final int HAS_DEAD_LETTERS = 4;
     private static final Bytes OF_LOG = Bytes.utf8("l");
     private static final Bytes OF_PREFIX = Bytes.utf8("p");
 
@@ -136,22 +139,36 @@ record CursorRow(
             int flags = first == 0 ? in.readByte() : HOLDS_RETENTION;
             Owner owner = new Owner(user, (flags & HOLDS_RETENTION) != 0);
             CursorClaim claim = (flags & HAS_CLAIM) == 0 ? CursorClaim.NONE : CursorClaim.read(in);
+            DeadLetterRanges deadLetters =
+                    (flags & HAS_DEAD_LETTERS) == 0 ? DeadLetterRanges.NONE : DeadLetterRanges.read(in);
             long epoch = first == 0 ? in.readVarint() : first;
             return new CursorRow(
-                    id, owner, claim, epoch, in.readVarint(), in.remaining() > 0 ? LogRemoval.read(in) : null);
+                    id,
+                    owner,
+                    claim,
+                    deadLetters,
+                    epoch,
+                    in.readVarint(),
+                    in.remaining() > 0 ? LogRemoval.read(in) : null);
         });
     }
 
     byte[] encode() {
         ByteWriter out = id.write(new ByteWriter());
         boolean hasClaim = !claim.equals(CursorClaim.NONE);
-        if (hasClaim || !owner.equals(Owner.NONE)) {
+        boolean hasDeadLetters = !deadLetters.ranges().isEmpty();
+        if (hasClaim || hasDeadLetters || !owner.equals(Owner.NONE)) {
             out.writeVarint(0)
                     .writeText(owner.user())
-                    .writeByte((owner.holdsRetention() ? HOLDS_RETENTION : 0) | (hasClaim ? HAS_CLAIM : 0));
+                    .writeByte((owner.holdsRetention() ? HOLDS_RETENTION : 0)
+                            | (hasClaim ? HAS_CLAIM : 0)
+                            | (hasDeadLetters ? HAS_DEAD_LETTERS : 0));
         }
         if (hasClaim) {
             claim.write(out);
+        }
+        if (hasDeadLetters) {
+            deadLetters.write(out);
         }
         out.writeVarint(epoch).writeVarint(after);
         return (missed == null ? out : missed.write(out)).toArray();
@@ -177,6 +194,7 @@ record CursorRow(
                 id,
                 owner,
                 claim.moved(deadLetter),
+                deadLetters,
                 epoch,
                 sequence,
                 missed != null && missed.stops(id.logs(), sequence) ? missed : null);
@@ -185,10 +203,19 @@ record CursorRow(
     CursorRow missing(LogRemoval removal) {
         boolean counts = removal.stops(id.logs(), after)
                 && (missed == null || !isOrphan() && (!id.logs().isPrefix() || removal.through() > missed.through()));
-        return counts ? new CursorRow(id, owner, claim, epoch, after, removal) : this;
+        return counts ? new CursorRow(id, owner, claim, deadLetters, epoch, after, removal) : this;
     }
 
     CursorRow with(CursorClaim other) {
-        return new CursorRow(id, owner, other, epoch, after, missed);
+        return new CursorRow(id, owner, other, deadLetters, epoch, after, missed);
+    }
+
+    CursorRow with(DeadLetterRanges other) {
+        return new CursorRow(id, owner, claim, other, epoch, after, missed);
+    }
+
+    /** See {@link Owner#acquiredBy}. */
+    CursorRow acquiredBy(boolean isWriter) {
+        return new CursorRow(id, owner.acquiredBy(isWriter), claim, deadLetters, epoch, after, missed);
     }
 }

@@ -8,15 +8,20 @@ import io.cairn.store.command.Operation.ClaimCursor.Step;
 import io.cairn.store.command.Operation.CursorWrite;
 import io.cairn.store.command.Operation.MoveCursor;
 import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.logs.CursorRow.Owner;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
+import io.cairn.store.model.DeadLetterRanges;
 import io.cairn.store.model.LogGap;
+import io.cairn.store.model.LogSelector;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Applies one entry's writes to named cursors. Failures are thrown as {@link AbortException}. */
@@ -40,8 +45,10 @@ final class CursorRules {
 
     private final Overlay state;
     private final LogRows rows;
+    private final Supplier<Versions> versions;
 
-    CursorRules(Overlay state, LogRows rows) {
+    CursorRules(Overlay state, LogRows rows, Supplier<Versions> versions) {
+        this.versions = versions;
         this.state = state;
         this.rows = rows;
     }
@@ -102,6 +109,7 @@ final class CursorRules {
                     acquire.cursor(),
                     owner,
                     CursorClaim.NONE,
+                    DeadLetterRanges.NONE,
                     valid(acquire.resetAfter().orElse(0)));
         }
         if (acquire.resetAfter().isPresent()) {
@@ -111,6 +119,7 @@ final class CursorRules {
                             shard.id(),
                             shard.owner().acquiredBy(isWriter),
                             shard.claim().moved(false),
+                            shard.deadLetters().upTo(after),
                             after))
                     .toList()
                     .get(0);
@@ -118,6 +127,12 @@ final class CursorRules {
         if (shards.size() > 1) {
             throw AbortException.rejecting("the cursor " + acquire.cursor().name() + " has " + shards.size()
                     + " shards, so only a consumer can acquire it");
+        }
+        if (versions.get().hasV20()
+                && shards.get(0).claim().among(this::isAlive).holder() != 0) {
+            throw AbortException.rejecting(
+                    "a running consumer holds the cursor " + acquire.cursor().name()
+                            + ", and would miss the records that another reader commits; stop it first");
         }
         return resume(shards.get(0), 0, isWriter);
     }
@@ -128,8 +143,8 @@ final class CursorRules {
     }
 
     /** Saves a cursor with a new epoch, which fences its previous consumer. */
-    private CursorRow start(CursorId id, Owner owner, CursorClaim claim, long after) {
-        return save(new CursorRow(id, owner, claim, Sequences.take(rows.table(), 1), after, null));
+    private CursorRow start(CursorId id, Owner owner, CursorClaim claim, DeadLetterRanges deadLetters, long after) {
+        return save(new CursorRow(id, owner, claim, deadLetters, Sequences.take(rows.table(), 1), after, null));
     }
 
     private CursorRow resume(CursorRow cursor, long lease, boolean isWriter) {
@@ -140,6 +155,7 @@ final class CursorRules {
                 cursor.id(),
                 cursor.owner().acquiredBy(isWriter),
                 cursor.claim().withLeases(lease, successor),
+                cursor.deadLetters(),
                 cursor.after());
     }
 
@@ -147,6 +163,12 @@ final class CursorRules {
     private @Nullable CursorRow claim(ClaimCursor step, Tenant tenant, boolean isWriter) {
         if (step.step() == Step.CREATE) {
             return create(step.cursor(), step.number(), tenant, isWriter);
+        }
+        if (step.step() == Step.SKIP_REMOVED) {
+            return skipRemoved(step.cursor(), valid(step.number()));
+        }
+        if (step.step() == Step.PROTECT) {
+            return protect(step.cursor(), isWriter);
         }
         if (step.step() == Step.FAIL) {
             CursorRow cursor = current(step.cursor(), step.number());
@@ -168,6 +190,49 @@ final class CursorRules {
                 !holds && claim.successor() == 0 ? save(cursor.with(claim.withLeases(claim.holder(), lease))) : null;
             default -> holds ? save(cursor.with(claim.withLeases(0, claim.successor()))) : null;
         };
+    }
+
+    /**
+     * Accepts the removals that one shard, or each shard of a cursor, has missed. A shard only moves forward, and only
+     * if it is before {@code after}. A shard that needs no change keeps its consumer.
+     */
+    private @Nullable CursorRow skipRemoved(CursorId id, long after) {
+        CursorRow last = null;
+        for (CursorRow shard : shards(id)) {
+            if (id.logs().shard().equals(Shard.ALL) || shard.id().equals(id)) {
+                last = shard.gap() == null && shard.after() >= after
+                        ? shard
+                        : start(
+                                shard.id(),
+                                shard.owner(),
+                                shard.claim().moved(false),
+                                shard.deadLetters(),
+                                Math.max(after, shard.after()));
+            }
+        }
+        return last;
+    }
+
+    private @Nullable CursorRow protect(CursorId id, boolean isWriter) {
+        if (!isWriter) {
+            throw AbortException.rejecting("only a user who may write all logs of the cursor " + id.name()
+                    + " can make their retention wait for it");
+        }
+        return shards(id).stream()
+                .map(shard -> save(shard.acquiredBy(true)))
+                .reduce((first, next) -> first)
+                .orElse(null);
+    }
+
+    /**
+     * Makes retention wait for the cursors on this log. The consent covers all logs of a cursor, so it is given only for
+     * the cursors whose logs the user may write.
+     */
+    void protectAll(String log, Predicate<LogSelector> mayWrite) {
+        on(log).stream()
+                .filter(cursor -> !cursor.owner().holdsRetention()
+                        && mayWrite.test(cursor.id().logs()))
+                .forEach(cursor -> save(cursor.acquiredBy(true)));
     }
 
     private boolean isAlive(long lease) {
@@ -197,6 +262,7 @@ final class CursorRules {
                     id.with(new Shard(index, count)),
                     parent == null ? owner : parent.owner(),
                     claim,
+                    parent == null ? DeadLetterRanges.NONE : parent.deadLetters(),
                     parent == null ? valid(after) : parent.after());
         }
         return created;
@@ -219,7 +285,21 @@ final class CursorRules {
         if (move.after() <= cursor.after()) {
             throw AbortException.rejecting("the cursor has already passed sequence number " + move.after());
         }
-        return cursor.movedTo(move.after(), move.deadLetter());
+        CursorRow moved = cursor.movedTo(move.after(), move.deadLetter());
+        return move.deadLetter() && versions.get().hasV20()
+                ? moved.with(moved.deadLetters().plus(restOfWrite(move.after())))
+                : moved;
+    }
+
+    /**
+     * Returns the sequence numbers from a record to the end of its write, because a writer knows only the last of them.
+     * The store does not record where a write ends, but all of its records have the same time.
+     */
+    private DeadLetterRanges.Range restOfWrite(long sequence) {
+        long last = ChunkIndex.first(rows.table(), sequence - 1)
+                .map(row -> ChunkIndex.before(rows.table(), row.timeMillis() + 1))
+                .orElse(sequence);
+        return new DeadLetterRanges.Range(sequence, last);
     }
 
     private static void requireNoGap(@Nullable LogGap gap) {

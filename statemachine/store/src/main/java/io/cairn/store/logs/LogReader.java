@@ -5,7 +5,6 @@ import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.row.RowTable;
-import java.util.Optional;
 import java.util.function.Predicate;
 
 /** Reads the records of one log or of all logs with a name prefix, in the order of their commits. */
@@ -48,7 +47,7 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
                     after, Math.min(end, Math.max(after, resume.bookmark().checked())));
         }
         if (start instanceof ReadStart.Time time) {
-            long after = before(time.millis());
+            long after = ChunkIndex.before(table, time.millis());
             if (!time.skipsRemoved() && time.millis() > 0) {
                 checkRemovalsSince(time.millis(), after, examined);
             }
@@ -59,25 +58,6 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
                         ? beforeLast(last.records(), examined)
                         : beforePosition(((ReadStart.Position) start).position()),
                 end);
-    }
-
-    /**
-     * Returns a sequence number that separates the records before a time from the later records. A binary search of the
-     * index finds it, because times in the index never decrease.
-     */
-    private long before(long millis) {
-        long low = 0;
-        long high = end;
-        while (low < high) {
-            long middle = (low + high) >>> 1;
-            Optional<ChunkIndex> row = ChunkIndex.first(table, middle);
-            if (row.isPresent() && row.get().timeMillis() < millis) {
-                low = row.get().lastSequence();
-            } else {
-                high = middle;
-            }
-        }
-        return low;
     }
 
     /**

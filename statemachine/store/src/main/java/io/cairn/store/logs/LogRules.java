@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongConsumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /** Applies one entry's writes to logs and cursors, and enforces the logs' retention. */
@@ -64,7 +65,7 @@ public final class LogRules {
         this.table = state.userData();
         this.rows = new LogRows(table, budget);
         this.chunks = new Chunks(rows);
-        this.cursors = new CursorRules(state, rows);
+        this.cursors = new CursorRules(state, rows, versions);
         this.keys = new IdempotencyKeys(table, budget);
         this.expiries = new Timers(table, UserDataRows.LOG_EXPIRY, budget);
         this.nowMillis = nowMillis;
@@ -101,9 +102,10 @@ public final class LogRules {
      * Applies a write to a log.
      *
      * @param user the owner of the write's idempotency key
+     * @param mayWrite tests whether the user may write all of the given logs
      * @throws AbortException if the state of the log does not allow the write
      */
-    public Outcome write(LogWrite write, String user) {
+    public Outcome write(LogWrite write, String user, Predicate<LogSelector> mayWrite) {
         LogHead log = LogHead.load(table, write.log());
         if (write instanceof Append append) {
             return appendOnce(log, append, user);
@@ -112,6 +114,13 @@ public final class LogRules {
             require(trim.before() <= log.next(), log);
             log = trim.before() > log.first() ? save(trim(log, trim.before())) : log;
         } else if (write instanceof Retain retain) {
+            // Only the first request is consent. An application that repeats it at each startup must not thereby let
+            // the readers that have appeared since then block its retention.
+            if (versions.get().hasV20()
+                    && retain.retention().waitsForCursors()
+                    && !log.retention().waitsForCursors()) {
+                cursors.protectAll(log.name(), mayWrite);
+            }
             log = retain((log.exists() ? log : log.createdAt(Sequences.take(table, 1))).with(retain.retention()));
         } else if (log.exists()) {
             delete(log, ((DeleteLog) write).forced());

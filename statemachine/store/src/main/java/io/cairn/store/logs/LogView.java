@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.View;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
+import io.cairn.store.model.DeadLetterRanges;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
@@ -36,12 +37,27 @@ public final class LogView {
      * The state of a named cursor, or of one of its shards.
      *
      * @param after the sequence number of the last consumed record
+     * @param epoch the sequence number at which the cursor was last acquired or reset
      * @param gap the reason why the cursor cannot continue without missing records, or null if it can continue
      * @param holdsRetention whether this cursor delays the trimming of a log whose retention is set to wait for cursors
      */
-    public record Cursor(CursorId id, long after, @Nullable LogGap gap, boolean holdsRetention, CursorClaim claim) {
+    public record Cursor(
+            CursorId id,
+            long after,
+            long epoch,
+            @Nullable LogGap gap,
+            boolean holdsRetention,
+            CursorClaim claim,
+            DeadLetterRanges deadLetters) {
         private static Cursor of(CursorRow row) {
-            return new Cursor(row.id(), row.after(), row.gap(), row.owner().holdsRetention(), row.claim());
+            return new Cursor(
+                    row.id(),
+                    row.after(),
+                    row.epoch(),
+                    row.gap(),
+                    row.owner().holdsRetention(),
+                    row.claim(),
+                    row.deadLetters());
         }
     }
 

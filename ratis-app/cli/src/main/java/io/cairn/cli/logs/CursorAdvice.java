@@ -1,0 +1,22 @@
+package io.cairn.cli.logs;
+
+import io.cairn.client.Cursor;
+import io.cairn.common.ShellWord;
+
+/** The commands that repair a cursor, as advice for an operator. */
+public final class CursorAdvice {
+    private CursorAdvice() {}
+
+    public static String skipRemoved(Cursor.Info cursor) {
+        return command("reset --skip-removed", cursor);
+    }
+
+    public static String protect(Cursor.Info cursor) {
+        return command("protect", cursor);
+    }
+
+    private static String command(String action, Cursor.Info cursor) {
+        return "`cairn log cursor " + action + (cursor.isPrefix() ? " --prefix " : " ") + ShellWord.of(cursor.logs())
+                + " " + ShellWord.of(cursor.name()) + "`";
+    }
+}

@@ -1,0 +1,66 @@
+package io.cairn.client;
+
+import io.cairn.api.log.AcquireCursorRequest;
+import io.cairn.api.log.ClaimCursorRequest;
+import io.cairn.api.log.CursorShard;
+import io.cairn.client.CairnException.Kind;
+import io.cairn.client.internal.Calls;
+import io.cairn.common.Shard;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.stream.Stream;
+
+/** The operations on a cursor, with all its shards, that do not consume it. {@link LogSource} documents them. */
+record StoredCursor(LogSource source, String name) {
+    void reset(Start start) {
+        OptionalLong after = start.skipsRemovedAfter();
+        List<CursorShard> shards = after.isPresent() && source.isPrefix() ? shards() : List.of();
+        if (shards.size() <= 1) {
+            source.calls.acquire(AcquireCursorRequest.newBuilder()
+                    .setCursor(source.cursorName(name))
+                    .setResetAfter(source.sequenceBefore(start)));
+        } else if (shards.stream().anyMatch(CursorShard::getMissedRecords)
+                || shards.stream().allMatch(shard -> shard.getAfter() <= after.getAsLong())) {
+            skipRemoved(after.getAsLong());
+        } else {
+            throw failure(
+                    Kind.REJECTED,
+                    "has missed no records, and some of its shards are past " + after.getAsLong()
+                            + "; to process records again, reset it without skipping removed records");
+        }
+    }
+
+    void skipRemoved(long after) {
+        claim(ClaimCursorRequest.newBuilder().setSkipRemoved(after));
+    }
+
+    void protect() {
+        claim(ClaimCursorRequest.newBuilder().setProtect(true));
+    }
+
+    private void claim(ClaimCursorRequest.Builder step) {
+        if (source.calls.claim(step.setCursor(source.cursorName(name))).getEpoch() == 0) {
+            throw failure(Kind.NOT_FOUND, "does not exist");
+        }
+    }
+
+    Stream<LogRecord> pending() {
+        List<CursorShard> shards = shards();
+        long slowest = shards.stream()
+                .mapToLong(CursorShard::getAfter)
+                .min()
+                .orElseThrow(() -> failure(Kind.NOT_FOUND, "does not exist"));
+        return source.read(Start.skippingRemovedAfter(slowest))
+                .filter(record -> record.sequence()
+                        > shards.get(Shard.of(record.log(), shards.size()).index())
+                                .getAfter());
+    }
+
+    private List<CursorShard> shards() {
+        return Calls.await(source.calls.shards(source.cursorName(name)));
+    }
+
+    private CairnException failure(Kind kind, String predicate) {
+        return new CairnException(kind, CairnException.Applied.NO, "the cursor " + name + " " + predicate, null);
+    }
+}

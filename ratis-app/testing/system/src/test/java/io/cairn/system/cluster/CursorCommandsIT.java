@@ -1,0 +1,87 @@
+package io.cairn.system.cluster;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.cairn.client.CairnClient;
+import io.cairn.client.ConsumerOptions;
+import io.cairn.client.CursorConsumer;
+import io.cairn.client.Log;
+import io.cairn.testkit.Await;
+import io.cairn.testkit.Clusters;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.io.CleanupMode;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Runs the commands for cursors against a real peer. */
+class CursorCommandsIT {
+    @RegisterExtension
+    final Clusters clusters = new Clusters();
+
+    @TempDir(cleanup = CleanupMode.ON_SUCCESS)
+    Path directory;
+
+    private String endpoint;
+
+    private String cairn(int exitCode, String words, String... more) throws IOException {
+        return CliProcess.run(
+                directory,
+                exitCode,
+                Stream.of(
+                                Stream.of("--endpoints=" + endpoint, "--dial-timeout=1m", "--command-timeout=1m"),
+                                Stream.of(words.split(" ")),
+                                Stream.of(more))
+                        .flatMap(part -> part)
+                        .toArray(String[]::new));
+    }
+
+    /** Omits the log lines, which share the output. */
+    private static Stream<String> records(String output) {
+        return output.lines().filter(line -> line.length() == 1);
+    }
+
+    @Test
+    void shouldMoveACursorOnlyPastProcessedOrAcceptedRecords() throws IOException {
+        endpoint = "127.0.0.1:"
+                + clusters.of(1, directory).start().peer(1).address().clientPort();
+        try (CairnClient client = CairnClient.builder(List.of(endpoint))
+                .requestTimeout(Await.LONG)
+                .build()) {
+            Log jobs = client.log("jobs");
+            List.of("a", "b", "c", "d").forEach(jobs::append);
+
+            assertThat(cairn(
+                            1,
+                            "log read jobs --cursor=worker -- sh -c",
+                            "read -r job; echo $RECORD_POSITION=$job; [ $job = a ]"))
+                    .contains("1=a\n2=b\n", "exited with 1 for record 2 of jobs");
+            assertThat(records(cairn(0, "log read jobs --cursor=worker --peek")))
+                    .containsExactly("b", "c", "d");
+
+            jobs.trim(3);
+            assertThat(cairn(1, "doctor")).contains("`cairn log cursor reset --skip-removed jobs worker`");
+            cairn(0, "log cursor reset --skip-removed jobs worker");
+
+            cairn(0, "log retain jobs --records=9 --wait-for-cursors");
+            assertThat(cairn(0, "log retain jobs --records=1")).contains("waits for cursors");
+
+            try (CursorConsumer blocked =
+                    jobs.consume("worker", ConsumerOptions.DEFAULTS.maxBackoff(Duration.ofMillis(50)), job -> {
+                        throw new IOException("the database is down");
+                    })) {
+                Await.until("it is blocked", () -> !blocked.problems().isEmpty());
+                assertThat(cairn(12, "log read jobs --cursor=worker")).contains("a running consumer holds the cursor");
+                assertThat(cairn(1, "doctor")).contains("the cursor worker of jobs has been stuck before a record");
+            }
+            assertThat(records(cairn(0, "log read jobs --cursor=worker -- cat")))
+                    .containsExactly("c", "d");
+            assertThat(cairn(0, "log retain jobs --records=1 --wait-for-cursors=false"))
+                    .doesNotContain("waits");
+        }
+    }
+}

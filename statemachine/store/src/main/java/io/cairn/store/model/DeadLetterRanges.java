@@ -1,0 +1,58 @@
+package io.cairn.store.model;
+
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The sequence numbers of the writes that have a record which a cursor passed as a dead letter. The list has a bounded
+ * size, and errs only by including too much.
+ *
+ * @param ranges in ascending order, without overlaps
+ */
+public record DeadLetterRanges(List<Range> ranges) {
+    public static final DeadLetterRanges NONE = new DeadLetterRanges(List.of());
+
+    /** The list is stored with each commit of its cursor, so it must stay small. */
+    private static final int RANGES_MAX = 16;
+
+    /** The sequence numbers from {@code first} to {@code last}, both included. */
+    public record Range(long first, long last) {}
+
+    public DeadLetterRanges {
+        ranges = List.copyOf(ranges);
+    }
+
+    /** Adds a range that begins after all others do. If the list is full, its two oldest ranges become one. */
+    public DeadLetterRanges plus(Range added) {
+        List<Range> all = new ArrayList<>(ranges);
+        all.add(added);
+        if (all.size() > 1 && added.first() <= all.get(all.size() - 2).last()) {
+            merge(all, all.size() - 2);
+        } else if (all.size() > RANGES_MAX) {
+            merge(all, 0);
+        }
+        return new DeadLetterRanges(all);
+    }
+
+    private static void merge(List<Range> all, int index) {
+        Range next = all.remove(index + 1);
+        all.set(index, new Range(all.get(index).first(), Math.max(all.get(index).last(), next.last())));
+    }
+
+    /** Returns the ranges that remain if the records after this sequence number are processed again. */
+    public DeadLetterRanges upTo(long sequence) {
+        return new DeadLetterRanges(ranges.stream()
+                .filter(range -> range.first() <= sequence)
+                .map(range -> new Range(range.first(), Math.min(range.last(), sequence)))
+                .toList());
+    }
+
+    public static DeadLetterRanges read(ByteReader in) {
+        return new DeadLetterRanges(in.readList(() -> new Range(in.readVarint(), in.readVarint())));
+    }
+
+    public void write(ByteWriter out) {
+        out.writeVarint(ranges.size());
+        ranges.forEach(range -> out.writeVarint(range.first()).writeVarint(range.last()));
+    }
+}
