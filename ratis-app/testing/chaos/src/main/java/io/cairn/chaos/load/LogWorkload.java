@@ -24,11 +24,12 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * The clients of four logs. One log keeps all records, one is trimmed, one is the journal of the state machine, and one
  * receives bulk appends. The first log and the journal share a name prefix. Two consumers compete for one cursor, and
- * copy the records under that prefix. Two more share the shards of another cursor, and do the same.
+ * copy the records under that prefix. Two more share the shards of another cursor, and do the same. {@link TrimmedShards} has its own logs.
  */
 public final class LogWorkload {
     private static final Duration TIMEOUT = Duration.ofSeconds(120);
@@ -51,6 +52,8 @@ public final class LogWorkload {
     private final String prefix;
     private final String copies;
     private final String shardedCopies;
+    private final String trimmedPrefix;
+    private final HandlerOutage outage = new HandlerOutage();
     private final String kept;
     private final String trimmed;
     private final String journal;
@@ -69,6 +72,7 @@ public final class LogWorkload {
         this.prefix = "run-" + seed + "/";
         this.copies = "copies-" + seed;
         this.shardedCopies = "sharded-copies-" + seed;
+        this.trimmedPrefix = "trimmed-shards-" + seed + "/";
         this.kept = prefix + "kept";
         this.trimmed = "trimmed-" + seed;
         this.bulk = "bulk-" + seed;
@@ -93,10 +97,11 @@ public final class LogWorkload {
         List<Actor> readers = new ArrayList<>(subscribers);
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
         readers.add(new PrefixConsumer(anywhere(), prefix, copies, ledger, numbers()));
-        actors.add(new ShardedConsumer(anywhere(), cluster, prefix, shardedCopies, numbers()));
-        actors.add(new ShardedConsumer(anywhere(), cluster, prefix, shardedCopies, numbers()));
+        actors.add(new ShardedConsumer(anywhere(), cluster, prefix, shardedCopies, outage, numbers()));
+        actors.add(new ShardedConsumer(anywhere(), cluster, prefix, shardedCopies, outage, numbers()));
 
         actors.add(new BulkAppender(anywhere(), bulk, numbers()));
+        actors.add(new TrimmedShards(anywhere(), trimmedPrefix, numbers()));
         workload.add(actors, readers);
     }
 
@@ -142,7 +147,8 @@ public final class LogWorkload {
         }
         // The other instances have stopped with the writers, because the final checks need a store without leases.
         try (LogCaller caller = anywhere()) {
-            ShardedConsumer.start(caller.client(), prefix, shardedCopies);
+            ShardedConsumer.start(caller.client(), prefix, shardedCopies, outage);
+            TrimmedShards.start(caller.client(), trimmedPrefix);
             return Await.value(
                             "the prefix and its copies are read",
                             () -> checkPrefix(caller.client()),
@@ -167,7 +173,9 @@ public final class LogWorkload {
             List<String> violations = new ArrayList<>(
                     ledger.check(all, read.apply(copies), recorder.history().all(LogCall.Append.class)));
             violations.addAll(ShardedConsumer.check(all, read.apply(shardedCopies)));
-            return Optional.of(violations);
+            return TrimmedShards.check(client, trimmedPrefix)
+                    .map(more ->
+                            Stream.concat(violations.stream(), more.stream()).toList());
         } catch (CairnException e) {
             return Optional.empty();
         }

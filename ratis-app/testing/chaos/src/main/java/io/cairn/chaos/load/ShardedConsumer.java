@@ -26,11 +26,11 @@ import org.jspecify.annotations.Nullable;
 /**
  * One instance of a consumer with shards, which copies the location of each record under a prefix to another log. The
  * instance joins, pauses and leaves at random. It also loses its lease without notice, like a process that has hung and
- * then continues.
+ * then continues. The handlers of all instances fail for a while, as if their database were down.
  */
 final class ShardedConsumer implements Actor {
     static final String CURSOR = "sharded-copier";
-    private static final ConsumerOptions OPTIONS = ConsumerOptions.DEFAULTS
+    static final ConsumerOptions OPTIONS = ConsumerOptions.DEFAULTS
             .shards(4)
             .maxBackoff(Duration.ofMillis(500))
             .takeoverTimeout(Duration.ofSeconds(3));
@@ -44,10 +44,18 @@ final class ShardedConsumer implements Actor {
     private final String prefix;
     private final String copies;
     private final Random random;
+    private final HandlerOutage outage;
     private @Nullable CursorConsumer consumer;
     private @Nullable CairnClient client;
 
-    ShardedConsumer(LogCaller caller, ClusterUnderTest cluster, String prefix, String copies, Random random) {
+    ShardedConsumer(
+            LogCaller caller,
+            ClusterUnderTest cluster,
+            String prefix,
+            String copies,
+            HandlerOutage outage,
+            Random random) {
+        this.outage = outage;
         this.caller = caller;
         this.cluster = cluster;
         this.prefix = prefix;
@@ -60,7 +68,7 @@ final class ShardedConsumer implements Actor {
         CursorConsumer running = consumer;
         if (running == null || running.stopped().isDone() || !caller.client().equals(client)) {
             client = caller.client();
-            consumer = start(client, prefix, copies);
+            consumer = start(client, prefix, copies, outage);
             return PACE;
         }
         switch (random.nextInt(CHANGE_ONE_IN)) {
@@ -73,17 +81,17 @@ final class ShardedConsumer implements Actor {
     }
 
     /** Starts an instance, which runs until its client is closed. */
-    static CursorConsumer start(CairnClient client, String prefix, String copies) {
-        return client.logs(prefix)
-                .consumeBatches(
-                        CURSOR,
-                        OPTIONS,
-                        records -> List.of(Op.append(
-                                copies,
-                                records.stream()
-                                        .map(PrefixConsumer::location)
-                                        .map(Bytes::utf8)
-                                        .toList())));
+    static CursorConsumer start(CairnClient client, String prefix, String copies, HandlerOutage outage) {
+        return client.logs(prefix).consumeBatches(CURSOR, OPTIONS, records -> {
+            outage.check();
+            return copy(records, copies);
+        });
+    }
+
+    static List<Op> copy(List<LogRecord> records, String copies) {
+        return List.of(Op.append(
+                copies,
+                records.stream().map(PrefixConsumer::location).map(Bytes::utf8).toList()));
     }
 
     private void revokeALease() {
