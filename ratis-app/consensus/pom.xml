@@ -47,6 +47,8 @@
       <groupId>io.netty</groupId>
       <artifactId>netty-transport-native-epoll</artifactId>
       <classifier>linux-x86_64</classifier>
+      <!-- Netty's BOM sets the scope runtime, but the transport is compiled against the classes that this brings. -->
+      <scope>compile</scope>
     </dependency>
     <dependency>
       <groupId>io.netty</groupId>
