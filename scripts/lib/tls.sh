@@ -13,7 +13,7 @@ local_url() {
   if is_secure; then say "https://127.0.0.1:$1"; else say "http://127.0.0.1:$1"; fi
 }
 
-# Sets tls_flags for a peer. The CA also issues client certificates, which the peer port must reject.
+# Sets tls_flags for a peer.
 peer_tls() {
   tls_flags=()
   is_secure || return 0

@@ -103,6 +103,16 @@ public record Authority(Authority.Issued own) {
         throw failure;
     }
 
+    /** Checks the signature, because the old and the new CA of a rotation often have the same name. */
+    public static boolean isIssuer(X509Certificate authority, X509Certificate issued) {
+        try {
+            issued.verify(authority.getPublicKey());
+            return true;
+        } catch (GeneralSecurityException otherKey) {
+            return false;
+        }
+    }
+
     /** Generates a key and issues a certificate for it. */
     public Issued issue(Profile profile) {
         KeyPair pair = newKeys();

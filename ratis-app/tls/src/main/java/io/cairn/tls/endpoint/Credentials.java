@@ -1,5 +1,6 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
 import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
@@ -71,6 +72,11 @@ record Credentials(
         }
     }
 
+    /** Returns these credentials with one more requirement on remote certificates. */
+    Credentials requiring(StrictTrustPolicy.Rule rule) {
+        return new Credentials(chain, keys, new StrictTrustPolicy(trust, List.of(rule)), essential, revocations);
+    }
+
     /**
      * Returns the certificates whose expiry would break this port: its own chain, the trusted CA that issued the chain, and
      * the trusted CA that expires last. Other CAs may be left over from a rotation, so they are ignored.
@@ -80,20 +86,13 @@ record Credentials(
         X509Certificate top = chain.get(chain.size() - 1);
         return Stream.of(
                         chain.stream(),
-                        authorities.stream().filter(authority -> isIssuer(authority, top)).max(byExpiry).stream(),
+                        authorities.stream()
+                                .filter(authority -> Authority.isIssuer(authority, top))
+                                .max(byExpiry)
+                                .stream(),
                         authorities.stream().max(byExpiry).stream())
                 .flatMap(certificates -> certificates)
                 .toList();
-    }
-
-    /** Checks the signature, because the old and the new CA of a rotation often have the same name. */
-    private static boolean isIssuer(X509Certificate authority, X509Certificate issued) {
-        try {
-            issued.verify(authority.getPublicKey());
-            return true;
-        } catch (GeneralSecurityException otherKey) {
-            return false;
-        }
     }
 
     private static X509ExtendedKeyManager keys(List<X509Certificate> chain, PrivateKey key)

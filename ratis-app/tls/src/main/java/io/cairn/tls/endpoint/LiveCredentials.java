@@ -46,6 +46,9 @@ public final class LiveCredentials implements AutoCloseable {
 
     private static final Logger LOG = LoggerFactory.getLogger(LiveCredentials.class);
 
+    private static final String CLIENT_PORT = "client";
+    private static final String PEER_PORT = "peer";
+
     private final String port;
     private final TlsFiles files;
     private final @Nullable PeerCertificateCheck peerCheck;
@@ -61,7 +64,7 @@ public final class LiveCredentials implements AutoCloseable {
         this.files = files;
         this.peerCheck = peerCheck;
         this.seen = TlsContents.of(files);
-        this.current = Credentials.of(seen, files.allowed(), null);
+        this.current = parse(seen, null);
         warnOfRejection();
         warnOfExpiry(Instant.now());
     }
@@ -73,17 +76,17 @@ public final class LiveCredentials implements AutoCloseable {
      *     match the others
      */
     public static LiveCredentials forClients(TlsFiles files) throws IOException {
-        return new LiveCredentials("client", files, null).start();
+        return new LiveCredentials(CLIENT_PORT, files, null).start();
     }
 
     /**
-     * Like {@link #forClients}, for the peer port. It does not replace a working certificate with one that the other
-     * peers would reject.
+     * Like {@link #forClients}, for the peer port. It rejects certificates that are only for clients, and does not
+     * replace a working certificate with one that the other peers would reject.
      *
      * @param host the host in this peer's URL
      */
     public static LiveCredentials forPeers(TlsFiles files, String host) throws IOException {
-        return new LiveCredentials("peer", files, new PeerCertificateCheck(files, host, Credentials::trust)).start();
+        return new LiveCredentials(PEER_PORT, files, new PeerCertificateCheck(files, host, Credentials::trust)).start();
     }
 
     /**
@@ -95,7 +98,7 @@ public final class LiveCredentials implements AutoCloseable {
             return forClients(clientFiles);
         }
         PeerCertificateCheck shared = new PeerCertificateCheck(files, peerCheck.host(), client -> current.trust());
-        return new LiveCredentials("client", clientFiles, shared).start();
+        return new LiveCredentials(CLIENT_PORT, clientFiles, shared).start();
     }
 
     private LiveCredentials start() {
@@ -184,8 +187,13 @@ public final class LiveCredentials implements AutoCloseable {
         warnOfExpiry(Instant.now());
     }
 
+    private Credentials parse(TlsContents contents, @Nullable Revocations before) throws IOException {
+        Credentials parsed = Credentials.of(contents, files.allowed(), before);
+        return port.equals(PEER_PORT) ? parsed.requiring(new ServerUsage()) : parsed;
+    }
+
     private Credentials load(TlsContents contents, Credentials before) throws IOException {
-        Credentials loaded = Credentials.of(contents, files.allowed(), before.revocations());
+        Credentials loaded = parse(contents, before.revocations());
         // Only a new certificate can be rejected here. A removed CA or a revocation applies even if it cuts this peer
         // off.
         if (peerCheck != null && !loaded.chain().equals(before.chain())) {

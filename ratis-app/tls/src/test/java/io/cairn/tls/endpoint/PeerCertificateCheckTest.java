@@ -1,6 +1,7 @@
 package io.cairn.tls.endpoint;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.tls.Authority;
@@ -10,6 +11,8 @@ import io.cairn.tls.Profile.Use;
 import io.cairn.tls.endpoint.TlsFiles.AllowedCertificates;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.security.cert.CertificateException;
+import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
@@ -162,5 +165,27 @@ class PeerCertificateCheckTest {
         live.poll();
         assertEquals("", live.reloadError());
         assertEquals(List.of(renewed.certificate()), live.current().chain());
+    }
+
+    @Test
+    void shouldNotTakeAClientOfTheSameAuthorityForAPeer() throws Exception {
+        TlsFiles anyName = certificates.withClientCertificates(false);
+        X509Certificate[] client = {certificates.client("app").certificate()};
+        X509Certificate[] peer = {issue(GOOD).certificate()};
+        try (LiveCredentials peerPort = LiveCredentials.forPeers(anyName, HOST);
+                LiveCredentials clientPort = peerPort.openClientPort(anyName)) {
+            for (int round = 0; round < 2; round++) {
+                assertThrows(CertificateException.class, () -> admit(peerPort, client));
+                admit(peerPort, peer);
+                admit(clientPort, client);
+                certificates.renew();
+                peerPort.poll();
+                clientPort.poll();
+            }
+        }
+    }
+
+    private static void admit(LiveCredentials port, X509Certificate[] chain) throws CertificateException {
+        port.current().trust().checkClientTrusted(chain, TlsEndpoint.ANY_KEY_EXCHANGE);
     }
 }
