@@ -9,6 +9,7 @@ import io.cairn.tls.Authority;
 import io.cairn.tls.Pem;
 import io.cairn.tls.Profile;
 import java.io.IOException;
+import java.math.BigInteger;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermissions;
@@ -117,6 +118,72 @@ class CertCommandTest {
                         certificate("b.pem").getSerialNumber()),
                 Pem.revoked(Files.readAllBytes(directory.resolve("crl.pem"))));
         assertEquals(ExitCode.ERROR, cert("revoke", "c").exitCode());
+    }
+
+    private BigInteger issue(String name) throws IOException {
+        assertEquals(ExitCode.OK, cert("client", name).exitCode());
+        return certificate(name + ".pem").getSerialNumber();
+    }
+
+    private Set<BigInteger> revoked() throws IOException {
+        return Pem.revoked(Files.readAllBytes(directory.resolve("crl.pem")));
+    }
+
+    @Test
+    void shouldRevokeEveryCertificateOfAName() throws Exception {
+        cert("ca");
+        Set<BigInteger> all = Set.of(issue("app"), issue("app"), issue("app"));
+        issue("app.2");
+
+        CommandLineRun run = cert("revoke", "app");
+
+        assertEquals(all, revoked());
+        all.forEach(serial -> assertTrue(run.out().contains(serial.toString(16)), run.out()));
+    }
+
+    @Test
+    void shouldSpareTheCurrentCertificateOnRequest() throws Exception {
+        cert("ca");
+        BigInteger leaked = issue("app");
+        CommandLineRun nothing = cert("revoke", "app", "--superseded");
+        assertEquals(ExitCode.ERROR, nothing.exitCode(), nothing.out());
+        issue("app");
+
+        assertEquals(ExitCode.OK, cert("revoke", "app", "--superseded").exitCode());
+        assertEquals(Set.of(leaked), revoked());
+    }
+
+    @Test
+    void shouldRevokeACertificateWhoseFileWasMovedAway() throws Exception {
+        cert("ca");
+        BigInteger first = issue("app");
+        Files.delete(directory.resolve("app.pem"));
+        BigInteger second = issue("app");
+        Files.delete(directory.resolve("app.pem"));
+
+        assertEquals(ExitCode.OK, cert("revoke", "app").exitCode());
+        assertEquals(Set.of(first, second), revoked());
+    }
+
+    @Test
+    void shouldKeepACertificateThatItFindsWithoutARecord() throws Exception {
+        cert("ca");
+        BigInteger first = issue("other");
+        Files.move(directory.resolve("other.pem"), directory.resolve("app.pem"));
+        BigInteger second = issue("app");
+
+        cert("revoke", "app");
+        assertEquals(Set.of(first, second), revoked());
+    }
+
+    @Test
+    void shouldNotClaimToRevokeForAnotherCaOfTheSameName() throws Exception {
+        cert("ca");
+        issue("app");
+        Files.delete(directory.resolve("ca.pem"));
+        Files.delete(directory.resolve("ca.key"));
+        cert("ca");
+        assertTrue(cert("revoke", "app").err().contains("was issued by another CA"));
     }
 
     @Test

@@ -12,7 +12,6 @@ import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
 import io.cairn.tls.Profile;
 import java.io.IOException;
-import java.math.BigInteger;
 import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
@@ -22,7 +21,6 @@ import java.nio.file.attribute.PosixFilePermissions;
 import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import picocli.CommandLine.Command;
@@ -36,7 +34,7 @@ import picocli.CommandLine.Parameters;
             CertCommand.MakeAuthority.class,
             CertCommand.Peer.class,
             CertCommand.Client.class,
-            CertCommand.Revoke.class
+            RevokeCommand.class
         })
 public final class CertCommand extends CommandGroup {
     /** The common name of peer certificates, for {@code --peer-cert-allowed-cn}. Not used for clients. */
@@ -44,9 +42,9 @@ public final class CertCommand extends CommandGroup {
 
     /**
      * The reserved certificate names. A certificate with one of these names would overwrite the CA or the revocation
-     * list.
+     * list, or have no directory of its own for its copies.
      */
-    private static final Set<String> RESERVED_NAMES = Set.of("ca", "crl");
+    private static final Set<String> RESERVED_NAMES = Set.of("ca", "crl", ".", "..");
 
     private static final FileAttribute<?> OWNER_ONLY =
             PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------"));
@@ -82,6 +80,13 @@ public final class CertCommand extends CommandGroup {
 
         final Path file(String name) {
             return directory.resolve(name);
+        }
+
+        final IssuedCertificates issuedAs(String name) {
+            if (!name.matches("[A-Za-z0-9._-]+") || RESERVED_NAMES.contains(name)) {
+                throw badArguments("'" + name + "' is not a valid certificate name");
+            }
+            return new IssuedCertificates(directory, name);
         }
 
         /**
@@ -157,11 +162,18 @@ public final class CertCommand extends CommandGroup {
             return days;
         }
 
-        final Authority authorityFor(String name) throws IOException {
-            if (!name.matches("[A-Za-z0-9._-]+") || RESERVED_NAMES.contains(name)) {
-                throw badArguments("'" + name + "' is not a valid certificate name");
+        final void issue(String name, Profile profile) throws IOException {
+            IssuedCertificates history = issuedAs(name);
+            Issued issued = authority().issue(profile);
+            boolean renews = !history.all().isEmpty();
+            history.add(issued.certificate());
+            write(name, issued);
+            if (renews) {
+                console()
+                        .line(
+                                "earlier certificates stay valid until they expire; to revoke them, run: cairn cert revoke "
+                                        + name + " --superseded --dir=" + history.directory());
             }
-            return authority();
         }
     }
 
@@ -190,52 +202,7 @@ public final class CertCommand extends CommandGroup {
 
         @Override
         void make() throws IOException {
-            write(name, authorityFor(name).issue(Profile.ofPeer(PEER_NAME, hosts, validity())));
-        }
-    }
-
-    @Command(
-            name = "revoke",
-            description = {
-                "Revokes a certificate",
-                "",
-                "Adds the certificate to the revocation list crl.pem, which you pass to the peers in"
-                        + " --client-crl-file and --peer-crl-file. Revoke a certificate before you reissue it, because"
-                        + " reissuing overwrites its file.",
-                "",
-                "Example:",
-                "  cairn cert revoke app"
-            })
-    static final class Revoke extends Make {
-        @Parameters(paramLabel = "NAME", description = "name of the certificate file, without .pem")
-        private String name = "";
-
-        @Option(names = "--days", description = "validity of the revocation list in days (default: 365)")
-        private int days = 365;
-
-        @Override
-        int days() {
-            return days;
-        }
-
-        @Override
-        void make() throws IOException {
-            Set<BigInteger> revoked = new LinkedHashSet<>();
-            if (Files.exists(file("crl.pem"))) {
-                revoked.addAll(Pem.revoked(Files.readAllBytes(file("crl.pem"))));
-            }
-            X509Certificate certificate =
-                    Pem.certificates(Files.readAllBytes(file(name + ".pem"))).get(0);
-            Authority authority = authority();
-            X509Certificate issuer = authority.own().certificate();
-            // Peers match a revocation by the issuer's name and the serial number.
-            if (!certificate.getIssuerX500Principal().equals(issuer.getSubjectX500Principal())) {
-                throw new CliException(
-                        file(name + ".pem") + " was issued by another CA, so " + file("ca.key") + " cannot revoke it");
-            }
-            revoked.add(certificate.getSerialNumber());
-            replace(file("crl.pem"), Pem.text(authority.revoke(revoked, validity())));
-            console().line("wrote " + file("crl.pem") + ", revoked: " + revoked.size());
+            issue(name, Profile.ofPeer(PEER_NAME, hosts, validity()));
         }
     }
 
@@ -258,11 +225,10 @@ public final class CertCommand extends CommandGroup {
 
         @Override
         void make() throws IOException {
-            Authority authority = authorityFor(name);
             if (user.equals(PEER_NAME)) {
                 throw badArguments(PEER_NAME + " is reserved for peer certificates");
             }
-            write(name, authority.issue(Profile.ofClient(user, validity())));
+            issue(name, Profile.ofClient(user, validity()));
         }
     }
 }
