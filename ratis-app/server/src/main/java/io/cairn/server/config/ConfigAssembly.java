@@ -44,8 +44,20 @@ final class ConfigAssembly {
             checkCluster(config.consensus());
         }
         checkPeerTls(config.consensus());
-        tls.warnOfUnusedSettings();
+        checkTlsEffect(config);
         return config;
+    }
+
+    /** An embedded peer may leave its ports closed, which needs no protection. */
+    private void checkTlsEffect(PeerConfig config) throws ConfigException {
+        ClientAddresses clients = config.api().clients();
+        if (!clients.listenUrls().isEmpty()) {
+            TlsEffect.CLIENT_PORT.check(layers, clients.listen(), config.clientTls());
+        }
+        if (peerPort) {
+            TlsEffect.PEER_PORT.check(
+                    layers, List.of(config.consensus().address().listen()), config.peerTls());
+        }
     }
 
     private ConsensusOptions consensus() throws ConfigException {

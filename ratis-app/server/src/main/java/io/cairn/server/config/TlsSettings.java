@@ -10,7 +10,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.net.ssl.SSLContext;
 import org.jspecify.annotations.Nullable;
 
@@ -67,34 +66,6 @@ final class TlsSettings {
     }
 
     /**
-     * Warns about TLS settings that have no effect. As in etcd, only an https URL enables TLS, so an operator who sets
-     * TLS options without one may wrongly believe that the port is protected.
-     */
-    void warnOfUnusedSettings() throws ConfigException {
-        warnIfPlaintext(
-                Setting.LISTEN_CLIENT_URLS,
-                Setting.CERT_FILE,
-                Setting.TRUSTED_CA_FILE,
-                Setting.CLIENT_CERT_AUTH,
-                Setting.AUTO_TLS);
-        warnIfPlaintext(
-                Setting.LISTEN_PEER_URLS,
-                Setting.PEER_CERT_FILE,
-                Setting.PEER_TRUSTED_CA_FILE,
-                Setting.PEER_CLIENT_CERT_AUTH);
-    }
-
-    private void warnIfPlaintext(Setting urls, Setting... tls) throws ConfigException {
-        if (Addresses.ports(layers.get(urls)).stream().noneMatch(HostPort::secure)) {
-            Stream.of(tls)
-                    .map(layers::get)
-                    .filter(given -> !given.text().equals(given.setting().defaultText()))
-                    .forEach(given ->
-                            layers.warn(given.message("has no effect: " + urls.flag() + " has no https:// URL")));
-        }
-    }
-
-    /**
      * Returns the TLS files of a port, or null if the port has no TLS.
      *
      * @param own directory for a generated certificate and key; null if the operator supplies them
@@ -118,7 +89,7 @@ final class TlsSettings {
                         + key.setting().flag() + ", and " + file.setting().flag() + " is not set");
             }
         }
-        TlsFiles files = new TlsFiles(
+        return new TlsFiles(
                 own == null ? certificate.path() : own.resolve("port.pem"),
                 own == null ? key.path() : own.resolve("port.key"),
                 authorities.optionalPath(),
@@ -126,11 +97,6 @@ final class TlsSettings {
                 clientCertAuth,
                 allowed,
                 own != null);
-        if (!allowed.equals(AllowedCertificates.ANY) && !files.requiresCertificate()) {
-            throw authorities.invalid(
-                    "must be set: without it no certificate is requested, and every caller is accepted");
-        }
-        return files;
     }
 
     TlsProtocols protocols() throws ConfigException {

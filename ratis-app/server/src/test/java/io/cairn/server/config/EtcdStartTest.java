@@ -134,6 +134,7 @@ final class EtcdStartTest {
                 "-name",
                 name,
                 "-listen-client-urls=https://h:1",
+                "-trusted-ca-file=ca.pem",
                 "--client-cert-auth=1");
 
         assertEquals(name, config.consensus().name());
@@ -296,15 +297,6 @@ final class EtcdStartTest {
     void shouldNotSilentlyDropAProtection() throws ConfigException {
         assertThrows(ConfigException.class, () -> read(Map.of(), "--peer-skip-client-san-verification=false"));
         assertThrows(ConfigException.class, () -> read(Map.of("ETCD_PEER_CLIENT_CERT_FILE", "c.pem")));
-
-        read(Map.of(), "--client-cert-auth", "--peer-trusted-ca-file=ca.pem");
-        assertEquals(
-                List.of(
-                        "--client-cert-auth=true (from the command line): has no effect: --listen-client-urls has no"
-                                + " https:// URL",
-                        "--peer-trusted-ca-file=ca.pem (from the command line): has no effect: --listen-peer-urls has"
-                                + " no https:// URL"),
-                warnings);
     }
 
     /** The file overrides the variable, but the peer's existing data may be in the variable's directory. */
