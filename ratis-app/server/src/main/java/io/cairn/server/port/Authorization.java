@@ -5,10 +5,12 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Requester;
 import io.cairn.server.etcd.auth.Tokens;
+import io.cairn.server.etcd.auth.UnconfirmedTokens;
 import io.cairn.server.port.MethodRules.Rule;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Origin;
+import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Reads;
 import io.cairn.store.View;
 import io.cairn.store.auth.Tenant;
@@ -21,6 +23,7 @@ import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
+import io.grpc.Status;
 import java.net.InetSocketAddress;
 import org.jspecify.annotations.Nullable;
 
@@ -31,12 +34,20 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
             Metadata.Key.of("authorization", Metadata.ASCII_STRING_MARSHALLER);
     private static final String BEARER = "Bearer ";
 
+    /** Retriable, so that a client tries another peer. */
+    private static final Status ONLY_DIAGNOSTICS = Status.UNAVAILABLE.withDescription(
+            "cairn: no leader has confirmed that the password is still valid, so this login is only for diagnostics;"
+                    + " to read this peer's data, use a client certificate, or stop the peer and run `cairn recover`");
+
     private final Reads reads;
+    private final PeerInfo peer;
     private final Tokens tokens;
+    private final UnconfirmedTokens unconfirmed = new UnconfirmedTokens();
     private final Scheduler deadlines = new PooledScheduler("login-deadlines");
 
-    Authorization(Reads reads, Tokens tokens) {
+    Authorization(Reads reads, PeerInfo peer, Tokens tokens) {
         this.reads = reads;
+        this.peer = peer;
         this.tokens = tokens;
     }
 
@@ -60,7 +71,12 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
             noLogin = caller.tenant().equals(Tenant.ANONYMOUS) ? caller.denial(view, RequiredPermission.USER) : null;
         }
         if (denied != null) {
-            return reject(call, denied);
+            return reject(call, denied.status());
+        }
+        if (UnconfirmedTokens.isOne(token(headers)) && !MethodRules.isForOutages(call.getMethodDescriptor())) {
+            // An invalid token makes the client log in again, which helps once the peer can confirm the password.
+            boolean canConfirm = peer.leaderId() != 0 && !reads.isStalled();
+            return reject(call, canConfirm ? EtcdError.INVALID_TOKEN.status() : ONLY_DIAGNOSTICS);
         }
         return noLogin == null
                 ? admit(call, headers, next, caller)
@@ -85,11 +101,11 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
         GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
         return connection == null || connection.memory().admitCallOf(caller.tenant())
                 ? Contexts.interceptCall(caller.context(), call, headers, next)
-                : reject(call, EtcdError.TOO_MANY_REQUESTS);
+                : reject(call, EtcdError.TOO_MANY_REQUESTS.status());
     }
 
-    private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, EtcdError error) {
-        call.close(error.status(), new Metadata());
+    private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status status) {
+        call.close(status, new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
@@ -113,7 +129,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
             return key == null ? Tenant.ADMIN : Tenant.ANONYMOUS;
         }
         try (View view = reads.local()) {
-            return view.tenant(tokens.identify(token, key, view.auth()));
+            return view.tenant(owner(token, key, view));
         }
     }
 
@@ -123,7 +139,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
      */
     private Caller identify(ServerCall<?, ?> call, Metadata headers, TokenKey key, View view) {
         String token = token(headers);
-        Principal principal = token == null ? certified(call) : tokens.identify(token, key, view.auth());
+        Principal principal = token == null ? certified(call) : owner(token, key, view);
         Tenant tenant = view.tenant(principal);
         InetSocketAddress address = Origin.address(call, headers);
         ClientId client = principal == null || tenant.equals(Tenant.ANONYMOUS)
@@ -138,6 +154,12 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
                 requester(client));
     }
 
+    private @Nullable Principal owner(String token, TokenKey key, View view) {
+        return UnconfirmedTokens.isOne(token)
+                ? unconfirmed.identify(token, key, view.auth())
+                : tokens.identify(token, key, view.auth());
+    }
+
     private static @Nullable Principal certified(ServerCall<?, ?> call) {
         String name = call.getAttributes().get(ClientProtocols.COMMON_NAME);
         return name == null ? null : new Principal(name, 0);
@@ -145,7 +167,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
 
     private boolean hasExpired(String token, View view) {
         TokenKey key = view.auth().tokenKey();
-        return key != null && tokens.identify(token, key, view.auth()) == null;
+        return key != null && owner(token, key, view) == null;
     }
 
     private static Caller anonymous(ServerCall<?, ?> call, Metadata headers, Tenant tenant) {

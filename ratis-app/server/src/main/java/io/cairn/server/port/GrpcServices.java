@@ -80,7 +80,7 @@ public final class GrpcServices implements AutoCloseable {
         OpenStreams streams = new OpenStreams();
         LeaderLoss leaderLoss = new LeaderLoss(context.peer(), streams);
         admission = new RoleInterceptor(context.peer(), leaderLoss, streams);
-        authorization = new Authorization(context.reads(), tokens);
+        authorization = new Authorization(context.reads(), context.peer(), tokens);
         budgets.requireLoginWhile(() -> context.reads().tokenKey() != null);
         Traces traces = telemetry.traces();
         writeStreams =

@@ -26,6 +26,7 @@ import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -63,7 +64,32 @@ final class MethodRules {
             .flatMap(rules -> rules.entrySet().stream())
             .collect(Collectors.toUnmodifiableMap(rule -> rule.getKey().getFullMethodName(), Map.Entry::getValue));
 
+    /** The methods that diagnose an outage, or end a stall of the state machine. They return no keys or values. */
+    private static final Set<String> FOR_OUTAGES = Stream.of(
+                    AuthGrpc.getAuthStatusMethod(),
+                    ClusterGrpc.getMemberListMethod(),
+                    MaintenanceGrpc.getStatusMethod(),
+                    MaintenanceGrpc.getAlarmMethod(),
+                    MaintenanceGrpc.getHashMethod(),
+                    MaintenanceGrpc.getHashKVMethod(),
+                    AdminGrpc.getStatusMethod(),
+                    AdminGrpc.getListSnapshotsMethod(),
+                    AdminGrpc.getExplainRaftLogMethod(),
+                    AdminGrpc.getListStandingsMethod(),
+                    AdminGrpc.getPlanMemberChangeMethod(),
+                    AdminGrpc.getProbePeersMethod(),
+                    AdminGrpc.getDescribeCheckMethod(),
+                    MachineAdminGrpc.getStatusMethod(),
+                    MachineAdminGrpc.getSkipMethod())
+            .map(MethodDescriptor::getFullMethodName)
+            .collect(Collectors.toUnmodifiableSet());
+
     private MethodRules() {}
+
+    /** Returns whether the method accepts a login that no leader has confirmed. Its rule applies as well. */
+    static boolean isForOutages(MethodDescriptor<?, ?> method) {
+        return FOR_OUTAGES.contains(method.getFullMethodName());
+    }
 
     /** Returns null if the method has no rule. */
     static @Nullable Rule of(MethodDescriptor<?, ?> method) {

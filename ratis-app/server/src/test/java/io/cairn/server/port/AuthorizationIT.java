@@ -44,6 +44,7 @@ import io.cairn.api.etcd.MoveLeaderRequest;
 import io.cairn.api.etcd.Permission;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.etcd.SnapshotRequest;
 import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
@@ -77,6 +78,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.LoggerFactory;
 
@@ -233,6 +235,58 @@ class AuthorizationIT {
             assertEquals(Status.Code.UNAVAILABLE, rejection.getCode(), "another peer may know a newer password");
             assertTrue(rejection.getDescription().contains("user ID or password is invalid"), rejection::toString);
         }
+    }
+
+    private static void getLocally(Channel channel) {
+        patient(KVGrpc.newBlockingStub(channel))
+                .range(RangeRequest.newBuilder()
+                        .setKey(bytes("e"))
+                        .setSerializable(true)
+                        .build());
+    }
+
+    private static void assertNeedsALeader(Executable call) {
+        Status status = assertThrows(StatusRuntimeException.class, call).getStatus();
+        assertEquals(Status.Code.UNAVAILABLE, status.getCode(), status::toString);
+        assertTrue(String.valueOf(status.getDescription()).contains("only for diagnostics"), status::toString);
+    }
+
+    @Test
+    void shouldGiveNoDataToAPasswordThatMayHaveBeenChanged() {
+        enable();
+        Channel earlier = as("root");
+        loseLeader();
+        Channel root = as("root");
+
+        assertNeedsALeader(() -> getLocally(root));
+        assertNeedsALeader(() -> patient(AdminGrpc.newBlockingStub(root))
+                .saveBackup(SaveBackupRequest.newBuilder().setStale(true).build())
+                .next());
+        assertNeedsALeader(() -> patient(MaintenanceGrpc.newBlockingStub(root))
+                .snapshot(SnapshotRequest.getDefaultInstance())
+                .next());
+        getLocally(earlier);
+    }
+
+    @Test
+    void shouldNotTakeAnUnconfirmedTokenForAConfirmedOne() {
+        enable();
+        loseLeader();
+        String token = token("root", "secret-of-root");
+        Channel unmarked = with(run.server.channel, "token", token.substring(token.indexOf(':') + 1));
+        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> getLocally(unmarked)));
+    }
+
+    @Test
+    void shouldMakeTheClientLogInAgainOnceThereIsALeader() {
+        enable();
+        loseLeader();
+        Channel eve = as("eve");
+        run.server.peer.leader = FakePeer.MEMBER;
+        run.server.peer.barrier = CompletableFuture.completedFuture(null);
+
+        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> getLocally(eve)));
+        getLocally(as("eve"));
     }
 
     @Test

@@ -80,7 +80,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
     public AuthService(ServiceContext context, Passwords passwords, Tokens tokens) {
         this.context = context;
         this.passwords = passwords;
-        this.logins = new PasswordLogin(context, passwords, tokens);
+        this.logins = new PasswordLogin(context, passwords, tokens, new UnconfirmedTokens());
         this.replies = context.replies();
     }
 

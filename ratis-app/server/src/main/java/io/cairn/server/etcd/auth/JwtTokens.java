@@ -63,10 +63,15 @@ final class JwtTokens implements Tokens {
     }
 
     @Override
-    public String issue(TokenKey key, String user, PasswordHash password, long authRevision) {
+    public void requireLogins() {
         if (keys.signing() == null) {
             throw VERIFY_ONLY.asRuntimeException();
         }
+    }
+
+    @Override
+    public String issue(TokenKey key, String user, PasswordHash password, long authRevision) {
+        requireLogins();
         JwtClaims claims = new JwtClaims();
         claims.setClaim(USER, user);
         claims.setClaim(AUTH_REVISION, authRevision);

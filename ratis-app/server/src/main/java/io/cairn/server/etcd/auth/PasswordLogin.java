@@ -17,7 +17,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /** Exchanges passwords for tokens. Thread-safe; never blocks. */
-record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens) {
+record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens, UnconfirmedTokens unconfirmed) {
     private static final Status NO_PASSWORD_USER =
             Status.UNKNOWN.withDescription("auth: authentication failed, password was given for no password user");
 
@@ -31,15 +31,19 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
     /** @param revision the store's revision */
     record Granted(String token, long revision) {}
 
+    /** See {@link Tokens#issue}. */
+    private interface Issuer {
+        String issue(TokenKey key, String user, PasswordHash password, long authRevision);
+    }
+
     /** @param password null if there is no such user */
     private record Credentials(TokenKey key, @Nullable PasswordHash password, long authRevision, long revision) {}
 
     /**
      * Checks the password and issues a token, or fails with the client-facing error. The check sees every earlier
      * password change, made through any peer. As an exception, a peer that has no leader or whose state machine has
-     * stalled uses its local state, so that operators can diagnose an outage. Such a peer may issue a token for a
-     * password that has since been changed. That token works only against a state in which the old password is still
-     * current, and it can never change keys, users or members.
+     * stalled uses its local state, so that operators can diagnose an outage. The password may have been changed since,
+     * so such a peer issues one of the {@link UnconfirmedTokens}, which give no access to data.
      */
     CompletableFuture<Granted> authenticate(Requester requester, String user, String password) {
         Function<View, Credentials> query = view -> credentials(view, user);
@@ -47,10 +51,20 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
             return checkLocally(query, requester, user, password);
         }
         if (context.peer().leaderId() != 0) {
-            return check(context.replies().query(context.reads().linearizable(), query), requester, user, password);
+            return check(
+                    context.replies().query(context.reads().linearizable(), query),
+                    tokens::issue,
+                    requester,
+                    user,
+                    password);
         }
         // This waits briefly for the read barrier, in case the leader is missing only because of an election.
-        return check(context.replies().query(context.reads().fresh(Duration.ZERO), query), requester, user, password)
+        return check(
+                        context.replies().query(context.reads().fresh(Duration.ZERO), query),
+                        tokens::issue,
+                        requester,
+                        user,
+                        password)
                 .exceptionallyCompose(failure -> cause(failure) instanceof TooStaleException
                         ? checkLocally(query, requester, user, password)
                         : CompletableFuture.failedFuture(failure));
@@ -64,6 +78,7 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
                                         CompletableFuture.completedFuture(
                                                 context.reads().local()),
                                         query),
+                        this::issueUnconfirmed,
                         requester,
                         user,
                         password)
@@ -71,8 +86,13 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
                         isRejection(failure) ? UNCONFIRMED_REJECTION.asRuntimeException() : failure));
     }
 
+    private String issueUnconfirmed(TokenKey key, String user, PasswordHash password, long authRevision) {
+        tokens.requireLogins();
+        return unconfirmed.issue(key, user, password, authRevision);
+    }
+
     private CompletableFuture<Granted> check(
-            CompletableFuture<Credentials> found, Requester requester, String user, String password) {
+            CompletableFuture<Credentials> found, Issuer issuer, Requester requester, String user, String password) {
         return found.thenCompose(known -> passwords
                 .matches(requester, user, password, known.password())
                 .thenApply(matches -> {
@@ -80,7 +100,7 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens)
                         throw EtcdError.AUTH_FAILED.exception();
                     }
                     return new Granted(
-                            tokens.issue(known.key(), user, known.password(), known.authRevision()), known.revision());
+                            issuer.issue(known.key(), user, known.password(), known.authRevision()), known.revision());
                 }));
     }
 

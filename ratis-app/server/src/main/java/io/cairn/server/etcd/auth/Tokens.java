@@ -21,6 +21,9 @@ public sealed interface Tokens permits SimpleTokens, JwtTokens {
                 : new JwtTokens(settings.jwt(), Clock.SYSTEM);
     }
 
+    /** Throws the client-facing error if this peer only verifies tokens, and accepts no passwords. */
+    default void requireLogins() {}
+
     /**
      * Issues a token for a user whose password was checked.
      *

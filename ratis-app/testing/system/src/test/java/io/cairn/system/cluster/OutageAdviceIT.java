@@ -100,7 +100,7 @@ class OutageAdviceIT {
     }
 
     @Test
-    void shouldDiagnoseAndBackUpWithAPasswordAndWithoutAMajority() throws Exception {
+    void shouldDiagnoseButGiveNoDataToAPasswordWithoutAMajority() throws Exception {
         start();
         PeerProcess last = cluster.peer(2);
         cluster.others(last).forEach(PeerProcess::kill);
@@ -116,8 +116,7 @@ class OutageAdviceIT {
                 .containsPattern(last.address().clientUrl() + ", .*no leader");
         assertThat(cairn.fails("member list")).contains(", started, n3, ");
         assertThat(cairn.ok("snapshot explain")).containsPattern("(?m)^n2 ");
-        assertThat(cairn.fails("backup save backups")).contains("add --allow-stale");
-        assertThat(cairn.ok("backup save backups --allow-stale")).contains("STALE");
+        assertThat(cairn.fails("backup save backups --allow-stale")).contains("only for diagnostics");
         assertThat(cairn.with("CAIRN_USER", "root:wrong").fails("doctor")).contains("password is invalid");
         assertThat(cairn.with("CAIRN_USER", "").fails("doctor")).contains("log in with --user");
         assertThat(cairn.with("CAIRN_USER", "").fails("status")).contains("log in with --user");
@@ -125,7 +124,7 @@ class OutageAdviceIT {
         if (System.getProperty(RealEtcd.BIN) != null) {
             Etcdctl.Run save = new Etcdctl(last.address().clientUrl(), directory)
                     .run(Etcdctl.words("--user=root:secret snapshot save last.db"), "");
-            assertThat(save.out()).as(save::err).contains("Snapshot saved");
+            assertThat(save.err()).as(save::out).contains("only for diagnostics");
         }
     }
 
