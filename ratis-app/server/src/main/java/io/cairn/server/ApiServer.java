@@ -15,6 +15,7 @@ import io.cairn.server.machine.MachineHost;
 import io.cairn.server.port.ClientConnections;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.ReplicatedStore;
+import io.cairn.server.space.SpaceMaintenance;
 import io.cairn.tls.endpoint.LiveCredentials;
 import io.cairn.tls.endpoint.TlsProtocols;
 import java.io.IOException;
@@ -49,6 +50,8 @@ public final class ApiServer implements AutoCloseable {
     private final PeerInfo info;
     private final Backend backend;
     private final ServerPorts ports;
+    private final long quotaBytes;
+    private volatile boolean started;
     private volatile boolean serves;
 
     /** Opens the HTTP port, for health and metrics. */
@@ -65,6 +68,7 @@ public final class ApiServer implements AutoCloseable {
     private ApiServer(ReplicatedStore replicated, ApiOptions options, Host host, CloseStack resources)
             throws IOException {
         this.resources = resources;
+        quotaBytes = options.quotaBytes();
         info = new ReplicaInfo(
                 replicated.consensus().replica(), host.consensus(), () -> serves, replicated.store()::cluster);
         backend = Backend.open(replicated, options, host, resources);
@@ -76,6 +80,7 @@ public final class ApiServer implements AutoCloseable {
     /** Starts the background work that needs a cluster. */
     public void start() {
         backend.start();
+        started = true;
     }
 
     /** Opens the client port, after the initial corruption check if that is enabled. Blocks. */
@@ -99,9 +104,13 @@ public final class ApiServer implements AutoCloseable {
         return backend.spaceMaintenance().proposals();
     }
 
-    /** Returns whether the store exceeded its quota at the last measurement. Never blocks. */
+    /**
+     * Returns whether the store exceeds its quota. The periodic measurements begin only after a join, so the store is
+     * measured here until then. The leader relies on the result when it promotes a joiner.
+     */
     boolean exceedsQuota() {
-        return backend.spaceMaintenance().exceedsQuota();
+        SpaceMaintenance space = backend.spaceMaintenance();
+        return started ? space.exceedsQuota() : space.size().bytes() >= quotaBytes;
     }
 
     /** Returns the client connections. Used only by tests. */

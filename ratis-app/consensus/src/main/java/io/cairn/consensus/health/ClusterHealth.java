@@ -9,6 +9,7 @@ import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
@@ -40,6 +41,16 @@ public record ClusterHealth(
 
     public MemberHealth member(long id) {
         return members.getOrDefault(id, MemberHealth.UNKNOWN);
+    }
+
+    /**
+     * Returns why a member lacks the space to become a voter, as a clause that follows its name; empty if it may. A
+     * voter without space stops all writes, which costs nothing if this leader has already stopped them.
+     */
+    public Optional<String> spaceProblem(long id) {
+        return member(id).condition().lacksSpace() && !member(ownId).condition().lacksSpace()
+                ? Optional.of("exceeds its quota or has a nearly full disk, so writes would be rejected")
+                : Optional.empty();
     }
 
     /** Returns the voters that match. During joint consensus, the old and the new voters both count. */

@@ -318,11 +318,8 @@ final class ChangePlanner {
             refuse(Reason.NOT_IN_SYNC, unavailable.get(id));
         } else if (table.publishedName(id).isEmpty()) {
             refuse(Reason.NOT_IN_SYNC, table.label(id) + " is still joining");
-        } else if (health.member(id).condition().lacksSpace()
-                && !health.member(health.ownId()).condition().lacksSpace()) {
-            refuse(
-                    Reason.NOT_IN_SYNC,
-                    table.label(id) + " exceeds its quota or has a nearly full disk, so writes would be rejected");
+        } else {
+            health.spaceProblem(id).ifPresent(problem -> refuse(Reason.NOT_IN_SYNC, table.label(id) + " " + problem));
         }
     }
 

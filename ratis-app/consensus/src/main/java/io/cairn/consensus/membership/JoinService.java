@@ -267,14 +267,18 @@ public record JoinService(
     }
 
     /**
-     * Fails unless the joiner and a majority of the planned voters acknowledge a new entry. The joiner cannot check this
-     * itself. It knows only that it has the entries that were committed when it was added, which may be long ago.
+     * Fails unless the joiner and a majority of the planned voters acknowledge a new entry, and the joiner has space.
+     * The joiner cannot check this itself. It knows only that it has the entries that were committed when it was added,
+     * which may be long ago.
      */
     private CompletableFuture<?> check(Configuration now, long joiner, UnaryOperator<VoterSet> change) {
         return members.check(VoterSet.idsWith(now, joiner)).thenAccept(health -> {
-            health.member(joiner).problem().ifPresent(problem -> {
-                throw new PeerRefusalException(Refusal.Reason.NOT_READY, "this peer " + problem);
-            });
+            health.member(joiner)
+                    .problem()
+                    .or(() -> health.spaceProblem(joiner))
+                    .ifPresent(problem -> {
+                        throw new PeerRefusalException(Refusal.Reason.NOT_READY, "this peer " + problem);
+                    });
             VoterSet planned = change.apply(VoterSet.of(health));
             if (!planned.hasQuorum()) {
                 throw new PeerRefusalException(Refusal.Reason.NOT_READY, planned.shortfall());

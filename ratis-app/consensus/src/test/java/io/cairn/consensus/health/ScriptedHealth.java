@@ -11,6 +11,7 @@ import io.cairn.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.function.LongPredicate;
 import java.util.function.Supplier;
 
 /** The real monitor and check of peer 1, on top of a {@link ScriptedRaft} that leads term 1. */
@@ -38,11 +39,20 @@ public final class ScriptedHealth implements LocalSignals {
 
     /** For tests in which every member responds, and reports no problem. */
     public static PeerCalls respondingMembers() {
+        return respondingMembers(id -> false);
+    }
+
+    /** For tests in which every member responds, and some report that they lack space. */
+    public static PeerCalls respondingMembers(LongPredicate lacksSpace) {
         return new PeerCalls(
-                (address, request, timeout, quick) -> CompletableFuture.completedFuture(PeerResponse.newBuilder()
-                        .setResponder(Long.parseLong(address.substring(address.indexOf(':') + 1)))
-                        .build()
-                        .toByteArray()),
+                (address, request, timeout, quick) -> {
+                    PeerResponse.Builder response = PeerResponse.newBuilder()
+                            .setResponder(Long.parseLong(address.substring(address.indexOf(':') + 1)));
+                    if (lacksSpace.test(response.getResponder())) {
+                        response.getTermBuilder().setLacksSpace(true);
+                    }
+                    return CompletableFuture.completedFuture(response.build().toByteArray());
+                },
                 1,
                 () -> 0,
                 Long::toString);

@@ -9,6 +9,7 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.health.ScriptedHealth;
+import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -272,6 +273,26 @@ class JoinServiceTest {
         raft.replication.put(PLACE, state);
         assertEquals(Refusal.Reason.NOT_READY, refusal(request("n3", NEW, "h:3", Step.VOTE)));
         assertEquals(Refusal.Reason.NOT_READY, refusal(invited(7, "n4", Step.VOTE)));
+    }
+
+    @Test
+    void shouldChangeNoVoterForAJoinerThatLacksSpaceUnlessTheLeaderDoesToo() {
+        PeerCalls fullJoiners = ScriptedHealth.respondingMembers(id -> id == NEW || id == PLACE);
+        health = new ScriptedHealth(raft, fullJoiners, entries.store()::cluster, new SimulatedTime());
+        service = new JoinService(raft, health.check, entries.store(), this::apply, Duration.ofSeconds(1));
+        invite(false);
+        handle(invited(7, "n4", Step.CLAIM));
+        have(N1, N2, N3, joiner(false), LEARNER);
+        raft.reconfigures = true;
+        for (PeerRequest vote : List.of(request("n3", NEW, "h:3", Step.VOTE), invited(7, "n4", Step.VOTE))) {
+            PeerRefusalException refusal = assertThrows(PeerRefusalException.class, () -> handle(vote));
+            assertEquals(Refusal.Reason.NOT_READY, refusal.reason());
+            assertTrue(String.valueOf(refusal.getMessage()).contains("exceeds its quota"), refusal::getMessage);
+        }
+        assertEquals(List.of(), raft.reconfigured);
+
+        health.fullDisk = 1;
+        assertFalse(handle(invited(7, "n4", Step.VOTE)).getJoin().getLearner());
     }
 
     @Test

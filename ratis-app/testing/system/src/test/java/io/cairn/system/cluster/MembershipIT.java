@@ -15,8 +15,10 @@ import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerProcess;
 import io.grpc.StatusRuntimeException;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -45,6 +47,26 @@ class MembershipIT {
 
     private static String error(Executable call) {
         return assertThrows(StatusRuntimeException.class, call).getStatus().getDescription();
+    }
+
+    @Test
+    void shouldKeepAJoinerWithTooSmallAQuotaALearner() {
+        Cluster cluster = clusters.of(1, directory).start();
+        PeerProcess leader = cluster.awaitLeader();
+        for (int i = 0; i < 4; i++) {
+            leader.client().put("big" + i, new BigInteger(2_000_000, new Random(i)).toString(16));
+        }
+        PeerProcess joiner = cluster.joiner(directory);
+        MemberRequests.whenHealthy(() -> MemberRequests.add(leader, joiner, false));
+
+        joiner.start("--quota-backend-bytes=512KiB");
+        Await.until("it reports its quota", () -> joiner.logged().contains("this peer exceeds its quota"));
+        leader.client().put("writes", "continue");
+
+        joiner.kill();
+        joiner.start();
+        joiner.awaitReady();
+        joiner.client().put("as a voter", "v");
     }
 
     @Test
