@@ -29,6 +29,12 @@ public final class TakeoverPolicy {
      */
     private static final Duration RECOVERED_AFTER = Duration.ofMinutes(1);
 
+    /**
+     * The downtime that a member is allowed after it has recovered from an outage of at least this length, unless a
+     * spare's delay is shorter. That outage may have used up the delay, and one missed heartbeat must not replace it.
+     */
+    private static final Duration GRACE = Duration.ofSeconds(30);
+
     /** The pause between two actions. An attempt may append an entry, so it is not repeated on every tick. */
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
 
@@ -36,16 +42,25 @@ public final class TakeoverPolicy {
      * @param downNanos how long the member has been down without interruption
      * @param unreachableNanos the total time for which the member was unreachable. Stalls do not add up in this way,
      *     because a member that stalls again and again is only slow
+     * @param recentNanos the part of {@code unreachableNanos} since the member last recovered from a long outage
      * @param availableNanos how long the member has been available without interruption
      */
-    private record Outage(long downNanos, long unreachableNanos, long availableNanos) {
-        static final Outage BEGUN = new Outage(0, 0, 0);
+    private record Outage(long downNanos, long unreachableNanos, long recentNanos, long availableNanos) {
+        static final Outage BEGUN = new Outage(0, 0, 0, 0);
 
         Outage after(long elapsedNanos, MemberHealth member) {
+            long unreachable = member.replication() == ReplicationState.UNREACHABLE ? elapsedNanos : 0;
+            boolean endsLongOutage = !member.isDown() && downNanos >= GRACE.toNanos();
             return new Outage(
                     member.isDown() ? downNanos + elapsedNanos : 0,
-                    unreachableNanos + (member.replication() == ReplicationState.UNREACHABLE ? elapsedNanos : 0),
+                    unreachableNanos + unreachable,
+                    endsLongOutage ? 0 : recentNanos + unreachable,
                     member.isAvailable() ? availableNanos + elapsedNanos : 0);
+        }
+
+        boolean hasLasted(long delayNanos) {
+            return downNanos >= delayNanos
+                    || unreachableNanos >= delayNanos && recentNanos >= Math.min(GRACE.toNanos(), delayNanos);
         }
     }
 
@@ -144,7 +159,7 @@ public final class TakeoverPolicy {
 
     private boolean isOverdue(long member, Spare spare) {
         Outage outage = outages.get(member);
-        return outage != null && Math.max(outage.downNanos(), outage.unreachableNanos()) >= delayNanos(spare);
+        return outage != null && outage.hasLasted(delayNanos(spare));
     }
 
     private static long delayNanos(Spare spare) {

@@ -118,6 +118,33 @@ class SpareTakeoverTest {
     }
 
     @Test
+    void shouldNotReplaceARecoveredVoterAtItsFirstMissedHeartbeat() {
+        apply(new SetMaintenance(4, true));
+        down(3);
+        assertNoTakeover();
+        raft.replication.remove(3L);
+        apply(new SetMaintenance(4, false));
+        pass(10_000);
+
+        down(3);
+        pass(29_000);
+        assertEquals(List.of(), raft.reconfigured);
+        pass(2000);
+        assertEquals(List.of(N1, N2, PROMOTED), raft.configuration.current());
+    }
+
+    @Test
+    void shouldReplaceAVoterThatIsRestartedQuicklyAfterEachCrash() {
+        for (int crash = 0; crash <= AFTER_MILLIS / 5000; crash++) {
+            down(3);
+            pass(5000);
+            raft.replication.remove(3L);
+            pass(3000);
+        }
+        assertEquals(List.of(N1, N2, PROMOTED), raft.configuration.current());
+    }
+
+    @Test
     void shouldLeaveAVoterUnderMaintenanceAlone() {
         apply(new SetMaintenance(3, true));
         down(3);
