@@ -58,11 +58,22 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
     }
 
     /**
-     * Checks the Raft log at startup. Only the store can replace a corrupt segment then, because the snapshots have not
-     * been verified. The end of the open segment is unknown, because the synced index may predate a power loss.
+     * Checks the Raft log at startup. The store can replace a corrupt segment, and so can an intact snapshot that is
+     * ahead of it, such as one that was received just before a crash. The end of the open segment is unknown, because the
+     * synced index may predate a power loss.
      */
     CheckedRaftLog checkRaftLog() throws IOException, StartRefusedException {
-        return checkRaftLog(files().segmentsBefore(store.lastEntry().index(), 0));
+        long stored = store.lastEntry().index();
+        try {
+            return checkRaftLog(files().segmentsBefore(stored, 0));
+        } catch (StartRefusedException corrupt) {
+            // The snapshot is verified only now, because that reads all of it.
+            Snapshot newest = snapshots.newest();
+            if (newest == null || newest.lastIncluded().index() <= stored || !StoreRepair.isIntact(snapshots, newest)) {
+                throw corrupt;
+            }
+            return checkRaftLog(files().segmentsBefore(newest.lastIncluded().index(), 0));
+        }
     }
 
     private CheckedRaftLog checkRaftLog(List<Segment> purgeable) throws IOException, StartRefusedException {

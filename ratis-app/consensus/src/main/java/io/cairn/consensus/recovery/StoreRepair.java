@@ -183,19 +183,27 @@ public record StoreRepair(
 
     private @Nullable Snapshot local(List<Snapshot> bad, long needed) throws IOException {
         for (Snapshot snapshot : snapshots.list()) {
-            try {
-                if (snapshot.lastIncluded().index() >= needed) {
-                    snapshots.verify(snapshot);
-                    // The manifest may have been made from a table that was already corrupt.
-                    Inspection.verify(snapshot.files());
+            if (snapshot.lastIncluded().index() >= needed) {
+                if (isIntact(snapshots, snapshot)) {
                     return snapshot;
                 }
-            } catch (CorruptSnapshotException | FaultException e) {
-                LOG.error("the snapshot {} is corrupt: {}", snapshot.lastIncluded(), e.getMessage());
                 bad.add(snapshot);
             }
         }
         return null;
+    }
+
+    /** Reads all of a snapshot, and logs any corruption. */
+    static boolean isIntact(SnapshotStore snapshots, Snapshot snapshot) throws IOException {
+        try {
+            snapshots.verify(snapshot);
+            // The manifest may have been made from a table that was already corrupt.
+            Inspection.verify(snapshot.files());
+            return true;
+        } catch (CorruptSnapshotException | FaultException e) {
+            LOG.error("the snapshot {} is corrupt: {}", snapshot.lastIncluded(), e.getMessage());
+            return false;
+        }
     }
 
     private Snapshot fetch(long needed, LongPredicate sources, List<Snapshot> bad)

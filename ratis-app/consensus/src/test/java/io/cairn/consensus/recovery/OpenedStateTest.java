@@ -651,9 +651,21 @@ class OpenedStateTest {
     }
 
     @Test
-    void shouldKeepACorruptSegmentThatOnlyAnUnverifiedSnapshotCovers() throws Exception {
+    void shouldStartWithoutACorruptSegmentThatAnIntactSnapshotCovers() throws Exception {
         storeAt(5, 5);
         Files.move(directory.store(), folder.resolve("aside"));
+        Path corrupt = corruptLogOfThree();
+
+        opensAt(5, 5);
+
+        assertFalse(Files.exists(corrupt));
+    }
+
+    @Test
+    void shouldKeepACorruptSegmentThatOnlyACorruptSnapshotCovers() throws Exception {
+        storeAt(5, 5);
+        Files.move(directory.store(), folder.resolve("aside"));
+        damage(directory.snapshots(), ".sst");
         Path corrupt = corruptLogOfThree();
 
         refuses("its checksum is wrong");
