@@ -5,8 +5,8 @@
 #
 # Options:
 #   --supervise      Restart the peer after a fatal error. The first restart is immediate, and later ones back off
-#                    from 1 s to 30 s. If the disk is full, retry until there is space. The peer is not restarted after
-#                    a graceful shutdown, a kill, invalid settings, or its removal from the cluster.
+#                    from 1 s to 30 s. If the disk is full or a member's port is in use, keep retrying. The peer is not
+#                    restarted after a graceful shutdown, a kill, invalid settings, or its removal from the cluster.
 #
 # Environment:
 #   CAIRN_JAVA_OPTS  Additional JVM flags. To change the amount of memory, use --memory-limit instead.

@@ -4,6 +4,7 @@ import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
+import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.ConsensusOptions;
@@ -120,6 +121,7 @@ public final class Peer implements AutoCloseable {
         RatisInternals.resolve();
         FirstStart.check(config.consensus());
         PortCheck.require(config);
+        warnOfExposure(config);
 
         CloseStack resources = new CloseStack();
         try {
@@ -134,6 +136,17 @@ public final class Peer implements AutoCloseable {
         } catch (StartRefusedException | Error e) {
             resources.close();
             throw e;
+        }
+    }
+
+    private static void warnOfExposure(PeerConfig config) {
+        for (HostPort endpoint : config.exposedWithoutTls()) {
+            boolean peerPort = endpoint.equals(config.consensus().address().listen());
+            LOG.warn(
+                    "!!! {} can be reached from other machines and there is no TLS: anyone who can connect can read"
+                            + " and change all data{} !!!",
+                    endpoint.hostPort(),
+                    peerPort ? ", even if authentication is enabled" : "");
         }
     }
 

@@ -1,7 +1,6 @@
 package io.cairn.server;
 
 import ch.qos.logback.classic.LoggerContext;
-import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.FailStop;
@@ -35,7 +34,7 @@ public final class PeerMain {
     /** The exit status when the peer refuses to start. Retrying with the same setup will not help. */
     private static final int EXIT_REFUSED = 2;
 
-    /** The exit status when the peer has stopped because its state can no longer be trusted. */
+    /** The exit status when the peer has stopped, or could not start, because of a fault that a restart may end. */
     private static final int EXIT_FAULT = 3;
 
     /** The exit status when the peer was removed from its cluster. This is not an error, and no action is needed. */
@@ -74,7 +73,7 @@ public final class PeerMain {
         }
         try {
             run(PeerConfigReader.read(args, System.getenv(), LOG::warn, DataDirectory::persistedSettings));
-        } catch (ConfigException | StartRefusedException e) {
+        } catch (ConfigException e) {
             exit(e.getMessage(), EXIT_REFUSED);
         }
     }
@@ -97,19 +96,20 @@ public final class PeerMain {
         SLF4JBridgeHandler.install();
     }
 
-    private static void run(PeerConfig config) throws StartRefusedException, InterruptedException {
-        for (HostPort endpoint : config.exposedWithoutTls()) {
-            LOG.warn(
-                    "!!! {} can be reached from other machines and there is no TLS: anyone who can connect can read"
-                            + " and change all data !!!",
-                    endpoint.hostPort());
-        }
+    private static void run(PeerConfig config) throws InterruptedException {
         warnOfUnusedArchive();
         HeapShrinker.start();
         Runtime.getRuntime().addShutdownHook(new Thread(PeerMain::stop, "stop"));
-        // This also keeps the JVM alive: all other threads of an idle peer are daemons.
-        new RepairLoop((failStop, isCorrupt) -> serve(config, failStop, isCorrupt), PeerMain::failStop, Clock.SYSTEM)
-                .run();
+        try {
+            // This also keeps the JVM alive: all other threads of an idle peer are daemons.
+            new RepairLoop(
+                            (failStop, isCorrupt) -> serve(config, failStop, isCorrupt),
+                            PeerMain::failStop,
+                            Clock.SYSTEM)
+                    .run();
+        } catch (StartRefusedException e) {
+            exit(e.getMessage(), StartFailure.mayPass(e, config.consensus().dataDir()) ? EXIT_FAULT : EXIT_REFUSED);
+        }
     }
 
     /** Warns if the JVM ignores the class archive, which it does if the archive was created with different options. */

@@ -54,7 +54,8 @@ final class PortCheck {
             socket.bind(UnixDomainSocketAddress.of(file));
             Files.delete(file);
         } catch (IOException e) {
-            throw new StartRefusedException("cannot listen on " + file + " (--listen-client-urls): " + e.getMessage());
+            throw new StartRefusedException(
+                    "cannot listen on " + file + " (--listen-client-urls): " + e.getMessage(), e);
         }
     }
 
@@ -80,8 +81,10 @@ final class PortCheck {
             socket.setReuseAddress(true);
             socket.bind(new InetSocketAddress(endpoint.host(), endpoint.port()));
         } catch (IOException e) {
-            throw new StartRefusedException("cannot listen on " + endpoint.hostPort() + " (" + flag + "): "
-                    + e.getMessage() + "; " + advice(endpoint));
+            throw new StartRefusedException(
+                    "cannot listen on " + endpoint.hostPort() + " (" + flag + "): " + e.getMessage() + "; "
+                            + advice(endpoint),
+                    e);
         }
     }
 

@@ -134,6 +134,24 @@ public final class DataDirectory implements AutoCloseable {
         }
     }
 
+    /**
+     * Returns whether the directory belongs to a peer that has bootstrapped or joined a cluster, and that is not running.
+     * A directory on a failing disk is assumed to be one.
+     */
+    public static boolean isOfStoppedMember(Path path) {
+        IdentityFile file = new IdentityFile(path);
+        if (!Files.isDirectory(path) || !file.exists()) {
+            return false;
+        }
+        try (FileChannel free = LockFiles.tryExclusive(path.resolve(LOCK))) {
+            return free != null && file.read().phase() != Phase.NEW;
+        } catch (StartRefusedException | AccessDeniedException unusable) {
+            return false;
+        } catch (IOException failingDisk) {
+            return true;
+        }
+    }
+
     static StartRefusedException unusable(Path path, IOException cause) {
         String advice = cause instanceof AccessDeniedException
                 ? "; the user " + System.getProperty("user.name") + " must be able to read and write it"

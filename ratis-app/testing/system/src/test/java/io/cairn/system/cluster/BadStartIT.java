@@ -37,6 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("storage")
 class BadStartIT {
     private static final int REFUSED = 2;
+    private static final int RETRYABLE = 3;
 
     @RegisterExtension
     static final Clusters CLUSTERS = new Clusters();
@@ -66,9 +67,13 @@ class BadStartIT {
 
     /** Starts the peer and expects a single line on stderr with this reason. */
     private void assertRefused(String because, String... changed) {
+        assertExits(REFUSED, because, changed);
+    }
+
+    private void assertExits(int code, String because, String... changed) {
         String before = peer.errors();
         peer.start(changed);
-        assertEquals(REFUSED, peer.exitCode(Await.LONG), () -> "exit code when " + because + ": " + peer.tail());
+        assertEquals(code, peer.exitCode(Await.LONG), () -> "exit code when " + because + ": " + peer.tail());
         List<String> lines = peer.errors().substring(before.length()).lines().toList();
         assertEquals(1, lines.size(), () -> "one line on standard error: " + lines);
         assertTrue(lines.get(0).startsWith("cairn: ") && lines.get(0).contains(because), () -> "the line: " + lines);
@@ -90,7 +95,7 @@ class BadStartIT {
         ServerAddress address = peer.address();
         for (int port : List.of(address.clientPort(), address.peerPort(), address.httpPort())) {
             try (ServerSocket busy = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-                assertRefused("cannot listen on 127.0.0.1:" + busy.getLocalPort());
+                assertExits(RETRYABLE, "cannot listen on 127.0.0.1:" + busy.getLocalPort());
             }
         }
         Path file = Files.createFile(directory.resolve("not-a-directory"));
