@@ -43,6 +43,8 @@ readonly DEFAULT_PEERS=3
 readonly MAX_PEERS=5
 readonly PROGRESS_SECONDS=5
 readonly MACHINE_FILE=$CAIRN_DATA/state-machine
+# Marks a cluster that was imported from etcd.
+readonly FROM_ETCD=$CAIRN_DATA/from-etcd
 
 # Parses the arguments. Leaves names empty if they select no peers.
 read_arguments() {
@@ -166,6 +168,7 @@ scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --secure" 2
       [[ -z $made ]] || rm -rf "$TLS"
       exit "$code"
     }
+    touch "$FROM_ETCD"
   fi
   pairs "${names[@]}" >"$INITIAL_CLUSTER.new"
   mv "$INITIAL_CLUSTER.new" "$INITIAL_CLUSTER"
@@ -318,6 +321,8 @@ select_machine
 existed=
 [[ ! -e $INITIAL_CLUSTER ]] || existed=yes
 bootstrap_cluster
+# Like etcd, an imported cluster keeps all history, unless the environment says otherwise.
+[[ ! -e $FROM_ETCD ]] || export ETCD_AUTO_COMPACTION_RETENTION=${ETCD_AUTO_COMPACTION_RETENTION:-0}
 prepare_peers
 share_memory "$(local_members | wc -l)"
 for name in "${missing[@]}"; do

@@ -61,7 +61,7 @@ remove_members() {
 purge_cluster() {
   local members=$CAIRN_DATA/cluster
   if [[ -f $members ]] && ! grep -qvE '^(n[0-9]=[^,]+,?)*$' "$members"; then
-    rm -f "$members" "$CAIRN_DATA/state-machine"
+    rm -f "$members" "$CAIRN_DATA"/{state-machine,from-etcd}
   fi
   if [[ -e $TLS/$GENERATED ]]; then
     rm -rf "$TLS"

@@ -63,6 +63,7 @@ expect_failure "a truncated file" 'it is truncated' start-cluster.sh --secure --
 step "--exact keeps the revision, and an existing cluster is not replaced"
 expect "the import" 'no lease expires' start-cluster.sh --from-etcd "$work/etcd.db" --exact
 expect "the revision" '"revision":2[,}]' cairn --user=root:secret get from -w json
+expect "the history" '^ETCD_AUTO_COMPACTION_RETENTION=0$' tr '\0' '\n' <"/proc/$(<"$CAIRN_DATA/n1.pid")/environ"
 expect_failure "a second cluster" 'already contains a cluster' start-cluster.sh --from-etcd "$work/etcd.db"
 purge
 

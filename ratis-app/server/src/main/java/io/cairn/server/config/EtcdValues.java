@@ -38,6 +38,7 @@ final class EtcdValues {
     void translate() throws ConfigException {
         switches();
         numbers();
+        history();
         initialCluster();
         choosePorts(Setting.LISTEN_CLIENT_URLS, Setting.ADVERTISE_CLIENT_URLS);
         choosePorts(Setting.LISTEN_PEER_URLS, Setting.INITIAL_ADVERTISE_PEER_URLS, Setting.INITIAL_CLUSTER);
@@ -63,6 +64,13 @@ final class EtcdValues {
     private void numbers() {
         ZERO_IS_DEFAULT.forEach(setting -> replaceIf(setting, "0(m?s)?", setting.defaultText()));
         replaceIf(Setting.QUOTA_BACKEND_BYTES, "-\\d+", UNLIMITED);
+    }
+
+    /** etcd keeps all history unless it is configured to compact, and its applications may rely on that. */
+    private void history() {
+        if (layers.areEtcds()) {
+            layers.putIfAbsent(Setting.AUTO_COMPACTION_RETENTION, "0", SettingValue.DEFAULT);
+        }
     }
 
     private void replaceIf(Setting setting, String pattern, String text) {

@@ -17,6 +17,7 @@ final class LayeredSettings {
     private final Set<String> warnings = new LinkedHashSet<>();
     private final String dataDirectory;
     private final @Nullable String cgroupMemory;
+    private boolean etcds;
 
     LayeredSettings(Map<String, String> env) {
         this.dataDirectory = env.getOrDefault(DATA_VARIABLE, DATA_DEFAULT);
@@ -61,6 +62,16 @@ final class LayeredSettings {
     /** Replaces a value, but keeps its origin for error messages. */
     void replace(Setting setting, String text) {
         given.put(setting, get(setting).with(text));
+    }
+
+    /** Records that some of the settings were written for etcd. */
+    void markAsEtcds() {
+        etcds = true;
+    }
+
+    /** Returns whether a setting came from etcd's file or variables, or is a flag that only etcd has. */
+    boolean areEtcds() {
+        return etcds;
     }
 
     /** Records a warning about a setting that is not honored. */

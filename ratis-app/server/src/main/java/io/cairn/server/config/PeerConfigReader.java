@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 /**
  * Reads a peer's configuration. Precedence per setting, highest first: flags, CAIRN_ variables, ETCD_ variables, the
  * --config-file, the data directory, defaults. As with etcd, a file in etcd's format takes precedence over ETCD_
- * variables. The only I/O is reading that file, and opening a socket if a port must be chosen.
+ * variables. The only I/O is reading that file, looking for earlier data, and opening a socket if a port must be chosen.
  */
 public final class PeerConfigReader {
     static final String FROM_DATA_DIRECTORY = "from the data directory";
@@ -72,6 +72,7 @@ public final class PeerConfigReader {
                     directories.apply(layers.get(Setting.DATA_DIR).path());
             if (earlier.isEmpty()) {
                 requireSameDataDirectory(layers, directories);
+                new ReleaseData(directories).requireNotLeftBehind(layers.get(Setting.DATA_DIR));
             }
             earlier.ifPresent(start -> complete(layers, start));
             values.translate();
@@ -112,6 +113,7 @@ public final class PeerConfigReader {
             Map<Setting, SettingValue> variables = layers.given();
             SettingSources.file(file, layers);
             layers.warnOfReplaced(variables);
+            layers.markAsEtcds();
         } else {
             SettingSources.file(file, layers);
             SettingSources.etcdEnvironment(env, layers);

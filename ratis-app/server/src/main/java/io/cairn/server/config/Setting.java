@@ -83,13 +83,14 @@ enum Setting {
             "NAME,...", "", "TLS 1.2 cipher suites for clients and peers, by IANA name; defaults to all secure suites"),
     PEER_CERT_FILE("FILE", "", "certificate chain (PEM) for https:// peer URLs"),
     PEER_KEY_FILE("FILE", "", "private key (PEM) for peer-cert-file"),
-    PEER_TRUSTED_CA_FILE("FILE", "", "CA certificates (PEM) used to verify other peers"),
+    PEER_TRUSTED_CA_FILE(
+            "FILE", "", "CA certificates (PEM) used to verify other peers; required for https:// peer URLs"),
     PEER_CLIENT_CERT_AUTH(
             "true|false", "false", "require a certificate from other peers; implied by peer-trusted-ca-file"),
     PEER_CERT_ALLOWED_CN(
             "NAME,...",
             "",
-            "common names allowed in peer certificates; empty allows any, even client certificates from the same CA"),
+            "common names allowed in peer certificates; empty allows any certificate that is valid for servers"),
     PEER_CERT_ALLOWED_HOSTNAME(
             "HOST,...",
             "",
@@ -139,7 +140,7 @@ enum Setting {
             "DURATION|COUNT",
             "1h",
             "how much key history automatic compaction keeps; a plain number means hours, or revisions"
-                    + " in revision mode; 0 disables automatic compaction"),
+                    + " in revision mode; 0 disables automatic compaction, and is the default with an etcd configuration"),
     INITIAL_CORRUPT_CHECK(
             "true|false",
             "false",

@@ -68,7 +68,9 @@ final class SettingSources {
             String text = flag.group("value") == null ? following(setting, words) : flag.group("value");
             if (setting.isPresent()) {
                 into.put(setting.get(), text, COMMAND_LINE);
-            } else if (!EtcdFlags.accept(key, text, COMMAND_LINE, into)) {
+            } else if (EtcdFlags.accept(key, text, COMMAND_LINE, into)) {
+                into.markAsEtcds();
+            } else {
                 throw unknown("flag", DASHES + key, Setting::flag, true);
             }
         }
@@ -112,7 +114,9 @@ final class SettingSources {
                 into.put(setting.get(), text, "from " + variable);
             } else if (!EtcdFlags.accept(key, text, "from " + variable, into)) {
                 into.warn(variable + " is not a setting of etcd or Cairn, and is ignored");
+                continue;
             }
+            into.markAsEtcds();
         }
     }
 

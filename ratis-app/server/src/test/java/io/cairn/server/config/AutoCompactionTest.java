@@ -6,9 +6,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.server.space.AutoCompaction;
 import io.cairn.server.space.AutoCompaction.Mode;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
 
 class AutoCompactionTest {
     private static AutoCompaction read(String... flags) throws ConfigException {
@@ -27,6 +30,21 @@ class AutoCompactionTest {
         assertEquals(
                 new AutoCompaction(Mode.REVISION, Duration.ZERO, 1000),
                 read("--auto-compaction-mode=revision", "--auto-compaction-retention=1000"));
+    }
+
+    private static AutoCompaction with(Map<String, String> env) throws ConfigException {
+        return PeerConfigReader.read(new String[0], env, warning -> {}).api().autoCompaction();
+    }
+
+    @Test
+    void shouldKeepAllHistoryWithAConfigurationOfEtcd(@TempDir Path folder) throws Exception {
+        Path file = Files.writeString(folder.resolve("etcd.yaml"), "name: a\n");
+        assertEquals(Mode.OFF, read("--config-file=" + file).mode());
+        assertEquals(Mode.OFF, read("--snapshot-count=10000").mode());
+        assertEquals(Mode.OFF, with(Map.of("ETCD_NAME", "a")).mode());
+
+        assertEquals(periodic(Duration.ofHours(2)), read("--config-file=" + file, "--auto-compaction-retention=2h"));
+        assertEquals(periodic(Duration.ofHours(1)), with(Map.of("ETCD_BIN", "/opt", "ETCD_SERVICE_HOST", "h")));
     }
 
     @Test
