@@ -26,6 +26,7 @@
 #   disasters     the loss of all peers
 #   coverage      the unit and integration tests again, with a coverage report
 #   lint          the static checks again, including the warnings of Error Prone
+#   outdated      a list of the libraries that have newer releases
 # Except with --quick, Cairn's artifacts are installed in the local Maven repository.
 # Environment variables that enable more tests:
 #   CAIRN_ETCD_BIN  a directory with etcd and etcdctl, for the comparisons with etcd
@@ -39,7 +40,7 @@ source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 
 readonly USAGE="usage: test.sh [--quick | --all | [--built] PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
-readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage lint)
+readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage lint outdated)
 # No new scenario or chaos run starts after this many minutes, so that each part completes within 25 minutes.
 readonly CAMPAIGN_MINUTES=20
 # The modules that take about half of the time of the unit and integration tests.
@@ -105,7 +106,7 @@ test_group() {
 
 first_group() {
   test_group 1 "$FIRST_GROUP"
-  script_tests formats programs jvm-flags long-tier
+  script_tests formats programs jvm-flags long-tier chart-hook
 }
 
 second_group() { test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance"; }
@@ -189,6 +190,7 @@ part_coverage() {
 }
 
 part_lint() { "$DEV/lint.sh"; }
+part_outdated() { "$DEV/outdated.sh"; }
 
 long_tier() {
   local part

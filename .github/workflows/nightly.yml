@@ -17,7 +17,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [peers, storage, simulation, libraries, conformance, scripts, recovery, migration, packages, kubernetes, races, scenarios, chaos, disasters, coverage, lint]
+        part: [peers, storage, simulation, libraries, conformance, scripts, recovery, migration, packages, kubernetes, races, scenarios, chaos, disasters, coverage, lint, outdated]
     steps:
       - uses: actions/checkout@v4
         with:

@@ -20,7 +20,7 @@ cd "$CAIRN_HOME"
 
 check_scripts() {
   local scripts script
-  mapfile -t scripts < <(find scripts .ci ratis-app/src/image -type f \( -name '*.sh' -o -name 'cairn*' -o -name run \))
+  mapfile -t scripts < <(find scripts .ci conf/helm ratis-app/src/image -type f \( -name '*.sh' -o -name 'cairn*' -o -name run \))
   for script in "${scripts[@]}"; do
     bash -n "$script"
   done

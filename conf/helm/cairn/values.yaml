@@ -1,5 +1,5 @@
 # The number of peers. Use an odd number: 3 peers tolerate the loss of one peer, and 5 tolerate the loss of two.
-# Before you lower this value, remove the members from the cluster as described in docs/guides/kubernetes.md.
+# An upgrade that lowers this value fails until you have removed the members, as described in docs/guides/kubernetes.md.
 replicas: 3
 
 # Additional peers that have all data but do not vote. A spare replaces a voter that has been down for the given time.
@@ -65,6 +65,15 @@ resources:
 #   required   leaves a peer pending until a separate node is available
 antiAffinity: preferred
 
+networkPolicy:
+  # If true, only the peers can reach the peer port, and only the pods of this release and the clients below can reach the
+  # client port. This has no effect unless the network plugin of the Kubernetes cluster enforces NetworkPolicies.
+  enabled: true
+  # The applications that may connect, in the form of a NetworkPolicy's "from" list:
+  #   - podSelector: {matchLabels: {app: orders}}
+  #   - namespaceSelector: {matchLabels: {kubernetes.io/metadata.name: billing}}
+  clients: []
+
 tls:
   # The name of a Secret that contains tls.crt, tls.key and ca.crt. If set, client and peer connections require TLS.
   # The certificate must be valid for *.RELEASE-peers.NAMESPACE.svc, RELEASE-peers.NAMESPACE.svc, RELEASE.NAMESPACE.svc
@@ -91,6 +100,9 @@ backup:
   # and AWS_REGION or AWS_ENDPOINT_URL. The keys are also mounted as files in /s3. If the object store uses a private CA,
   # add the CA certificate to the Secret as ca.crt, and add the key AWS_CA_BUNDLE with the value /s3/ca.crt.
   secret: ""
+  # An existing service account for the backup pod and the bootstrap job. Bind the cloud role for the bucket to it, instead
+  # of putting keys into the Secret. The peers do not use it. If empty, the default account of the namespace is used.
+  serviceAccountName: ""
   # The volume of the backup pod. For an S3 target, it needs space for two backups, because backups are verified locally
   # before the upload. For a directory target, it needs space for all retained backups.
   storage: {size: 20Gi, className: ""}

@@ -27,32 +27,33 @@ notes() { helm install shop "$CHART" --dry-run=client "${@/#/--set=}" | sed -n '
 
 step "the chart is well-formed, and what it renders is valid"
 helm lint --strict "$CHART" >/dev/null
-expect "by default" 'valid: 5 objects' check StatefulSet
-expect "with a secret" 'valid: 5 objects' check StatefulSet tls.secret=mine replicas=5 antiAffinity=required storage.className=fast \
+expect "by default" 'valid: 8 objects' check StatefulSet
+expect "with a secret" 'valid: 8 objects' check StatefulSet tls.secret=mine replicas=5 antiAffinity=required storage.className=fast \
   'image.pullSecrets[0].name=mine' 'env[0].name=CAIRN_RAFT_LOG_MAX_BYTES' 'env[0].value=256MiB'
-expect "with spares" 'valid: 5 objects' check StatefulSet spares.count=1
+expect "with spares" 'valid: 8 objects' check StatefulSet spares.count=1
 for rendered in 'replicas: 4$' '[-]-spares, "3", "5m", "3"'; do
   expect "with spares" "$rendered" helm template shop "$CHART" --set=spares.count=1,spares.after=5m
 done
 expect "scaled to zero" 'replicas: 0$' helm template shop "$CHART" --set=spares.count=1,replicas=0
-expect "with a certificate" 'valid: 6 objects' check Certificate tls.issuer.name=ca tls.issuer.kind=ClusterIssuer
-expect "with metrics" 'valid: 6 objects' check ServiceMonitor metrics.serviceMonitor=true
-expect "with backups" 'valid: 6 objects' check StatefulSet backup.enabled=true backup.target=s3://backups/shop backup.secret=s3 \
+expect "with a certificate" 'valid: 9 objects' check Certificate tls.issuer.name=ca tls.issuer.kind=ClusterIssuer
+expect "with metrics" 'valid: 9 objects' check ServiceMonitor metrics.serviceMonitor=true
+expect "with backups" 'valid: 9 objects' check StatefulSet backup.enabled=true backup.target=s3://backups/shop backup.secret=s3 \
   backup.storage.className=cheap tls.secret=mine 'env[0].name=CAIRN_USER' 'env[0].value=root'
-expect "with continuous backups" 'valid: 6 objects' check StatefulSet backup.enabled=true backup.continuous=true
+expect "with continuous backups" 'valid: 9 objects' check StatefulSet backup.enabled=true backup.continuous=true
 for rendered in '- --continuous$' 'value: http://shop-0\.shop-peers\..*,http://shop-2\.shop-peers\.[a-z]+\.svc:2379$'; do
   expect "with continuous backups" "$rendered" helm template shop "$CHART" --set=backup.enabled=true,backup.continuous=true
 done
-expect "to restore" 'valid: 7 objects' check Job bootstrap.method=restore bootstrap.from=s3://backups/shop backup.secret=s3
-expect "to recover" 'valid: 7 objects' check Job bootstrap.method=recover 'bootstrap.from=data-old-3/old-3 data-old-4/old-4'
-expect "with the values of an older chart" 'valid: 5 objects' check StatefulSet spares=null bootstrap=null storage.claimPrefix=null stateMachine=null
-expect "with a state machine" 'valid: 5 objects' check StatefulSet stateMachine.configMap=jobs-1
-expect "to recover with one" 'valid: 7 objects' check Job stateMachine.configMap=jobs-1 tls.secret=mine bootstrap.method=recover bootstrap.from=data-old-3/old-3
+expect "to restore" 'valid: 10 objects' check Job bootstrap.method=restore bootstrap.from=s3://backups/shop backup.secret=s3
+expect "to recover" 'valid: 10 objects' check Job bootstrap.method=recover 'bootstrap.from=data-old-3/old-3 data-old-4/old-4'
+expect "with the values of an older chart" 'valid: 8 objects' check StatefulSet spares=null bootstrap=null storage.claimPrefix=null stateMachine=null \
+  networkPolicy=null backup.serviceAccountName=null
+expect "with a state machine" 'valid: 8 objects' check StatefulSet stateMachine.configMap=jobs-1
+expect "to recover with one" 'valid: 10 objects' check Job stateMachine.configMap=jobs-1 tls.secret=mine bootstrap.method=recover bootstrap.from=data-old-3/old-3
 expect_failure "nonsense" 'StatefulSet.*many' check StatefulSet resources.limits=many
 expect_failure "nonsense for cert-manager" 'Certificate.*colour' check Certificate tls.issuer.name=ca tls.issuer.colour=red
 
 step "every pod requests CPU, so that a busy node does not starve it"
-for template in peers backup bootstrap test; do
+for template in peers backup bootstrap test check; do
   expect "$template" 'cpu: [0-9]+m' helm template shop "$CHART" --show-only="templates/$template.yaml" \
     --set=backup.enabled=true,bootstrap.method=restore,bootstrap.from=s3://backups/shop
 done
@@ -79,6 +80,34 @@ expect_failure "a misspelled value" 'boostrap' notes boostrap.method=restore
 expect_failure "a misspelled method" 'bootstrap/method' notes bootstrap.method=backup bootstrap.from=s3://backups/shop
 expect_failure "no method" 'needs bootstrap.method' notes bootstrap.from=s3://backups/shop
 expect_failure "no source" 'needs bootstrap.from' notes bootstrap.method=restore
+
+# rendered TEMPLATE VALUE...
+rendered() { helm template shop "$CHART" --show-only="templates/$1.yaml" "${@:2}"; }
+
+step "the ports are closed to other pods by default"
+expect "by default" 'kind: NetworkPolicy' rendered network
+expect "with the values of an older chart" 'kind: NetworkPolicy' rendered network --set=networkPolicy=null
+expect "a client" 'valid: 8 objects' check NetworkPolicy 'networkPolicy.clients[0].podSelector.matchLabels.app=orders'
+expect "a client" 'app: orders' rendered network --set='networkPolicy.clients[0].podSelector.matchLabels.app=orders'
+expect "the test pod" 'app.kubernetes.io/name: cairn-test' rendered test
+expect_failure "disabled" 'could not find template' rendered network --set=networkPolicy.enabled=false
+
+step "an upgrade and a rollback are checked, unless they stop the cluster"
+for event in upgrade rollback; do
+  expect "$event" "args: .$event, \"shop\", shop-peers.default.svc, \"4\"," rendered check --set=spares.count=1
+done
+expect_failure "scaled to zero" 'could not find template' rendered check --set=replicas=0
+
+step "only the pods that access the backups have their service account"
+account=--set=backup.enabled=true,backup.serviceAccountName=s3,bootstrap.method=restore,bootstrap.from=s3://backups/shop
+for template in backup bootstrap; do
+  expect "$template" 'serviceAccountName: "s3"' rendered "$template" "$account"
+done
+[[ $(rendered peers "$account") != *serviceAccountName* ]] || die "the peers have the service account of the backups"
+
+step "an imported cluster keeps its history, as etcd does"
+expect "an import" 'AUTO_COMPACTION_RETENTION, value: "0"' rendered peers --set=bootstrap.method=import,bootstrap.from=claim/etcd.db
+[[ $(rendered peers) != *AUTO_COMPACTION* ]] || die "a new cluster keeps all history"
 
 step "it warns of what is unsafe, and of nothing else"
 for warning in 'no TLS' 'no CAIRN_USER' 'no backups' 'share a node'; do

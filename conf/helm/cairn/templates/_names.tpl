@@ -25,6 +25,21 @@ app.kubernetes.io/managed-by: {{ .Release.Service }}
 helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
 {{- end }}
 
+{{- /* The number of pods. A release without voters has no spares either. */ -}}
+{{- define "cairn.pods" -}}
+{{ add .Values.replicas (int (and .Values.replicas (.Values.spares).count)) }}
+{{- end }}
+
+{{- /* Empty if the release has no NetworkPolicy. A missing value, as after --reuse-values, leaves it enabled. */ -}}
+{{- define "cairn.isolated" -}}
+{{ if ne (toString (.Values.networkPolicy).enabled) "false" }}yes{{ end }}
+{{- end }}
+
+{{- /* The identity of the pods that access the backup location. */ -}}
+{{- define "cairn.backupAccount" -}}
+serviceAccountName: {{ .Values.backup.serviceAccountName | default "default" | quote }}
+{{- end }}
+
 {{- define "cairn.image" -}}
 {{ .Values.image.repository }}:{{ .Values.image.tag | default .Chart.AppVersion }}
 {{- end }}

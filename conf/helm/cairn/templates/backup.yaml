@@ -20,6 +20,7 @@ spec:
     metadata:
       labels: {{- include "cairn.backupSelector" . | nindent 8 }}
     spec:
+      {{- include "cairn.backupAccount" . | nindent 6 }}
       {{- include "cairn.pod" . | nindent 6 }}
       containers:
         - name: backup

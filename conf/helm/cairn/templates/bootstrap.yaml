@@ -60,6 +60,7 @@ spec:
   template:
     spec:
       restartPolicy: Never
+      {{- include "cairn.backupAccount" . | nindent 6 }}
       {{- include "cairn.pod" . | nindent 6 }}
       containers:
         - name: bootstrap

@@ -7,7 +7,7 @@ metadata:
   name: {{ $name }}
   labels: {{- include "cairn.labels" . | nindent 4 }}
 spec:
-  replicas: {{ add .Values.replicas $spares }}
+  replicas: {{ include "cairn.pods" . }}
   serviceName: {{ $name }}-peers
   # The initial members wait for each other.
   podManagementPolicy: Parallel
@@ -55,12 +55,16 @@ spec:
             - {name: CAIRN_PEER_CERT_FILE, value: /tls/tls.crt}
             - {name: CAIRN_PEER_KEY_FILE, value: /tls/tls.key}
             - {name: CAIRN_PEER_TRUSTED_CA_FILE, value: /tls/ca.crt}
-            # The peer port must reject client certificates that the same CA issued.
+            # The peer port must reject the certificates of other servers that the same CA issued.
             - {name: CAIRN_PEER_CERT_ALLOWED_HOSTNAME, value: {{ include "cairn.domain" . }}}
             {{- include "cairn.client" . | nindent 12 }}
             {{- end }}
             {{- with (.Values.stateMachine).configMap }}
             - {name: CAIRN_STATE_MACHINE, value: /machine/machine.jar}
+            {{- end }}
+            {{- if eq (toString (.Values.bootstrap).method) "import" }}
+            # Like etcd, an imported cluster keeps all history. CAIRN_AUTO_COMPACTION_RETENTION in env takes precedence.
+            - {name: ETCD_AUTO_COMPACTION_RETENTION, value: "0"}
             {{- end }}
             {{- if $spares }}
             # One more learner is needed while a peer joins.

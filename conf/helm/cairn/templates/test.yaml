@@ -5,6 +5,8 @@ kind: Pod
 metadata:
   name: {{ include "cairn.name" . }}-test
   labels:
+    app.kubernetes.io/name: cairn-test
+    app.kubernetes.io/instance: {{ .Release.Name }}
     helm.sh/chart: {{ .Chart.Name }}-{{ .Chart.Version }}
   annotations:
     helm.sh/hook: test

@@ -67,6 +67,8 @@ lose_pods() {
 scale() {
   change shop --set replicas=5
   expect_nothing_lost 5
+  expect_failure "pods of members" 'pre-upgrade' change shop --set replicas=3
+  expect "the reason" 'cairn member remove shop-4' kubectl logs job/shop-upgrade-check
   kubectl exec shop-0 -- cairn member remove shop-4 >/dev/null
   kubectl exec shop-0 -- cairn member remove shop-3 >/dev/null
   change shop --set replicas=3
