@@ -1,6 +1,7 @@
 package io.cairn.cli.security;
 
 import io.cairn.cli.command.CommandGroup;
+import io.cairn.cli.status.OpenPeerPorts;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
@@ -29,7 +30,11 @@ public final class AuthenticationCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            return done(enable(client), "Authentication Enabled");
+            // Listing the members needs a login afterwards.
+            OpenPeerPorts open = OpenPeerPorts.of(client);
+            Header enabled = enable(client);
+            open.warning().ifPresent(console()::error);
+            return done(enabled, "Authentication Enabled");
         }
 
         /** Like etcdctl, grants the root role to the root user if needed. */
