@@ -25,10 +25,10 @@ public final class DataDirectory implements AutoCloseable {
     public static final String LOCK = "lock";
 
     /**
-     * The names that are allowed in a new data directory. They are harmless leftovers of an aborted first startup, or
-     * belong to the file system.
+     * The names that are allowed in a new data directory. They are harmless leftovers of an aborted first startup or of
+     * a reset, or belong to the file system.
      */
-    private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found");
+    private static final Set<String> IGNORED_WHEN_NEW = Set.of(LOCK, "identity.tmp", "lost+found", EtcdOrigin.NAME);
 
     /** The files that k3s, RKE2 and Bitnami's image write into the data directory before they start the server. */
     private static final Set<String> INSTALLER_FILES = Set.of("config", "name", "member_id", "new_member_envs");

@@ -1,6 +1,7 @@
 package io.cairn.server.config;
 
 import io.cairn.common.HostPort;
+import io.cairn.consensus.directory.EtcdOrigin;
 import java.io.IOException;
 import java.net.ServerSocket;
 import java.util.Comparator;
@@ -67,8 +68,9 @@ final class EtcdValues {
     }
 
     /** etcd keeps all history unless it is configured to compact, and its applications may rely on that. */
-    private void history() {
-        if (layers.areEtcds()) {
+    private void history() throws ConfigException {
+        if (layers.areEtcds()
+                || EtcdOrigin.isMarked(layers.get(Setting.DATA_DIR).path())) {
             layers.putIfAbsent(Setting.AUTO_COMPACTION_RETENTION, "0", SettingValue.DEFAULT);
         }
     }

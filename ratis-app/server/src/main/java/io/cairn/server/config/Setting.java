@@ -140,7 +140,7 @@ enum Setting {
             "DURATION|COUNT",
             "1h",
             "how much key history automatic compaction keeps; a plain number means hours, or revisions"
-                    + " in revision mode; 0 disables automatic compaction, and is the default with an etcd configuration"),
+                    + " in revision mode; 0 disables automatic compaction, and is the default with an etcd configuration or imported data"),
     INITIAL_CORRUPT_CHECK(
             "true|false",
             "false",

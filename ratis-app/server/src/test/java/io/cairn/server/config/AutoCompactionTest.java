@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.consensus.directory.EtcdOrigin;
 import io.cairn.server.space.AutoCompaction;
 import io.cairn.server.space.AutoCompaction.Mode;
 import java.nio.file.Files;
@@ -45,6 +46,14 @@ class AutoCompactionTest {
 
         assertEquals(periodic(Duration.ofHours(2)), read("--config-file=" + file, "--auto-compaction-retention=2h"));
         assertEquals(periodic(Duration.ofHours(1)), with(Map.of("ETCD_BIN", "/opt", "ETCD_SERVICE_HOST", "h")));
+    }
+
+    @Test
+    void shouldKeepAllHistoryOfDataFromEtcd(@TempDir Path data) throws Exception {
+        assertEquals(Mode.PERIODIC, read("--data-dir=" + data).mode());
+        EtcdOrigin.mark(data);
+        assertEquals(Mode.OFF, read("--data-dir=" + data).mode());
+        assertEquals(periodic(Duration.ofHours(2)), read("--data-dir=" + data, "--auto-compaction-retention=2h"));
     }
 
     @Test
