@@ -58,6 +58,9 @@ public final class ImportCommand extends CommandGroup {
                         .restore(source.toString(), cluster.value(), RestoreOptions.DEFAULTS.checkHash(!skipHashCheck))
                         .members();
             }
+            for (RestoredMember member : members) {
+                member.markAsFromEtcd();
+            }
             output(NewClusterOptions.json(members), NewClusterOptions.table(members));
             return ExitCode.OK;
         }

@@ -42,6 +42,7 @@ public final class DoctorCommand extends CliCommand {
             ClusterDiagnosis diagnosis = ClusterDiagnosis.of(client, globals());
             List<Finding> findings = new ArrayList<>(diagnosis.findings());
             if (diagnosis.servesReads()) {
+                OpenPeerPorts.of(client).finding(client).ifPresent(findings::add);
                 addCursors(client, findings);
             }
             return report(findings, diagnosis.summary());
