@@ -41,6 +41,7 @@ final class FakeEtcd implements AutoCloseable {
     private final List<KeyValue> before;
     private final Runnable onRevoke;
     private final AtomicInteger watches = new AtomicInteger();
+    private volatile long ttlSeconds = TTL_SECONDS;
 
     private FakeEtcd(List<KeyValue> before, Runnable onRevoke) throws IOException {
         this.before = before;
@@ -61,6 +62,11 @@ final class FakeEtcd implements AutoCloseable {
     /** A server on which another client holds the lock, or leadership, indefinitely. */
     static FakeEtcd taken(Runnable onRevoke) throws IOException {
         return new FakeEtcd(List.of(keyValue(ByteString.copyFromUtf8("l/1"), 1)), onRevoke);
+    }
+
+    /** Sets the TTL in the responses about leases. A TTL of 0 reports that the lease has expired. */
+    void ttl(long seconds) {
+        ttlSeconds = seconds;
     }
 
     String endpoint() {
@@ -123,7 +129,7 @@ final class FakeEtcd implements AutoCloseable {
                     LeaseGrantResponse.newBuilder()
                             .setHeader(HEADER)
                             .setID(LEASE)
-                            .setTTL(TTL_SECONDS)
+                            .setTTL(ttlSeconds)
                             .build());
         }
 
@@ -139,7 +145,7 @@ final class FakeEtcd implements AutoCloseable {
                     () -> reply.onNext(LeaseKeepAliveResponse.newBuilder()
                             .setHeader(HEADER)
                             .setID(LEASE)
-                            .setTTL(TTL_SECONDS)
+                            .setTTL(ttlSeconds)
                             .build()),
                     reply);
         }

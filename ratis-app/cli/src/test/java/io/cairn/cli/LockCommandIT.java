@@ -27,6 +27,12 @@ class LockCommandIT {
     private static final String CLEANS_UP =
             "trap 'sleep 1; touch ended; exit 0' TERM; touch started; while [ -e started ]; do sleep 0.1; done";
 
+    /** A shell command that runs until the test's directory is deleted. */
+    private static final String RUNS = "touch started; while [ -e started ]; do sleep 0.1; done";
+
+    /** Shorter than the time that a command gets to clean up while the lock is still held. */
+    private static final Duration EXIT_TIMEOUT = Duration.ofSeconds(25);
+
     @TempDir
     Path folder;
 
@@ -104,5 +110,51 @@ class LockCommandIT {
             assertEquals(ExitCode.OK, exitCode(process));
             assertEquals(1, givenBack.size());
         }
+    }
+
+    /** The child ignores SIGTERM, and its parent exits first. */
+    @Test
+    void shouldTerminateTheCommandAndItsDescendantsWhenTheLockIsLost() throws Exception {
+        try (FakeEtcd etcd = FakeEtcd.free(this::revoked)) {
+            etcd.ttl(6);
+            Process process = lock(etcd, "--", "sh", "-c", "(trap '' TERM; " + RUNS + ") & wait");
+            whileRunning(process, "the command starts", () -> Files.exists(folder.resolve("started")));
+            List<ProcessHandle> command = process.descendants().toList();
+            etcd.ttl(0);
+
+            assertEquals(ExitCode.ERROR, ownExitCode(process));
+            assertTrue(Files.readString(folder.resolve("errors")).contains("the lock was lost"));
+            Await.until("no process of the command runs", () -> command.stream().noneMatch(LockCommandIT::runs));
+        }
+    }
+
+    @Test
+    void shouldReleaseTheLockAlthoughABackgroundProcessHasTheOutput() throws Exception {
+        try (FakeEtcd etcd = FakeEtcd.free(this::revoked)) {
+            String waitsForIt = "until [ -e go ]; do sleep 0.1; done";
+            Process process = lock(etcd, "--", "sh", "-c", "(" + RUNS + ") & echo $ETCD_LOCK_KEY; " + waitsForIt);
+            assertEquals("l/4d", process.inputReader(StandardCharsets.UTF_8).readLine());
+            whileRunning(process, "the background process starts", () -> Files.exists(folder.resolve("started")));
+            List<ProcessHandle> command = process.descendants().toList();
+            Files.createFile(folder.resolve("go"));
+
+            assertEquals(ExitCode.OK, ownExitCode(process));
+            assertEquals(1, givenBack.size());
+            assertTrue(command.stream().anyMatch(LockCommandIT::runs), "the background process continues");
+        }
+    }
+
+    private static int ownExitCode(Process process) throws InterruptedException {
+        try {
+            assertTrue(process.waitFor(EXIT_TIMEOUT.toSeconds(), TimeUnit.SECONDS), "still runs");
+            return process.exitValue();
+        } finally {
+            process.destroyForcibly();
+        }
+    }
+
+    /** An orphan that nobody reaps counts as alive, but has no executable. */
+    private static boolean runs(ProcessHandle process) {
+        return process.isAlive() && process.info().command().isPresent();
     }
 }

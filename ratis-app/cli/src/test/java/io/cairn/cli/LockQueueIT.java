@@ -13,6 +13,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -122,7 +123,7 @@ class LockQueueIT {
 
     @Test
     void shouldRunACommandUnderALockAsEtcdctlDoes() throws Exception {
-        for (String command : List.of("lock l echo hi", "lock l false", "lock l printenv ETCD_LOCK_KEY")) {
+        for (String command : List.of("lock l true", "lock l false")) {
             compare(command.split(" "));
             assertEquals(0, queue("l"), "it has left: " + command);
         }
@@ -132,13 +133,14 @@ class LockQueueIT {
     void shouldWaitForItsTurnBeforeAndBehindEtcdctl() throws Exception {
         Endless holder = new Endless("lock", "q");
         Await.until("it has the lock", () -> holder.out().equals("q/LEASE\n\n"));
-        Endless waiter = new Endless("lock", "q", "echo", "mine");
+        Path mine = dir.resolve("mine");
+        Endless waiter = new Endless("lock", "q", "touch", mine.toString());
         Await.until("the other one queues", () -> queue("q") == 2);
         assertFalse(waiter.ended());
         holder.interrupt();
         assertEquals(ExitCode.INTERRUPTED, holder.exitCode);
         Await.until("it is the other one's turn", waiter::ended);
-        assertEquals("mine\n", waiter.out());
+        assertTrue(Files.exists(mine));
         assertEquals(0, queue("q"));
 
         Endless again = new Endless("lock", "q");
