@@ -12,10 +12,13 @@ import io.cairn.common.GoDuration;
 import io.cairn.tools.Retry;
 import io.cairn.tools.migrate.Migration;
 import io.cairn.tools.migrate.Migration.Outcome;
+import io.cairn.tools.migrate.Migration.Uncopied;
 import io.cairn.tools.migrate.MigrationEndpoints;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -30,7 +33,8 @@ import picocli.CommandLine.Option;
                     + " cluster have stopped and both clusters have the same data, it prompts you to switch the"
                     + " clients, renews their leases for the time in --hold-leases, and exits.",
             "",
-            "Only keys and leases are copied. Logs and the state machine's data are not. No other client"
+            "Only keys and leases are copied. The command fails if users or roles differ, or if the old cluster has"
+                    + " logs or data of a state machine. No other client"
                     + " may write to the new cluster before the switch. You can safely interrupt this command and"
                     + " run it again.",
             "",
@@ -76,6 +80,14 @@ public final class MigrateCommand extends ClientCommand {
                     + " (default: 1m)")
     private Duration holdLeases = Duration.ofMinutes(1);
 
+    @Option(names = "--ignore-users", description = "finish although users, roles or authentication differ")
+    private boolean ignoresUsers;
+
+    @Option(
+            names = "--ignore-logs",
+            description = "finish although changes to logs and to the state machine's data since the snapshot are lost")
+    private boolean ignoresLogs;
+
     @Override
     protected void check() {
         if (quiet.isNegative() || quiet.isZero()) {
@@ -92,11 +104,22 @@ public final class MigrateCommand extends ClientCommand {
         Printer printer = new Printer();
         try (CairnClient source = globals().connect(old)) {
             MigrationEndpoints clusters = new MigrationEndpoints(source, client, new Retry(printer::waiting));
-            new Migration(clusters, quiet, holdLeases, printer).run();
+            new Migration(clusters, quiet, holdLeases, ignored(), printer).run();
             return ExitCode.OK;
         } finally {
             printer.line.end();
         }
+    }
+
+    private Set<Uncopied> ignored() {
+        Set<Uncopied> ignored = EnumSet.noneOf(Uncopied.class);
+        if (ignoresUsers) {
+            ignored.add(Uncopied.USERS);
+        }
+        if (ignoresLogs) {
+            ignored.add(Uncopied.LOGS);
+        }
+        return ignored;
     }
 
     private final class Printer implements Migration.Listener {
@@ -118,16 +141,10 @@ public final class MigrateCommand extends ClientCommand {
         public void done(Outcome outcome) {
             line.end();
             if (outcome.usersChanged()) {
-                console()
-                        .error("users or roles of the old cluster were changed after the snapshot, or authentication"
-                                + " was enabled or disabled; repeat those changes in the new cluster, and compare the"
-                                + " output of cairn auth status for both clusters");
+                console().error("ignoring that users or roles differ, or that only one cluster has authentication");
             }
             if (outcome.keysOnly()) {
-                console()
-                        .error("only keys were copied. Changes to logs and to the state machine's keys"
-                                + " and timers since the snapshot are missing. To move those, stop the"
-                                + " writers, then use cairn backup save and cairn backup restore");
+                console().error("ignoring changes to logs and to the state machine's keys and timers");
             }
             output(
                     () -> new Json()

@@ -8,6 +8,7 @@ import io.cairn.common.Bytes;
 import io.cairn.tools.ToolException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -17,10 +18,28 @@ import java.util.concurrent.TimeUnit;
  * @param clusters the old and the new cluster; no other client may write to the new cluster
  * @param quiet how long the old cluster must have had no writes before the migration ends
  * @param holdLeases how long leases are kept alive in the new cluster before their holders must renew them there
+ * @param ignored the data that may differ between the clusters. Any other difference fails the migration.
  */
-public record Migration(MigrationEndpoints clusters, Duration quiet, Duration holdLeases, Listener listener) {
+public record Migration(
+        MigrationEndpoints clusters, Duration quiet, Duration holdLeases, Set<Uncopied> ignored, Listener listener) {
     /** How often leases without keys are synced. Other leases are copied with their keys. */
     private static final Duration ALIGN_LEASES_INTERVAL = Duration.ofSeconds(10);
+
+    /** The data whose changes a migration cannot copy. */
+    public enum Uncopied {
+        USERS("users, roles or the state of authentication differ between the clusters, and are not copied. Repeat the"
+                + " changes since the snapshot in the new cluster, and run this command again. If `cairn auth status`"
+                + " then shows only different revisions, add --ignore-users"),
+        LOGS("the old cluster has logs or data of a state machine, whose changes are not copied. To move those, stop"
+                + " the writers, then use `cairn backup save` and `cairn backup restore`. To lose their changes since"
+                + " the snapshot, add --ignore-logs");
+
+        private final String advice;
+
+        Uncopied(String advice) {
+            this.advice = advice;
+        }
+    }
 
     /** Receives progress updates. */
     public interface Listener {
@@ -50,10 +69,13 @@ public record Migration(MigrationEndpoints clusters, Duration quiet, Duration ho
     /**
      * Follows the old cluster. Tolerates outages of either cluster for up to ten minutes.
      *
-     * @throws ToolException if the new cluster is not a copy of the old one, or has diverged
+     * @throws ToolException if the new cluster is not a copy of the old one, has diverged, or may lack data
+     *     that is not ignored
      */
     public void run() throws InterruptedException {
         clusters.requireTwoReachableClusters();
+        // Report this before the operator stops the writers.
+        requireIgnored(Uncopied.LOGS, clusters.sourceHasUserData());
         long first = clusters.targetRevision();
         try (CopiedLeases leases = new CopiedLeases(clusters)) {
             CopyCheck check = new CopyCheck(clusters);
@@ -69,16 +91,26 @@ public record Migration(MigrationEndpoints clusters, Duration quiet, Duration ho
             } catch (CairnException failure) {
                 throw failure.kind() == Kind.COMPACTED ? historyCompacted(replay.revision()) : failure;
             }
-            leases.resumeExpiry();
-            listener.done(new Outcome(
+            Outcome outcome = new Outcome(
                     replay.revision(),
                     replay.revision() - first,
                     leases.size(),
                     usersChanged(),
-                    clusters.sourceHasUserData()));
+                    clusters.sourceHasUserData());
+            // Expiry stays paused after a failure, so that the migration can be resumed.
+            requireIgnored(Uncopied.USERS, outcome.usersChanged());
+            requireIgnored(Uncopied.LOGS, outcome.keysOnly());
+            leases.resumeExpiry();
+            listener.done(outcome);
             if (leases.size() > 0) {
                 TimeUnit.NANOSECONDS.sleep(holdLeases.toNanos());
             }
+        }
+    }
+
+    private void requireIgnored(Uncopied data, boolean mayDiffer) {
+        if (mayDiffer && !ignored.contains(data)) {
+            throw new ToolException("do not switch the clients: " + data.advice);
         }
     }
 

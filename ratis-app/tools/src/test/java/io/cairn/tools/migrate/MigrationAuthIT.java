@@ -1,6 +1,8 @@
 package io.cairn.tools.migrate;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.AuthRoleListRequest;
@@ -21,6 +23,8 @@ import io.cairn.api.etcd.WatchResponse;
 import io.cairn.client.CairnClient;
 import io.cairn.testkit.Ports;
 import io.cairn.tools.Retry;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.migrate.Migration.Uncopied;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
@@ -29,6 +33,7 @@ import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -36,6 +41,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** Migrates between two fake clusters that are empty and have the same auth revision. */
 class MigrationAuthIT {
     private final List<Server> servers = new ArrayList<>();
+    private final List<Boolean> reported = new ArrayList<>();
 
     @AfterEach
     void stop() {
@@ -43,9 +49,24 @@ class MigrationAuthIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"true, false, true", "true, true, false", "false, false, false"})
-    void shouldReportAuthenticationInOnlyOneCluster(boolean inOld, boolean inNew, boolean expected) throws Exception {
-        List<Boolean> reported = new ArrayList<>();
+    @CsvSource({"true, false", "false, true"})
+    void shouldNotAdviseToSwitchIfOnlyOneClusterHasAuthentication(boolean inOld, boolean inNew) throws Exception {
+        ToolException failure = assertThrows(ToolException.class, () -> migrate(inOld, inNew, Set.of(Uncopied.LOGS)));
+        assertTrue(failure.getMessage().startsWith("do not switch the clients: users"), failure.getMessage());
+        assertEquals(List.of(), reported);
+
+        migrate(inOld, inNew, Set.of(Uncopied.USERS));
+        assertEquals(List.of(true), reported);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true", "false"})
+    void shouldFinishIfAuthenticationIsTheSame(boolean enabled) throws Exception {
+        migrate(enabled, enabled, Set.of());
+        assertEquals(List.of(false), reported);
+    }
+
+    private void migrate(boolean inOld, boolean inNew, Set<Uncopied> ignored) throws Exception {
         Migration.Listener listener = new Migration.Listener() {
             @Override
             public void at(long revision, long behind) {}
@@ -58,10 +79,8 @@ class MigrationAuthIT {
         try (CairnClient source = cluster(1, inOld);
                 CairnClient target = cluster(2, inNew)) {
             MigrationEndpoints clusters = new MigrationEndpoints(source, target, new Retry(reason -> {}));
-            new Migration(clusters, Duration.ofMillis(1), Duration.ZERO, listener).run();
+            new Migration(clusters, Duration.ofMillis(1), Duration.ZERO, ignored, listener).run();
         }
-
-        assertEquals(List.of(expected), reported);
     }
 
     private CairnClient cluster(long id, boolean authEnabled) throws IOException {

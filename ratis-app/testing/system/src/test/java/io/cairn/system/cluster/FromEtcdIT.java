@@ -98,7 +98,10 @@ class FromEtcdIT {
         outlastAShortLease(old);
         assertThat(cairn.fails(ROOT + "migrate --from=" + old.clientUrl()))
                 .containsPattern("old cluster cannot be read.*--from-user");
-        OperatorShell.Job migration = cairn.start(migrate(old) + "--quiet=1s --hold-leases=1h");
+        assertThat(cairn.fails(migrate(old) + "--quiet=1s"))
+                .contains("do not switch the clients: users")
+                .doesNotContain("point its clients");
+        OperatorShell.Job migration = cairn.start(migrate(old) + "--quiet=1s --hold-leases=1h --ignore-users");
         migration.awaitOutput("point its clients");
         assertThat(migration.output())
                 .containsPattern(
@@ -179,8 +182,9 @@ class FromEtcdIT {
         sample.etcdutl("snapshot restore cairn.db --data-dir=etcd");
 
         try (RealEtcd etcd = new RealEtcd(directory, FAST_LOGIN)) {
-            assertThat(cairn.with("CAIRN_ENDPOINTS", etcd.address().clientUrl())
-                            .ok(migrate(peer()) + "--quiet=1s --hold-leases=0s"))
+            OperatorShell atEtcd = cairn.with("CAIRN_ENDPOINTS", etcd.address().clientUrl());
+            assertThat(atEtcd.fails(migrate(peer()))).contains("do not switch the clients: the old cluster has logs");
+            assertThat(atEtcd.ok(migrate(peer()) + "--quiet=1s --hold-leases=0s --ignore-logs"))
                     .contains("1 revisions copied", "same keys at revision");
             assertSameKeys(peer(), etcd.address());
             sample.assertPresent(etcd.address());
