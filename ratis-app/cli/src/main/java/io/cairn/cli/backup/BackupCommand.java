@@ -31,6 +31,7 @@ import picocli.CommandLine.Parameters;
             BackupCommand.Verify.class,
             RestoreCommand.class,
             OverdueCommand.class,
+            TakeOverCommand.class,
             BackupDeleteCommand.class,
             BackupScheduleCommand.class,
             ScheduleListCommand.class,
@@ -49,7 +50,8 @@ public final class BackupCommand extends CommandGroup {
                 "",
                 "The backup includes every acknowledged write. It is incremental and shares unchanged files"
                         + " with earlier backups in TARGET. To verify the backup, the command opens a temporary copy"
-                        + " and compares its hash with the hash that the peer computed.",
+                        + " and compares its hash with the hash that the peer computed. A schedule never deletes"
+                        + " this backup.",
                 "",
                 "Examples:",
                 "  cairn backup save /var/backups/cairn",

@@ -3,6 +3,7 @@ package io.cairn.cli.backup;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.CliCommand;
+import io.cairn.cli.command.ClusterIds;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.tools.backup.BackupDeletion;
@@ -22,8 +23,6 @@ import picocli.CommandLine.Parameters;
             "Also deletes the files that no remaining backup needs."
         })
 final class BackupDeleteCommand extends CliCommand {
-    private static final int HEX = 16;
-
     @Parameters(index = "0", paramLabel = "TARGET", description = BackupCommand.TARGET)
     private String target = "";
 
@@ -44,16 +43,14 @@ final class BackupDeleteCommand extends CliCommand {
         if (names.isEmpty() == (cluster == null)) {
             throw badArguments("after TARGET, give either names of backups or --cluster-id");
         }
-        if (cluster != null && !cluster.matches("[0-9a-fA-F]{1,16}")) {
-            throw badArguments("--cluster-id takes a hexadecimal ID, as cairn backup list shows");
-        }
     }
 
     @Override
     protected int run() throws IOException {
         BackupDeletion deletion = new BackupDeletion(target, new ConsoleListener(console(), console()::line));
-        boolean all =
-                cluster == null ? deletion.byName(names) : deletion.ofCluster(Long.parseUnsignedLong(cluster, HEX));
+        boolean all = cluster == null
+                ? deletion.byName(names)
+                : deletion.ofCluster(ClusterIds.parse("--cluster-id", cluster));
         return all ? ExitCode.OK : ExitCode.ERROR;
     }
 }

@@ -49,7 +49,7 @@ final class BackupListCommand extends CliCommand {
     }
 
     private static Table table(List<StoredBackup> backups) {
-        Table table = new Table("name", "cluster", "revision", "age", "size", "restored from", "verified");
+        Table table = new Table("name", "cluster", "revision", "age", "size", "saved", "restored from", "verified");
         for (StoredBackup backup : backups) {
             table.row(
                     backup.name(),
@@ -59,6 +59,7 @@ final class BackupListCommand extends CliCommand {
                     backup.manifest()
                             .map(manifest -> ByteSize.format(manifest.bytes()))
                             .orElse(""),
+                    backup.isManual() ? "manually" : "",
                     Lineage.of(backup).last().map(Lineage.Restore::toString).orElse(""),
                     backup.problem()
                             .map(problem -> "CORRUPT " + problem)
@@ -106,6 +107,7 @@ final class BackupListCommand extends CliCommand {
                         .put("bytes", manifest.bytes())
                         .put("created", manifest.created().toString()));
         return json.putUnlessEmpty("stale", backup.isStale())
+                .putUnlessEmpty("manual", backup.isManual())
                 .putUnlessEmpty(
                         "verified", backup.verified().map(Instant::toString).orElse(""))
                 .putUnlessEmpty("hash", backup.state().value("hash").orElse(""))

@@ -35,7 +35,7 @@ import picocli.CommandLine.Parameters;
 final class BackupScheduleCommand extends ClientCommand {
     @Parameters(
             paramLabel = "TARGET",
-            description = BackupCommand.TARGET + ". Backups of other clusters in this location are never deleted")
+            description = BackupCommand.TARGET + ". Manual backups and backups of other clusters are never deleted")
     private String target = "";
 
     @Option(

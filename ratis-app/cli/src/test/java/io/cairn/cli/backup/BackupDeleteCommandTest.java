@@ -79,4 +79,22 @@ class BackupDeleteCommandTest {
 
         assertEquals(List.of(), DurableFiles.list(directory.resolve("log/00000000000000ab")));
     }
+
+    @Test
+    void shouldDeleteTheTakeOverOfAClusterWithItsBackups() throws IOException {
+        backup(-2, 2);
+        assertEquals(
+                ExitCode.ERROR,
+                CommandLineRun.of("backup", "take-over", directory.toString(), "1")
+                        .exitCode());
+        assertEquals(
+                0,
+                CommandLineRun.of("backup", "take-over", directory.toString(), "fffffffffffffffe")
+                        .exitCode());
+        assertEquals(List.of("fffffffffffffffe"), DurableFiles.names(directory.resolve("take-over")));
+
+        assertEquals(0, delete("--cluster-id=fffffffffffffffe"));
+
+        assertEquals(List.of(), DurableFiles.names(directory.resolve("take-over")));
+    }
 }

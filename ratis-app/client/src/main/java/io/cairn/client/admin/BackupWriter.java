@@ -8,6 +8,7 @@ import io.cairn.client.admin.ReusableFiles.CorruptFilesException;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.PrivateFiles;
 import io.cairn.common.concurrent.TaskGroup;
+import io.cairn.common.snapshot.CheckedText;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.IncomingFiles;
 import io.cairn.common.snapshot.IncomingFiles.Missing;
@@ -133,6 +134,22 @@ final class BackupWriter implements AutoCloseable {
     private void report(Transfer begun) {
         progress.update(
                 begun.incoming().bytesReceived() - linkedBytes, begun.manifest().bytes() - linkedBytes);
+    }
+
+    /** Adds the label before the backup is published, so that a schedule never sees the backup without it. */
+    void labelManual() throws BrokenStreamException {
+        ByteString received = state;
+        if (received == null) {
+            // The backup is incomplete, which finish() reports.
+            return;
+        }
+        try {
+            List<String> lines = new ArrayList<>(CheckedText.decode(STATE, received.toByteArray()));
+            lines.add("manual 1");
+            state = ByteString.copyFrom(CheckedText.encode(lines));
+        } catch (CorruptSnapshotException e) {
+            throw new BrokenStreamException("the peer sent an invalid state: " + e.reason());
+        }
     }
 
     BackupSaved finish() throws IOException, CorruptFilesException {

@@ -97,7 +97,8 @@ public final class Backups {
      * Saves the state of the peer at {@code endpoint} to a new directory in {@code root}, and blocks until the backup
      * is complete. The directory is named after the revision and the time. Files that an earlier backup in {@code root}
      * already contains are hard-linked instead of transferred. If the backup fails or the JVM shuts down, the partial
-     * backup is deleted. A crash or SIGKILL leaves a directory whose name begins with {@code .saving-}.
+     * backup is deleted. A crash or SIGKILL leaves a directory whose name begins with {@code .saving-}. The
+     * backup is labelled as manual, so {@code cairn backup schedule} never deletes it.
      *
      * @param root the parent directory of the backups. It is created if it is missing, and must be on a single file
      *     system.
@@ -106,7 +107,7 @@ public final class Backups {
      *     acknowledged before this call
      */
     public BackupSaved save(String endpoint, Path root, Duration timeout, Progress progress) throws IOException {
-        return save(endpoint, root, timeout, progress, false);
+        return save(endpoint, root, timeout, progress, Purpose.MANUAL);
     }
 
     /**
@@ -115,10 +116,23 @@ public final class Backups {
      */
     @Preview
     public BackupSaved saveStale(String endpoint, Path root, Duration timeout, Progress progress) throws IOException {
-        return save(endpoint, root, timeout, progress, true);
+        return save(endpoint, root, timeout, progress, Purpose.STALE);
     }
 
-    private BackupSaved save(String endpoint, Path root, Duration timeout, Progress progress, boolean stale)
+    /** Like {@link #save}, but the retention rule of {@code cairn backup schedule} may delete the backup. */
+    @Preview
+    public BackupSaved saveScheduled(String endpoint, Path root, Duration timeout, Progress progress)
+            throws IOException {
+        return save(endpoint, root, timeout, progress, Purpose.SCHEDULED);
+    }
+
+    private enum Purpose {
+        MANUAL,
+        STALE,
+        SCHEDULED
+    }
+
+    private BackupSaved save(String endpoint, Path root, Duration timeout, Progress progress, Purpose purpose)
             throws IOException {
         BackupRoot backupRoot = BackupRoot.open(root);
         ReusableFiles earlier = ReusableFiles.in(backupRoot.path());
@@ -126,7 +140,7 @@ public final class Backups {
         boolean reauthenticated = false;
         while (true) {
             try {
-                return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress, stale);
+                return save(Endpoint.parse(endpoint), backupRoot, earlier, deadline, progress, purpose);
             } catch (StatusRuntimeException e) {
                 Status status = e.getStatus();
                 // Log in again and retry once, because the token of a client that saves a backup every few hours has
@@ -381,11 +395,16 @@ public final class Backups {
     }
 
     private BackupSaved save(
-            Endpoint endpoint, BackupRoot root, ReusableFiles earlier, long deadline, Progress progress, boolean stale)
+            Endpoint endpoint,
+            BackupRoot root,
+            ReusableFiles earlier,
+            long deadline,
+            Progress progress,
+            Purpose purpose)
             throws IOException, ReusableFiles.CorruptFilesException {
         SaveBackupRequest request = SaveBackupRequest.newBuilder()
                 .addAllHave(earlier.offer())
-                .setStale(stale)
+                .setStale(purpose == Purpose.STALE)
                 .build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         Context.CancellableContext context = Context.current().withCancellation();
@@ -395,6 +414,9 @@ public final class Backups {
                     calls.connections().to(endpoint), AdminGrpc.getSaveBackupMethod(), options, request);
             while (parts.hasNext()) {
                 writer.take(parts.next());
+            }
+            if (purpose != Purpose.SCHEDULED) {
+                writer.labelManual();
             }
             return writer.finish();
         } catch (BackupWriter.BrokenStreamException e) {

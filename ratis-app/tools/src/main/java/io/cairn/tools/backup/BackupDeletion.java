@@ -5,6 +5,7 @@ import io.cairn.tools.ToolListener;
 import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.StoredBackup;
+import io.cairn.tools.storage.TakeOver;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -51,6 +52,7 @@ public record BackupDeletion(String location, ToolListener listener) {
                 throw new IOException(
                         "there is no backup of cluster " + Long.toHexString(clusterId) + " in " + location);
             }
+            TakeOver.in(store).withdraw(clusterId);
             if (files > 0) {
                 listener.info("deleted " + files + " files of the archive");
             }

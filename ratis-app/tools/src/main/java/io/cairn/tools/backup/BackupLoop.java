@@ -12,12 +12,14 @@ import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.RestorableRange;
 import io.cairn.tools.storage.Scrub;
 import io.cairn.tools.storage.StoredBackup;
+import io.cairn.tools.storage.TakeOver;
 import io.cairn.tools.storage.TransientStorageException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -219,7 +221,8 @@ final class BackupLoop {
     /** Lists the backups, and logs the notices about them that are new. */
     private BackupInventory inventory(long clusterId) throws IOException {
         BackupInventory backups = BackupInventory.of(target, clusterId);
-        Set<String> current = backups.notices();
+        Set<String> current = new LinkedHashSet<>(backups.notices());
+        new TakeOver(target, backups.all()).missing(clusterId).ifPresent(current::add);
         current.stream().filter(notice -> !notices.contains(notice)).forEach(steps);
         notices = current;
         archiving.backedUp(clusterId, backups.newest().map(StoredBackup::index).orElse(0L));
@@ -250,11 +253,20 @@ final class BackupLoop {
             prunedAll &= target.delete(backup, steps);
         }
         prunedAll &= target.deleteLeftovers(Set.of(backups.clusterId()), steps);
-        long oldest = inventory(backups.clusterId()).oldestIndex();
+        long oldest = withArchive(inventory(backups.clusterId())).oldestIndex();
         long files = target.archive(backups.clusterId()).expire(oldest, now(), archiving::needsBackup);
         if (files > 0) {
             steps.accept("deleted " + files + " files of the archive from before the oldest backup");
         }
+    }
+
+    /**
+     * Returns the backups whose archive is kept. A manual backup is never deleted, so it keeps its archive only while
+     * the retention rule covers its hour, day or week. The archive would otherwise grow without bound.
+     */
+    private BackupInventory withArchive(BackupInventory backups) {
+        Set<BackupName> inKeptPeriods = schedule.keep().inKeptPeriods(backups.good());
+        return backups.only(backup -> !backup.isManual() || inKeptPeriods.contains(BackupInventory.name(backup)));
     }
 
     /**
@@ -267,14 +279,15 @@ final class BackupLoop {
         List<StoredBackup> outdated = new ArrayList<>(outdated(backups));
         Set<BackupName> inKeptPeriods = schedule.keep().inKeptPeriods(backups.good());
         List<StoredBackup> recent = backups.goodSince(now().minus(RANGE_KEPT_FOR));
-        List<StoredBackup> firsts = RestorableRange.of(target, backups.goodSince(Instant.MIN), corrupt -> {}).stream()
-                .filter(RestorableRange::hasArchive)
-                .filter(range -> inKeptPeriods.contains(
-                                BackupInventory.name(range.backups().get(0)))
-                        || recent.contains(range.backups().get(0)) && outdated.containsAll(range.backups()))
-                .map(range -> range.backups().get(0))
-                .filter(outdated::contains)
-                .toList();
+        List<StoredBackup> firsts =
+                RestorableRange.of(target, withArchive(backups).goodSince(Instant.MIN), corrupt -> {}).stream()
+                        .filter(RestorableRange::hasArchive)
+                        .filter(range -> inKeptPeriods.contains(
+                                        BackupInventory.name(range.backups().get(0)))
+                                || recent.contains(range.backups().get(0)) && outdated.containsAll(range.backups()))
+                        .map(range -> range.backups().get(0))
+                        .filter(outdated::contains)
+                        .toList();
         outdated.removeAll(firsts.subList(Math.max(0, firsts.size() - KEPT_RANGES_MAX), firsts.size()));
         return outdated;
     }

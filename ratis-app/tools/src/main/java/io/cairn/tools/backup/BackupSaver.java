@@ -15,6 +15,8 @@ import io.cairn.tools.storage.BackupText;
 import io.cairn.tools.storage.DirectoryBackups;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.Scrub;
+import io.cairn.tools.storage.StoredBackup;
+import io.cairn.tools.storage.TakeOver;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -132,16 +134,36 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
         try (BackupStore target = staging.open(location)) {
             // Fail early if the target is unusable.
             target.list();
-            Result result = save(endpoint, target, stale);
+            Backups backups = client.backups();
+            Result result = save(endpoint, target, stale ? backups::saveStale : backups::save, stale);
             // Saving may have repaired files of backups that are recorded as corrupt.
             Scrub.recordIntact(target, result.name());
+            warnOfMissingTakeOver(target, result.name());
             return result;
         }
     }
 
-    Result save(String endpoint, BackupStore target, boolean stale) throws IOException {
+    private void warnOfMissingTakeOver(BackupStore target, String name) throws IOException {
+        TakeOver takeOver = TakeOver.in(target);
+        Optional<Long> clusterId = BackupStore.named(takeOver.backups(), name).flatMap(StoredBackup::clusterId);
+        if (clusterId.isPresent()) {
+            takeOver.missing(clusterId.get()).ifPresent(listener::warn);
+        }
+    }
+
+    /** Saves a backup that the retention rule of a schedule may delete. */
+    Result saveScheduled(BackupStore target) throws IOException {
+        return save(currentEndpoint(), target, client.backups()::saveScheduled, false);
+    }
+
+    /** One of the client's methods that save a backup. */
+    private interface Transfer {
+        BackupSaved run(String endpoint, Path root, Duration timeout, Backups.Progress progress) throws IOException;
+    }
+
+    private Result save(String endpoint, BackupStore target, Transfer transfer, boolean stale) throws IOException {
         requireRocksDb();
-        BackupSaved saved = receive(endpoint, target, stale);
+        BackupSaved saved = receive(endpoint, target, transfer);
         if (stale) {
             BackupText.labelStale(saved.directory());
         }
@@ -150,14 +172,11 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
         return new Result(saved, verified.named(added.path()), added.uploadedFiles(), added.uploadedBytes(), stale);
     }
 
-    private BackupSaved receive(String endpoint, BackupStore target, boolean stale) throws IOException {
+    private BackupSaved receive(String endpoint, BackupStore target, Transfer transfer) throws IOException {
         String step = "saving from " + endpoint;
         Path directory = target.stage(staging.directory());
         try {
-            Backups.Progress progress = (done, total) -> listener.progress(step, done, total);
-            return stale
-                    ? client.backups().saveStale(endpoint, directory, timeout, progress)
-                    : client.backups().save(endpoint, directory, timeout, progress);
+            return transfer.run(endpoint, directory, timeout, (done, total) -> listener.progress(step, done, total));
         } catch (IOException e) {
             throw new IOException("cannot write the backup to " + directory + ": " + ToolException.describe(e), e);
         }

@@ -119,7 +119,7 @@ public record BackupScheduler(
 
         @Override
         public String backUp(BackupStore target) throws IOException {
-            BackupSaver.Result result = saver.save(saver.currentEndpoint(), target, false);
+            BackupSaver.Result result = saver.saveScheduled(target);
             saved.accept(result);
             return result.name();
         }

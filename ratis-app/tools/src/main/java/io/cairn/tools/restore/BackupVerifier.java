@@ -111,8 +111,19 @@ public record BackupVerifier(Staging staging, ReplayMachine machine, ToolListene
         }
         BackupAddress address = new BackupAddress(store.location(), Optional.of(name));
         RestorePlan plan = RestorePlanner.of(store, address).upToIndex(backup.get(), next);
+        if (plan.files().isEmpty() && outlivesArchive(backup.get(), all)) {
+            return;
+        }
         requireNoGap(store.archive(clusterId.get()), plan, next);
         replay(store, address, plan);
+    }
+
+    /** A schedule deletes the archive after a manual backup that is older than all of its own backups. */
+    private static boolean outlivesArchive(StoredBackup backup, List<StoredBackup> all) {
+        List<StoredBackup> scheduled = all.stream()
+                .filter(other -> !other.isManual() && other.clusterId().equals(backup.clusterId()))
+                .toList();
+        return !scheduled.isEmpty() && scheduled.stream().allMatch(other -> other.index() > backup.index());
     }
 
     /** @param next the index of the next backup. A gap after that index does not affect the verified backup. */

@@ -71,7 +71,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
                 if (address.backup().isPresent()) {
                     return writeBackup(source, Optional.of(point), range, file);
                 }
-                StoredBackup later = new BackupChoice(source, store.list()).firstAfter(point);
+                StoredBackup later = new BackupChoice(store, store.list()).firstAfter(point);
                 RestorePlanner.of(store, address).requireMovingTime(later, point);
                 return writeBackup(address.of(later), Optional.of(point), range, file);
             } catch (IOException | ToolException notInBackup) {

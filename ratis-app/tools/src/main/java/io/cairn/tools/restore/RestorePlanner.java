@@ -103,7 +103,7 @@ final class RestorePlanner {
 
     /** Plans a restore of the newest backup and the whole archive after it. */
     RestorePlan latest() throws IOException {
-        StoredBackup newest = new BackupChoice(address.location(), backups).newest(archiveEnds);
+        StoredBackup newest = new BackupChoice(store, backups).newest(archiveEnds);
         List<String> problems = new ArrayList<>();
         RestorePlan plan = withArchive(newest, file -> false, problems::add);
         Point end = archiveEnds.get(plan.clusterId());
@@ -182,6 +182,9 @@ final class RestorePlanner {
             if (plan.isPresent()) {
                 requireMovingTime(ofCluster.get(0), target);
                 requireOneLineage(plan.get(), clusters, target);
+                if (address.backup().isEmpty()) {
+                    new BackupChoice(store, backups).requireTakeOver(plan.get().backup());
+                }
                 if (target instanceof PointInTime.Revision && plan.get().files().isEmpty()) {
                     requireOneState(plan.get().backup(), target);
                 }

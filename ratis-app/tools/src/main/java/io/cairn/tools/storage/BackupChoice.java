@@ -8,6 +8,7 @@ import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -16,10 +17,12 @@ import java.util.stream.Collectors;
 public final class BackupChoice {
     private final String location;
     private final List<StoredBackup> backups;
+    private final TakeOver takeOver;
 
-    /** @param location the path or URL of the location, as the operator gave it */
-    public BackupChoice(String location, List<StoredBackup> backups) {
-        this.location = location.endsWith("/") ? location : location + "/";
+    /** @param backups all backups in the store */
+    public BackupChoice(BackupStore store, List<StoredBackup> backups) {
+        this.location = store.location().endsWith("/") ? store.location() : store.location() + "/";
+        this.takeOver = new TakeOver(store, backups);
         this.backups = backups.stream()
                 .sorted(Comparator.comparingLong(BackupChoice::revision))
                 .toList();
@@ -28,7 +31,7 @@ public final class BackupChoice {
     /**
      * Returns the backup with the highest revision, provided that its cluster is the latest in the location. That is, a
      * restore must have created that cluster after the last backup of every other cluster there, and all those clusters
-     * must be related to it through restores.
+     * must be related to it through restores. An operator must also have confirmed the {@link TakeOver}.
      *
      * @throws IOException if there is no backup, the newest is corrupt, or another cluster's backup may be meant
      */
@@ -55,7 +58,17 @@ public final class BackupChoice {
                 .allMatch(other -> supersedes(newest, other, archiveEnds))) {
             throw unrelated();
         }
+        requireTakeOver(newest);
         return newest;
+    }
+
+    /** Fails if the backup may come from a test copy of another cluster in the location. */
+    public void requireTakeOver(StoredBackup backup) throws IOException {
+        Optional<String> missing = takeOver.missing(backup.clusterId().orElseThrow());
+        if (missing.isPresent()) {
+            throw new IOException(
+                    missing.get() + alternatives(". Otherwise specify a backup; the newest of each cluster:"));
+        }
     }
 
     /**

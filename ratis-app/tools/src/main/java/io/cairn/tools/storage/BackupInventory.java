@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.function.BinaryOperator;
+import java.util.function.Predicate;
 import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 
@@ -31,6 +32,12 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
 
     public List<StoredBackup> own() {
         return all.stream().filter(backup -> backup.belongsTo(clusterId)).toList();
+    }
+
+    /** Returns an inventory of those of the cluster's own backups that pass the filter. */
+    public BackupInventory only(Predicate<StoredBackup> filter) {
+        return new BackupInventory(
+                location, clusterId, own().stream().filter(filter).toList());
     }
 
     public List<BackupName> good() {
@@ -72,13 +79,15 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
     /**
      * Returns the backups to delete, oldest first. A backup that is not {@linkplain StoredBackup#isGood good} never
      * causes a good backup to be deleted. Such a backup may still be repaired, so it is kept for as long as a good
-     * backup would be. It is also kept for at least a day, because its verification may be in progress.
+     * backup would be. It is also kept for at least a day, because its verification may be in progress. Manual
+     * backups are neither deleted nor counted.
      *
      * @param rule selects the backups that are not to be kept
      */
     public List<StoredBackup> outdated(UnaryOperator<List<BackupName>> rule, Instant now) {
-        List<StoredBackup> own = own();
-        Set<BackupName> amongGood = Set.copyOf(rule.apply(good()));
+        BackupInventory scheduled = only(backup -> !backup.isManual());
+        List<StoredBackup> own = scheduled.own();
+        Set<BackupName> amongGood = Set.copyOf(rule.apply(scheduled.good()));
         Set<BackupName> amongAll =
                 Set.copyOf(rule.apply(own.stream().map(BackupInventory::name).toList()));
         Instant limit = now.minus(BackupStore.ABANDONED_AFTER);
@@ -133,7 +142,7 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
         return "cairn backup delete " + quoted(location) + " " + quoted(argument);
     }
 
-    private static String quoted(String word) {
+    static String quoted(String word) {
         return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
     }
 }

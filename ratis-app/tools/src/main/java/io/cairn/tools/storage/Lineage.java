@@ -48,6 +48,11 @@ public record Lineage(long clusterId, List<Restore> restores) {
         return !common.isEmpty();
     }
 
+    /** Returns whether this cluster was restored from the given cluster, directly or through other restores. */
+    public boolean descendsFrom(long ancestor) {
+        return restores.stream().anyMatch(restore -> restore.sourceCluster() == ancestor);
+    }
+
     private Set<Long> clusters() {
         Set<Long> clusters = new HashSet<>(Set.of(clusterId));
         restores.forEach(restore -> clusters.add(restore.sourceCluster()));

@@ -23,7 +23,8 @@ public record RestoreSource(Path path, long highestRevision) {
         if (address.get().backup().isPresent()) {
             return new RestoreSource(path, highestSiblingRevision(path));
         }
-        StoredBackup newest = new BackupChoice(path.toString(), new DirectoryBackups(path).list()).newest();
+        BackupStore store = new DirectoryBackups(path);
+        StoredBackup newest = new BackupChoice(store, store.list()).newest();
         Path backup = path.resolve(newest.name());
         return new RestoreSource(backup, highestSiblingRevision(backup));
     }
@@ -32,9 +33,8 @@ public record RestoreSource(Path path, long highestRevision) {
     public static RestoreSource fetch(BucketBackups store, S3Address address, Path into) throws IOException {
         BackupName name = address.backup().isPresent()
                 ? address.backup().get()
-                : BackupName.parse(new BackupChoice(address.toString(), store.list())
-                                .newest()
-                                .name())
+                : BackupName.parse(
+                                new BackupChoice(store, store.list()).newest().name())
                         .orElseThrow();
         return new RestoreSource(store.fetch(name, into), highest(store.names().stream()));
     }

@@ -108,6 +108,11 @@ public record StoredBackup(
         return state.isStale();
     }
 
+    /** Returns whether the backup is labelled as manual. Cairn 1 wrote no label, so its backups count as scheduled. */
+    public boolean isManual() {
+        return state.value("manual").isPresent();
+    }
+
     /** Returns the cluster version of the backup's data, or 0 if a peer before Cairn 1.2 saved it. */
     public long clusterVersion() {
         return state.number("version").orElse(0L);

@@ -176,6 +176,30 @@ class BackupLoopTest {
         assertEquals(2 + 1, good().size(), "two hours, and the evening before");
     }
 
+    private void saveManually() throws IOException {
+        BackupName name = BackupNames.of(cluster.revision++, time.now);
+        SampleBackups.make(directory, name, cluster.id, name.revision(), List.of("a.sst"), "version 7", "manual 1");
+    }
+
+    @Test
+    void shouldNeverDeleteAManualBackup() throws Exception {
+        saveManually();
+        saveManually();
+        run(Duration.ofDays(40));
+
+        assertEquals(List.of(100L, 101L), revisions().subList(0, 2));
+        assertEquals(2 + 2 + 1, good().size());
+    }
+
+    @Test
+    void shouldNotLetAManualBackupDisplaceAScheduledOne() throws Exception {
+        cron();
+        saveManually();
+        cron();
+
+        assertEquals(List.of(100L, 101L, 102L), revisions());
+    }
+
     @Test
     void shouldKeepTheLastBackupOfAClusterVersionForThirtyDays() throws Exception {
         run(Duration.ofDays(1));
@@ -415,6 +439,22 @@ class BackupLoopTest {
         cron();
         assertEquals(List.of(), archive.after(100, file -> true));
         assertEquals(List.of("105-110"), SampleArchive.ranges(store));
+    }
+
+    @Test
+    void shouldKeepTheArchiveOfAManualBackupOnlyWhileItsPeriodIsKept() throws Exception {
+        BackupStore store = new DirectoryBackups(directory);
+        for (long index = 101; index <= 110; index++) {
+            store.archive(cluster.id).add(SampleArchive.entries(index, index));
+        }
+        saveManually();
+        for (int i = 0; i < 5; i++) {
+            cron();
+        }
+        assertEquals(List.of("100-110"), SampleArchive.ranges(store), "its hour left the rule 18 hours ago");
+
+        cron();
+        assertEquals(List.of("100-100", "105-110"), SampleArchive.ranges(store));
     }
 
     @Test

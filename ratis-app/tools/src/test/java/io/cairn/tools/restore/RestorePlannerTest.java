@@ -15,6 +15,7 @@ import io.cairn.tools.storage.BackupAddress;
 import io.cairn.tools.storage.BackupNames;
 import io.cairn.tools.storage.DirectoryBackups;
 import io.cairn.tools.storage.SampleBackups;
+import io.cairn.tools.storage.TakeOver;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -102,6 +103,16 @@ class RestorePlannerTest {
         for (String part : parts) {
             assertTrue(message.contains(part), message);
         }
+    }
+
+    @Test
+    void shouldNotTakeAPointInTimeFromADrill() throws IOException {
+        backup(10);
+        Path drill = backup(COPY, 30, 1030, restoredIn(20));
+        archive(COPY, 31, 40, 1040, 40);
+
+        assertRefused(() -> planner().at(time(35)), "take-over");
+        assertPlan(planner(drill).at(time(35)), drill, 40);
     }
 
     @Test
@@ -226,6 +237,8 @@ class RestorePlannerTest {
         archive(COPY, 51, 60, 1010, 60);
 
         assertPlan(planner().at(time(30)), old, 40);
+        assertRefused(() -> planner().latest(), "take-over");
+        TakeOver.in(new DirectoryBackups(directory)).confirm(COPY);
         assertPlan(planner().at(time(55)), restored, 60);
         assertPlan(planner().latest(), restored, 60);
     }
@@ -341,6 +354,7 @@ class RestorePlannerTest {
                         .build());
         Path successor = backup(COPY, 100, 1000, restoredIn(50));
         archive(COPY, 101, 110, 1010, 110);
+        TakeOver.in(new DirectoryBackups(directory)).confirm(COPY);
 
         assertRefused(() -> planner().at(time(16)), "is ambiguous", "the revisions 20 to 21");
         assertRefused(() -> planner().at(time(25)), "is ambiguous");

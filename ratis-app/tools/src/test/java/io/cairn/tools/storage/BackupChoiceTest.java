@@ -47,8 +47,47 @@ class BackupChoiceTest {
         backup(1, 25, 2);
         backup(2, 1029, 3, restored(1, 3));
         Path latest = backup(3, 2004, 4, restored(1, 4));
+        takeOver(3);
 
         assertEquals(new RestoreSource(latest, 2004), RestoreSource.local(directory));
+    }
+
+    @Test
+    void shouldNotTakeADrillForTheSuccessorOfAStoppedCluster() throws IOException {
+        Path production = backup(1, 5, 1);
+        Path drill = backup(2, 1029, 3, restored(1, 2));
+
+        assertEquals(List.of(production, drill), refusal("cairn backup take-over " + directory + " 2"));
+    }
+
+    private void takeOver(long cluster) throws IOException {
+        TakeOver.in(new DirectoryBackups(directory)).confirm(cluster);
+    }
+
+    @Test
+    void shouldRequireANewTakeOverAfterEachRestore() throws IOException {
+        backup(1, 5, 1);
+        Path successor = backup(2, 1029, 3, restored(1, 2));
+        takeOver(2);
+        assertEquals(successor, RestoreSource.local(directory).path());
+
+        backup(3, 2004, 5, restored(2, 4), restored(1, 2));
+        refusal("take-over " + directory + " 3");
+    }
+
+    @Test
+    void shouldNotTakeADrillOfAnAncestorWhoseBackupsAreGone() throws IOException {
+        backup(2, 1029, 3, restored(1, 2));
+        backup(3, 2004, 5, restored(1, 4));
+
+        refusal("take-over " + directory + " 3");
+    }
+
+    @Test
+    void shouldNeedNoTakeOverOfALocationOfItsOwn() throws IOException {
+        Path only = backup(2, 1029, 3, restored(1, 2));
+
+        assertEquals(only, RestoreSource.local(directory).path());
     }
 
     @Test
@@ -95,7 +134,8 @@ class BackupChoiceTest {
     }
 
     private Path firstAfter(String point) throws IOException {
-        BackupChoice choice = new BackupChoice(directory.toString(), new DirectoryBackups(directory).list());
+        BackupStore store = new DirectoryBackups(directory);
+        BackupChoice choice = new BackupChoice(store, store.list());
         return directory.resolve(choice.firstAfter(PointInTime.parse(point, Clock.fixed(Instant.MAX, ZoneOffset.UTC)))
                 .name());
     }

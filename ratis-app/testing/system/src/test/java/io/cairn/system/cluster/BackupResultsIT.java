@@ -110,6 +110,32 @@ class BackupResultsIT {
     }
 
     @Test
+    void shouldDeleteOnlyTheBackupsThatAScheduleSaved() throws Exception {
+        cluster = clusters.of(1, directory).start();
+        Path backups = directory.resolve("backups");
+        cairn(0, "backup", "save", backups);
+        try (CairnClient client = CairnClient.connect(endpoint(1))) {
+            client.backups().save(endpoint(1), backups, Await.LONG, (done, all) -> {});
+        }
+        List<Path> manual = DurableFiles.list(backups);
+
+        for (int i = 0; i < 2; i++) {
+            cairn(
+                    0,
+                    "backup",
+                    "schedule",
+                    backups,
+                    "--once",
+                    "--every=1ms",
+                    "--keep-hourly=1",
+                    "--keep-daily=0",
+                    "--keep-weekly=0");
+        }
+
+        assertThat(DurableFiles.list(backups)).hasSize(2 + 1).containsAll(manual);
+    }
+
+    @Test
     void shouldSaveWithoutAMajorityOnlyOnRequestAndLabelTheBackup() throws Exception {
         cluster = clusters.of(3, directory).start();
         Path backups = directory.resolve("backups");
