@@ -1,10 +1,12 @@
 package io.cairn.cli.undo;
 
+import io.cairn.cli.command.ClusterIds;
 import io.cairn.cli.command.ReplayOptions;
 import io.cairn.tools.PointInTime;
 import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.undo.Changes;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -53,6 +55,14 @@ public final class RevertCommand extends RevertingCommand {
                     + " --to, read them from the newest backup")
     private @Nullable String from;
 
+    @Option(
+            names = "--from-cluster",
+            paramLabel = "ID",
+            description =
+                    "accept a backup of the cluster with this ID, or a snapshot file of another cluster if ID is 0"
+                            + " (default: only data of this cluster or of a known ancestor)")
+    private @Nullable String fromCluster;
+
     @Option(names = "--force", description = "also revert keys that have changed more than once")
     private boolean force;
 
@@ -71,6 +81,10 @@ public final class RevertCommand extends RevertingCommand {
 
     @Override
     Changes changes() {
-        return new Changes.Since(Optional.ofNullable(to), Optional.ofNullable(until), Optional.ofNullable(from), force);
+        OptionalLong cluster = fromCluster == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(ClusterIds.parse("--from-cluster", fromCluster));
+        return new Changes.Since(
+                Optional.ofNullable(to), Optional.ofNullable(until), Optional.ofNullable(from), cluster, force);
     }
 }

@@ -42,9 +42,9 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
      *
      * @param source one backup, a snapshot file, or a location of backups
      * @param point the point in time to read; empty for the newest state
-     * @return the ID of the cluster that the keys come from; 0 for a snapshot file, which has no cluster ID
+     * @return where the keys come from
      */
-    public long write(String source, Optional<PointInTime> point, String prefix, Path file) throws IOException {
+    public Origin write(String source, Optional<PointInTime> point, String prefix, Path file) throws IOException {
         KeyRange range = KeyRange.prefix(Bytes.utf8(prefix));
         Optional<BackupAddress> address = BackupAddress.parse(source);
         Origin origin = point.isPresent() && address.isPresent()
@@ -52,10 +52,11 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
                 : writeBackup(source, point, range, file);
         String state = point.orElse(null) instanceof PointInTime.Time time ? time.describe() : "the old state";
         listener.info(state + " is revision " + origin.revision() + " of the backup");
-        return origin.clusterId();
+        return origin;
     }
 
-    private record Origin(long clusterId, long revision) {}
+    /** @param clusterId 0 for a snapshot file, which has no cluster ID */
+    public record Origin(long clusterId, long revision) {}
 
     /**
      * Writes the keys as of a point in time. If a later backup still has that point in its history, the keys are read

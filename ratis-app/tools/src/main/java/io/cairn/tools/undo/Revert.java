@@ -6,9 +6,6 @@ import io.cairn.tools.ToolException;
 import io.cairn.tools.restore.KeyExport;
 import io.cairn.tools.restore.ReplayMachine;
 import io.cairn.tools.restore.Staging;
-import io.cairn.tools.storage.BackupAddress;
-import io.cairn.tools.storage.BackupStore;
-import io.cairn.tools.storage.Lineage;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -103,7 +100,7 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging, Repla
             throws IOException, InterruptedException {
         long last = keys.revisionAt(since.until(), present);
         if (since.backup().isPresent()) {
-            compareWithBackup(since.backup().get(), since.to(), present.clusterId(), last, sink);
+            compareWithBackup(new SourceCheck(since.backup().get(), since.cluster(), present), since.to(), last, sink);
             return;
         }
         long first = keys.revisionAt(since.to(), present);
@@ -117,41 +114,18 @@ public record Revert(PrefixHistory keys, Changes changes, Staging staging, Repla
         new KeyComparison(keys.keysAt(first), keys.keysAt(last), true).run(keys.listener(), sink);
     }
 
-    private void compareWithBackup(
-            String backup, Optional<PointInTime> point, long cluster, long last, KeyDiff.Sink sink)
+    private void compareWithBackup(SourceCheck source, Optional<PointInTime> point, long last, KeyDiff.Sink sink)
             throws IOException, InterruptedException {
         Path file = SavedPlan.temporaryFile(SavedPlan.createDirectory(staging.directory()));
         try {
-            long source = new KeyExport(staging, machine, keys.listener()).write(backup, point, keys.prefix(), file);
-            if (source != 0 && source != cluster && !isKnownAncestor(source, cluster, backup)) {
-                String warning = "the backup belongs to cluster " + Long.toHexString(source) + ", but this is cluster "
-                        + Long.toHexString(cluster)
-                        + ". Unless this cluster was restored from that one, check --from and --endpoints";
-                keys.listener().warn(warning);
-            }
+            KeyExport.Origin origin =
+                    new KeyExport(staging, machine, keys.listener()).write(source.backup(), point, keys.prefix(), file);
+            KeyDiff.Sink checked = source.guard(origin, last, sink);
             try (KeyFile before = new KeyFile(file)) {
-                new KeyComparison(before, keys.keysAt(last), false).run(keys.listener(), sink);
+                new KeyComparison(before, keys.keysAt(last), false).run(keys.listener(), checked);
             }
         } finally {
             Files.deleteIfExists(file);
-        }
-    }
-
-    /** Looks for the source in the cluster's lineage, which only its own backups in the same location can provide. */
-    private static boolean isKnownAncestor(long source, long cluster, String backup) {
-        Optional<BackupAddress> address = BackupAddress.parse(backup);
-        if (address.isEmpty()) {
-            return false;
-        }
-        try (BackupStore store = BackupStore.open(address.get().location())) {
-            return store.list().stream()
-                    .map(Lineage::of)
-                    .filter(lineage -> lineage.clusterId() == cluster)
-                    .flatMap(lineage -> lineage.restores().stream())
-                    .anyMatch(restore -> restore.sourceCluster() == source);
-        } catch (IOException cannotList) {
-            // A single backup may be in a directory that this user is not allowed to list.
-            return false;
         }
     }
 }
