@@ -38,6 +38,12 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
      */
     private final AtomicLong unchecked = new AtomicLong();
 
+    /** The first position of the log at the last time that a snapshot was found to cover it. Confined to the thread. */
+    private long coveredFirst = 1;
+
+    /** The snapshot logs at the previous check, if no snapshot covered the trimmed commands. Confined to the thread. */
+    private List<SnapshotLog> uncovered = List.of();
+
     SnapshotWriter(String name, Log commands, ReplicaState<S> local, SnapshotPair<S> snapshots, SnapshotRule rule) {
         this.name = name;
         this.commands = commands;
@@ -47,11 +53,13 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
         this.thread = DaemonThreads.scheduler("cairn-snapshots-" + name);
     }
 
-    @SuppressWarnings("FutureReturnValueIgnored") // check() reports its own failures.
+    @SuppressWarnings("FutureReturnValueIgnored") // The checks report their own failures.
     synchronized void start() {
         long interval = rule.quiet().toNanos() / CHECKS;
         thread.scheduleWithFixedDelay(this::check, interval, interval, TimeUnit.NANOSECONDS);
-        // Unlike the periodic task, this one runs even if the replica is closed immediately.
+        thread.scheduleWithFixedDelay(
+                this::checkTrim, rule.quiet().toNanos(), rule.quiet().toNanos(), TimeUnit.NANOSECONDS);
+        // Unlike the periodic tasks, this one runs even if the replica is closed immediately.
         thread.execute(this::check);
     }
 
@@ -74,9 +82,50 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     private void writeIfDue() {
         List<SnapshotLog> logs = snapshots.survey();
         if (rule.isDue(commands.info(), logs, local.inspect(StateAt::time))) {
-            local.announce(commands::append);
-            local.catchUp(() -> commands.info().next() - 1);
-            snapshots.write(logs, local.inspect(SavedState::of));
+            write(logs);
+        }
+    }
+
+    private void write(List<SnapshotLog> logs) {
+        local.announce(commands::append);
+        local.catchUp(() -> commands.info().next() - 1);
+        snapshots.write(logs, local.inspect(SavedState::of));
+    }
+
+    private void checkTrim() {
+        try {
+            if (local.stopReason() == null) {
+                writeIfTrimmed();
+            }
+        } catch (RuntimeException | Error e) {
+            if (!(e instanceof CairnException outage && outage.isTransient())) {
+                report(e);
+            }
+        }
+    }
+
+    /**
+     * Saves the state if another client has trimmed commands that no snapshot covers, because it then exists only in
+     * the running replicas. Waits until the snapshot logs are unchanged between two checks, as another replica may be
+     * doing the same.
+     */
+    private void writeIfTrimmed() {
+        Log.Info info = commands.info();
+        if (info.first() == coveredFirst) {
+            return;
+        }
+        List<SnapshotLog> logs = snapshots.survey();
+        if (info.first() == 1 || logs.get(0).position() >= info.first()) {
+            coveredFirst = info.first();
+        } else if (logs.equals(uncovered)) {
+            if (info.first() == info.next()) {
+                // A snapshot is valid only while the log has its last command.
+                StateId own = local.inspect(current -> StateId.of(current.state()));
+                commands.append(own.encode());
+            }
+            write(logs);
+        } else {
+            uncovered = logs;
         }
     }
 

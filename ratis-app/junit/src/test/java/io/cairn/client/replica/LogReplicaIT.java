@@ -237,6 +237,23 @@ class LogReplicaIT {
     }
 
     @Test
+    void shouldSaveItsStateWhenAnotherClientHasTrimmedTheLog() {
+        SnapshotRule neverDue = new SnapshotRule(Long.MAX_VALUE, EAGER.quiet());
+        try (LogReplica<Words> running = LogReplica.open(client, name, Words::new, neverDue)) {
+            for (int kept = 1; kept >= 0; kept--) {
+                running.submit("a");
+                running.submit("b");
+                log.trim(log.info().next() - kept);
+
+                Await.until(
+                        "a snapshot covers the trim",
+                        () -> snapshotPositions().get(0) >= log.info().first());
+                assertNewcomer(running.read(Words::text), 0);
+            }
+        }
+    }
+
+    @Test
     void shouldIgnoreAndThenRemoveWhatADeadWriterLeft() {
         snapshotAfter("a", "b");
         Log older = client.log(snapshots.survey().get(1).name());
