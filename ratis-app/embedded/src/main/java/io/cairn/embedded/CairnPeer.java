@@ -289,7 +289,10 @@ public final class CairnPeer implements AutoCloseable {
             return this;
         }
 
-        /** Sets the state machine for commands and queries. It must be the same on all peers of a cluster. */
+        /**
+         * Sets the state machine for commands and queries. It must be the same on all peers of a cluster. The peer does
+         * not start if the state machine keeps state in a field; see {@link StateMachine}.
+         */
         public Builder stateMachine(StateMachine machine) {
             this.stateMachine = machine;
             return this;

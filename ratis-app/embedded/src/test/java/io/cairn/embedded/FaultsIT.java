@@ -134,7 +134,7 @@ class FaultsIT {
 
     /** Nondeterministic: behaves differently on the first peer to apply a command. */
     private static final class Forgetful implements StateMachine {
-        private final AtomicBoolean ran = new AtomicBoolean();
+        private final transient AtomicBoolean ran = new AtomicBoolean();
 
         @Override
         public Bytes apply(Bytes command, Transaction keys) {

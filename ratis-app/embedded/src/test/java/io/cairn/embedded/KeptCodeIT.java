@@ -162,6 +162,34 @@ class KeptCodeIT {
         client.machineAdmin().reload();
     }
 
+    private void writeWith(String members) throws IOException {
+        Files.writeString(file, SOURCE.replace("LIMIT", "100").replace("StateMachine {", "StateMachine {" + members));
+    }
+
+    @Test
+    void shouldRejectCodeWithAMutableField() throws IOException {
+        writeWith("long calls; public Bytes apply(Object unused) { calls++; return null; }");
+
+        assertTrue(failure(Kind.FAILED_PRECONDITION, client.machineAdmin()::forceReload)
+                .contains("the field Sums.calls"));
+        write("100");
+    }
+
+    @Test
+    void shouldCheckARollbackAndReportWhatItLeftOut() throws IOException {
+        MachineAdmin admin = client.machineAdmin();
+        writeWith("final TypedKeys<Long, Long> keys = new TypedKeys<>(\"later/\", Codec.LONG, Codec.LONG);");
+        String old = admin.reload().checksum();
+        write("100");
+        admin.reload();
+        submit("later/a 1");
+
+        assertTrue(
+                failure(Kind.FAILED_PRECONDITION, () -> admin.activate(old)).contains("cannot read the key later/a"));
+        assertTrue(admin.forceActivate(old).unchecked().get(0).contains("cannot read the key later/a"));
+        assertTrue(admin.reload().unchecked().get(0).startsWith("the keys that no TypedKeys field covers, such as "));
+    }
+
     @Test
     void shouldKeepTheCodeIfTheFileDoesNotCompile() throws Exception {
         write("nonsense");

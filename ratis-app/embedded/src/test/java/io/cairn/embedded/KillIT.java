@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.common.Bytes;
 import io.cairn.embedded.examples.Counter;
-import io.cairn.statemachine.StateMachine;
+import io.cairn.statemachine.Transaction;
 import io.cairn.testkit.Await;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -15,16 +15,18 @@ import org.junit.jupiter.api.Test;
 class KillIT {
     private static final Bytes ONE = Bytes.utf8("1");
 
+    private final transient AtomicInteger applied = new AtomicInteger();
+
+    private Bytes count(Bytes command, Transaction transaction) {
+        applied.incrementAndGet();
+        return new Counter().apply(command, transaction);
+    }
+
     @Test
     void shouldReplayTheEntriesSinceTheLastSnapshotAfterAKillButNoneAfterAStop() throws Exception {
-        AtomicInteger applied = new AtomicInteger();
-        StateMachine counting = (command, keys) -> {
-            applied.incrementAndGet();
-            return new Counter().apply(command, keys);
-        };
         try (CairnCluster cluster = CairnCluster.builder()
                 .setting("election-timeout", "200ms")
-                .stateMachine(counting)
+                .stateMachine(this::count)
                 .start()) {
             submit(cluster, 5);
             cluster.client().snapshots().create(cluster.endpoints().get(0), Await.LONG);

@@ -86,7 +86,8 @@ final class CairnExtension implements BeforeAllCallback, AfterEachCallback, Afte
             Replay replay = new Replay(
                     new ConstructorFactory(wanted.stateMachine().getName()), new ArrayBlockingQueue<>(TRACES_MAX));
             store(context).put(Replay.class, replay);
-            cluster.stateMachine(() -> new TracedMachine(replay.factory().get(), replay.traces()::offer));
+            cluster.stateMachine(() ->
+                    new TracedMachine(TracedMachine.deployable(replay.factory().get()), replay.traces()::offer));
         }
         return cluster.start();
     }

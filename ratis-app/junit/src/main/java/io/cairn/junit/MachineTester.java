@@ -67,14 +67,15 @@ public final class MachineTester implements AutoCloseable {
         latest = Versions.Machine.of(first);
         var active = new Versions.Machine(latest.name(), version);
         factory = SecondJvm.serialize(machines);
-        local = new OfflinePeer(first, active, START);
+        local = new OfflinePeer(TracedMachine.deployable(first), active, START);
     }
 
     /**
      * Creates a tester without data, whose clock shows 2020-01-01T00:00:00Z.
      *
      * @param machines a factory that returns a new instance of the state machine each time
-     * @throws IllegalArgumentException if the factory captures something that is not serializable
+     * @throws IllegalArgumentException if the factory captures something that is not serializable, or if the
+     *     state machine keeps state in a field
      */
     public static MachineTester of(MachineFactory machines) {
         StateMachine first = machines.get();
@@ -102,11 +103,12 @@ public final class MachineTester implements AutoCloseable {
      *
      * @param machines a factory for the new code. Its class may have a different {@link StateMachine#name}, so that
      *     both versions can be used in one test.
-     * @throws IllegalArgumentException if the new code's version is lower than that of the current code
+     * @throws IllegalArgumentException if the new code's version is lower than that of the current code, or if the
+     *     new code keeps state in a field
      */
     @Preview
     public void deploy(MachineFactory machines) {
-        StateMachine next = machines.get();
+        StateMachine next = TracedMachine.deployable(machines.get());
         if (next.version() < latest.version()) {
             throw new IllegalArgumentException("the state machine has version " + next.version() + ", and version "
                     + latest.version() + " is active");

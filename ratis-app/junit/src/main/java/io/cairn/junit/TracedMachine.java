@@ -1,6 +1,7 @@
 package io.cairn.junit;
 
 import io.cairn.common.Bytes;
+import io.cairn.server.machine.MutableFields;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
@@ -17,7 +18,7 @@ import org.jspecify.annotations.Nullable;
 final class TracedMachine implements StateMachine {
     private final StateMachine machine;
     private final String name;
-    private final Consumer<Trace> traces;
+    private final transient Consumer<Trace> traces;
 
     /**
      * A recorded call and its outcome.
@@ -35,6 +36,14 @@ final class TracedMachine implements StateMachine {
                                     .limit(1)
                                     .anyMatch(frame -> frame.getClassName().startsWith("io.cairn.store.")));
         }
+    }
+
+    /** Rejects a state machine that a peer would reject. A peer inspects only this wrapper. */
+    static StateMachine deployable(StateMachine machine) {
+        MutableFields.problem(machine).ifPresent(problem -> {
+            throw new IllegalArgumentException(problem);
+        });
+        return machine;
     }
 
     TracedMachine(StateMachine machine, Consumer<Trace> traces) {

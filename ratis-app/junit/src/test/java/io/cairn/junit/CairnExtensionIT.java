@@ -26,7 +26,7 @@ class CairnExtensionIT {
     private static CairnCluster first;
 
     static final class Echo implements StateMachine {
-        private static final Set<Echo> USED = ConcurrentHashMap.newKeySet();
+        private static final transient Set<Echo> USED = ConcurrentHashMap.newKeySet();
 
         @Override
         public Bytes apply(Bytes command, Transaction keys) {

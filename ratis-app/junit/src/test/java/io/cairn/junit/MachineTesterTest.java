@@ -31,8 +31,8 @@ class MachineTesterTest {
 
     /** The id of a timer is the command that it runs. */
     private static final class Scripted implements StateMachine {
-        private static int total;
-        private int calls;
+        private static transient int total;
+        private transient int calls;
 
         @Override
         public Bytes apply(Bytes command, Transaction transaction) {
@@ -223,5 +223,23 @@ class MachineTesterTest {
                         () -> MachineTester.of(() -> (command, transaction) -> text(thread)))
                 .getMessage()
                 .endsWith("must not capture a java.lang.Thread"));
+    }
+
+    private static final class Counting implements StateMachine {
+        private int count;
+
+        @Override
+        public Bytes apply(Bytes command, Transaction transaction) {
+            return text(++count);
+        }
+    }
+
+    @Test
+    void shouldRejectAStateMachineWithAMutableFieldAsAPeerDoes() {
+        String message = assertThrows(IllegalArgumentException.class, () -> MachineTester.of(Counting::new))
+                .getMessage();
+
+        assertTrue(message.contains("Counting.count"), message);
+        assertThrows(IllegalArgumentException.class, () -> tester.deploy(Counting::new));
     }
 }

@@ -24,6 +24,10 @@ import io.cairn.common.Preview;
  * <p>A state machine must be deterministic. Every peer runs every command in the order of the Raft log, and must
  * produce the same changes and the same result. The code must therefore depend only on its arguments, and not on the
  * clock, random numbers, files, the network or mutable fields.
+ *
+ * <p>Cairn rejects code that keeps state in a field, such as a counter or a {@code HashMap}, because that state is lost
+ * at a restart. For state in memory, use the client's {@code LogReplica}. Declare a field as {@code transient} if it
+ * changes but never affects a result, such as a metric.
  */
 @FunctionalInterface
 public interface StateMachine {
@@ -66,8 +70,9 @@ public interface StateMachine {
     }
 
     /**
-     * Checks that this code can handle a timer that earlier code has scheduled. {@code cairn machine reload} calls this method
-     * for the pending timers, and rejects the new code if it throws. The default implementation accepts every timer.
+     * Checks that this code can handle a timer that earlier code has scheduled. {@code cairn machine reload} and
+     * {@code cairn machine activate} call this method for the pending and the failed timers, and reject the code if it
+     * throws. The default implementation accepts every timer.
      */
     @Preview
     default void checkTimer(Bytes id) {}

@@ -11,6 +11,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.admin.MachineAdmin;
 import io.cairn.client.admin.MachineAdmin.Activated;
 import io.cairn.client.admin.MachineStatus;
+import io.cairn.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Command;
@@ -33,15 +34,26 @@ import picocli.CommandLine.Parameters;
         })
 public final class MachineCommand extends CommandGroup {
     private abstract static class Deploy extends ClientCommand {
-        abstract Activated deploy(MachineAdmin admin);
+        @Option(
+                names = "--force",
+                description = "activate the code even if it cannot read a stored key or timer, or skips a stored"
+                        + " component. Its writes may then lose data")
+        private boolean force;
+
+        abstract Activated deploy(MachineAdmin admin, boolean force);
 
         @Override
         protected final int run(CairnClient client) {
-            Activated code = deploy(client.machineAdmin());
+            Activated code = deploy(client.machineAdmin(), force);
+            code.unchecked()
+                    .forEach(part -> console()
+                            .error("Not checked: "
+                                    + Printable.withSpaces(Bytes.utf8(part).unsafeArray())));
             Json json = new Json()
                     .put("name", code.name())
                     .put("checksum", code.checksum())
-                    .put("previous", code.previous());
+                    .put("previous", code.previous())
+                    .put("unchecked", code.unchecked());
             String active = code.name() + " " + MachineStatusCommand.abbreviate(code.checksum());
             if (code.previous().equals(code.checksum())) {
                 output(json, "Nothing changed: " + active + " is already active");
@@ -73,8 +85,8 @@ public final class MachineCommand extends CommandGroup {
             })
     static final class Reload extends Deploy {
         @Override
-        Activated deploy(MachineAdmin admin) {
-            return admin.reload();
+        Activated deploy(MachineAdmin admin, boolean force) {
+            return force ? admin.forceReload() : admin.reload();
         }
     }
 
@@ -92,8 +104,8 @@ public final class MachineCommand extends CommandGroup {
         private String checksum = "";
 
         @Override
-        Activated deploy(MachineAdmin admin) {
-            return admin.activate(checksum);
+        Activated deploy(MachineAdmin admin, boolean force) {
+            return force ? admin.forceActivate(checksum) : admin.activate(checksum);
         }
     }
 

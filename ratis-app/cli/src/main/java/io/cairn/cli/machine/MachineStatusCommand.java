@@ -136,7 +136,7 @@ final class MachineStatusCommand extends ClientCommand {
                 .filter(text -> !text.isEmpty())
                 .findFirst()
                 .ifPresent(entry -> lines.add("Not deterministic: the members had different results for " + entry
-                        + ". Look for a clock, random numbers, or the order of a hash table."));
+                        + ". Look for a mutable field, a clock, random numbers, or the order of a hash table."));
         status.droppedTimer()
                 .ifPresent(timer -> lines.add("Failed timer calls since the cluster was created: " + timer.count()
                         + ". The last was '" + timer.id() + "' at "

@@ -16,6 +16,7 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Failover;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
+import io.cairn.common.Preview;
 import io.grpc.Metadata;
 import java.time.Duration;
 import java.time.Instant;
@@ -53,10 +54,16 @@ public final class MachineAdmin {
      * @param checksum the SHA-256 of the file whose code is now active, in hexadecimal
      * @param previous the checksum of the previously active code, or empty if there was none. It equals
      *     {@code checksum} if nothing has changed.
+     * @param unchecked a description of each part of the state machine's data that the code was not checked against
      */
-    public record Activated(String name, String checksum, String previous) {
+    public record Activated(String name, String checksum, String previous, List<String> unchecked) {
+        public Activated {
+            unchecked = List.copyOf(unchecked);
+        }
+
         private static Activated of(ActivateResponse wire) {
-            return new Activated(wire.getName(), wire.getChecksum(), wire.getPreviousChecksum());
+            return new Activated(
+                    wire.getName(), wire.getChecksum(), wire.getPreviousChecksum(), wire.getUncheckedList());
         }
     }
 
@@ -84,11 +91,22 @@ public final class MachineAdmin {
      * Makes the peers read their {@code --state-machine} files again, and activates the code if the files are
      * identical. Commands that are submitted afterwards run with the new code. If the state machine was suspended after
      * a stall and the code has changed, the state machine resumes. The timeout of this call is two minutes.
+     * The call rejects code that keeps state in its fields, or that cannot read the stored keys and timers.
      */
     public Activated reload() {
+        return reload(false);
+    }
+
+    /** Like {@link #reload}, but also activates code that cannot read the stored data. That code may lose data. */
+    @Preview
+    public Activated forceReload() {
+        return reload(true);
+    }
+
+    private Activated reload(boolean force) {
         return Activated.of(Calls.await(calls.anywhere(
                 MachineAdminGrpc.getReloadMethod(),
-                ReloadRequest.getDefaultInstance(),
+                ReloadRequest.newBuilder().setForce(force).build(),
                 Metadata::new,
                 Failover.Effect.EACH_TIME,
                 RELOAD_TIMEOUT)));
@@ -100,10 +118,25 @@ public final class MachineAdmin {
      * @param checksum a prefix of a {@link MachineStatus.Code#checksum}
      */
     public Activated activate(String checksum) {
-        return Calls.await(calls.write(
+        return activate(checksum, false);
+    }
+
+    /** Like {@link #activate}, but also activates code that cannot read the stored data. That code may lose data. */
+    @Preview
+    public Activated forceActivate(String checksum) {
+        return activate(checksum, true);
+    }
+
+    private Activated activate(String checksum, boolean force) {
+        return Activated.of(Calls.await(calls.anywhere(
                 MachineAdminGrpc.getActivateMethod(),
-                ActivateRequest.newBuilder().setChecksum(checksum).build(),
-                Activated::of));
+                ActivateRequest.newBuilder()
+                        .setChecksum(checksum)
+                        .setForce(force)
+                        .build(),
+                Metadata::new,
+                Failover.Effect.EACH_TIME,
+                RELOAD_TIMEOUT)));
     }
 
     /**

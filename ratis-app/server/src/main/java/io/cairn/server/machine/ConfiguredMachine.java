@@ -7,6 +7,7 @@ import io.cairn.store.command.Versions;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.MachineCode;
 import java.nio.file.Path;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -27,12 +28,16 @@ public final class ConfiguredMachine {
     /**
      * Records the configured state machine.
      *
-     * @throws StartRefusedException if both an instance and a path are given
+     * @throws StartRefusedException if both an instance and a path are given, or if the instance has mutable fields
      */
     public ConfiguredMachine(@Nullable StateMachine embedded, @Nullable Path path) throws StartRefusedException {
         if (embedded != null && path != null) {
             throw new StartRefusedException(
                     "a peer can have only one state machine: either the embedding application's or " + path);
+        }
+        Optional<String> problem = embedded == null ? Optional.empty() : MutableFields.problem(embedded);
+        if (problem.isPresent()) {
+            throw new StartRefusedException(problem.get());
         }
         this.embedded = embedded;
         this.path = path;
@@ -66,6 +71,26 @@ public final class ConfiguredMachine {
         StartRefusedException refused = failure;
         if (refused != null) {
             throw refused;
+        }
+    }
+
+    /** Checks the loaded file, if there is one, before its first activation. Blocks. */
+    void requireDeployable(MachineState state) throws StartRefusedException {
+        MachineFile loaded = file;
+        if (loaded != null) {
+            requireDeployable(loaded, state);
+        }
+    }
+
+    /** Rejects code with mutable fields, unless the cluster already stores it, as after a restore. Blocks. */
+    void requireDeployable(MachineFile loaded, MachineState state) throws StartRefusedException {
+        if (state.kept().stream()
+                .anyMatch(kept -> kept.code().claimsToBeFrom(loaded.code().checksum()))) {
+            return;
+        }
+        Optional<String> problem = loaded.mutableField();
+        if (problem.isPresent()) {
+            throw new StartRefusedException("cannot deploy " + path + ": " + problem.get());
         }
     }
 

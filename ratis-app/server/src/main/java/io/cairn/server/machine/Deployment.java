@@ -12,6 +12,7 @@ import io.cairn.protocol.PeerResponse;
 import io.cairn.server.rpc.MachineStateException;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.server.rpc.Replies;
+import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.command.MachineControl;
@@ -50,8 +51,9 @@ final class Deployment {
      * A change of the active code.
      *
      * @param previous the code that was active before; null if there was none
+     * @param unchecked the parts of the stored data that the code was not checked against
      */
-    record Change(MachineCode code, @Nullable MachineCode previous) {}
+    record Change(MachineCode code, @Nullable MachineCode previous, List<String> unchecked) {}
 
     private final ConfiguredMachine own;
     private final ReplicatedStore replicated;
@@ -117,18 +119,50 @@ final class Deployment {
     /**
      * Activates this peer's file. The other members' files must be the same, so that the result does not depend on
      * which peer receives the request. A member that is down gets the code from the Raft log.
+     *
+     * @param force whether to activate code that cannot read the stored data
      */
-    CompletableFuture<Change> reload() {
+    CompletableFuture<Change> reload(boolean force) {
         return CompletableFuture.supplyAsync(this::load, blocking)
-                .thenCompose(file -> reports.get()
-                        .thenCompose(up -> {
-                            file.javaRelease().requireOn(up.received(), this::name);
-                            return files(up.received().keySet());
-                        })
-                        .thenCompose(files -> {
-                            files.forEach((member, theirs) -> requireSame(file.code(), member, theirs));
-                            return change(file.code(), () -> upload().activate(file, false));
-                        }));
+                .thenCompose(file -> requireSameFiles(file)
+                        .thenApplyAsync(same -> checkData(file.code(), file.instance(), file.packed(), force), blocking)
+                        .thenCompose(
+                                unchecked -> change(file.code(), unchecked, () -> upload().activate(file, false))));
+    }
+
+    private CompletableFuture<Void> requireSameFiles(MachineFile file) {
+        return reports.get()
+                .thenCompose(up -> {
+                    file.javaRelease().requireOn(up.received(), this::name);
+                    return files(up.received().keySet());
+                })
+                .thenAccept(files -> files.forEach((member, theirs) -> requireSame(file.code(), member, theirs)));
+    }
+
+    /** Returns the parts of the stored data that were not checked. Blocks. */
+    private List<String> checkData(MachineCode code, StateMachine machine, Bytes jar, boolean force) {
+        if (isCurrent(code)) {
+            return List.of();
+        }
+        try {
+            return StoredDataCheck.run(machine, MachineJar.unpack(jar), replicated.store());
+        } catch (MachineStateException | IOException failed) {
+            if (force) {
+                return List.of("the data after this problem, which was ignored: " + failed.getMessage());
+            }
+            throw new MachineStateException(
+                    failed.getMessage() + "; see docs/guides/change-data.md, or add --force to activate it anyway");
+        }
+    }
+
+    /** Returns whether this code is active, or was active when the backup was saved that the cluster began with. */
+    private boolean isCurrent(MachineCode code) {
+        MachineState state = replicated.store().status().machine();
+        MachineCode current = state.source() == MachineState.Source.RESTORED
+                ? state.kept().get(0).code()
+                : state.active();
+        return current != null
+                && (current.checksum().equals(code.checksum()) || current.claimsToBeFrom(code.checksum()));
     }
 
     /**
@@ -167,7 +201,7 @@ final class Deployment {
             if (obstacle != null) {
                 throw new MachineStateException(obstacle);
             }
-            StoredDataCheck.run(file, replicated.store());
+            own.requireDeployable(file, replicated.store().status().machine());
             return file;
         } catch (StartRefusedException e) {
             throw new MachineStateException(String.valueOf(e.getMessage()));
@@ -229,8 +263,8 @@ final class Deployment {
         }
     }
 
-    /** Activates the stored code whose checksum begins with these digits. */
-    CompletableFuture<Change> activate(String checksum) {
+    /** Like {@link #reload}, but activates the stored code whose checksum begins with these digits. */
+    CompletableFuture<Change> activate(String checksum, boolean force) {
         requireNotEmbedded();
         List<MachineCode> matching = replicated.store().status().machine().kept().stream()
                 .map(MachineState.Kept::code)
@@ -244,26 +278,27 @@ final class Deployment {
                     + " with that checksum; `cairn machine status` lists them");
         }
         MachineCode code = matching.get(0);
-        return change(
-                code,
-                () -> reports.get()
-                        .thenAcceptAsync(up -> requireLoadable(code, up), blocking)
-                        .thenCompose(loaded ->
-                                replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER)));
+        return reports.get()
+                .thenApplyAsync(up -> checkStored(code, up, force), blocking)
+                .thenCompose(unchecked -> change(
+                        code,
+                        unchecked,
+                        () -> replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER)));
     }
 
     /**
-     * Checks that the running members can load the code. The cluster may store code that an earlier version did not
+     * Checks that the running members can load the code, and then checks the data. The cluster may store code that an earlier version did not
      * validate, or that needs a different JDK.
      */
-    private void requireLoadable(MachineCode code, MachineReports up) {
+    private List<String> checkStored(MachineCode code, MachineReports up, boolean force) {
         Bytes jar;
         try (View view = replicated.local()) {
             jar = view.machine().code().jar(code);
         }
         try {
-            new CodeCache(null).get(code, () -> jar);
+            StateMachine machine = new CodeCache(null).get(code, () -> jar);
             JavaRelease.of(MachineJar.unpack(jar)).requireOn(up.received(), this::name);
+            return checkData(code, machine, jar, force);
         } catch (MachineFailure | IOException unloadable) {
             throw new MachineStateException(String.valueOf(unloadable.getMessage()));
         }
@@ -273,8 +308,9 @@ final class Deployment {
      * Runs the activation unless the code is already active. Activating the code again would lift a suspension that the
      * same code has caused.
      */
-    private CompletableFuture<Change> change(MachineCode code, Supplier<CompletableFuture<Outcome>> activation) {
-        Change change = new Change(code, replicated.store().status().machine().active());
+    private CompletableFuture<Change> change(
+            MachineCode code, List<String> unchecked, Supplier<CompletableFuture<Outcome>> activation) {
+        Change change = new Change(code, replicated.store().status().machine().active(), unchecked);
         if (change.previous() != null && change.previous().checksum().equals(code.checksum())) {
             return CompletableFuture.completedFuture(change);
         }

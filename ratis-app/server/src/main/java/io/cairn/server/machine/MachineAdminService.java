@@ -81,12 +81,12 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
 
     @Override
     public void reload(ReloadRequest request, StreamObserver<ActivateResponse> call) {
-        deploy(call, host.deployment()::reload);
+        deploy(call, () -> host.deployment().reload(request.getForce()));
     }
 
     @Override
     public void activate(ActivateRequest request, StreamObserver<ActivateResponse> call) {
-        deploy(call, () -> host.deployment().activate(request.getChecksum()));
+        deploy(call, () -> host.deployment().activate(request.getChecksum(), request.getForce()));
     }
 
     private void deploy(

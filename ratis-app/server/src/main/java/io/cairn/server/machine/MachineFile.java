@@ -2,9 +2,10 @@ package io.cairn.server.machine;
 
 import io.cairn.common.Bytes;
 import io.cairn.consensus.StartRefusedException;
+import io.cairn.consensus.UnavailableException;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.statemachine.TypedKeys;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.MachineFailure;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +16,12 @@ import java.security.NoSuchAlgorithmException;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HexFormat;
-import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.ServiceConfigurationError;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
@@ -42,7 +46,6 @@ public final class MachineFile {
     private final StateMachine instance;
     private final boolean needsV11;
     private final JavaRelease javaRelease;
-    private final List<String> typedKeyOwners;
 
     private MachineFile(String checksum, MachineJar jar, boolean needsV11) throws IOException {
         this.needsV11 = needsV11;
@@ -50,7 +53,6 @@ public final class MachineFile {
         // Unpack and instantiate the jar as the peers will, so that a jar that would fail on the peers fails here.
         MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
         unpackedBytes = jar.bytes();
-        typedKeyOwners = StoredDataCheck.typedKeyOwners(jar);
         javaRelease = JavaRelease.of(jar);
         instance = created.machine();
         code = new MachineCode(created.id().name(), created.id().version(), checksum, sha256(packed), packed.length());
@@ -101,9 +103,23 @@ public final class MachineFile {
         return needsV11;
     }
 
-    /** Returns the names of the classes that may have a field of the type {@link TypedKeys}. */
-    List<String> typedKeyOwners() {
-        return typedKeyOwners;
+    /** Returns the problem that {@link MutableFields} finds in the code. Blocks. */
+    Optional<String> mutableField() {
+        try {
+            return MachineThread.call(
+                    () -> {
+                        Thread.currentThread()
+                                .setContextClassLoader(instance.getClass().getClassLoader());
+                        return MutableFields.problem(instance);
+                    },
+                    MachineJar.LOAD_TIMEOUT);
+        } catch (ExecutionException | TimeoutException e) {
+            return Optional.of("inspecting the state machine's fields failed: "
+                    + MachineFailure.describe(Objects.requireNonNullElse(e.getCause(), e)));
+        } catch (InterruptedException stopped) {
+            Thread.currentThread().interrupt();
+            throw new UnavailableException(UnavailableException.Reason.STOPPED);
+        }
     }
 
     JavaRelease javaRelease() {

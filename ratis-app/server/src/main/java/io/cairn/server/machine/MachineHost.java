@@ -127,6 +127,7 @@ public final class MachineHost implements AutoCloseable {
                 own.tryLoad();
             } else {
                 own.load();
+                own.requireDeployable(store.status().machine());
             }
         }
         requireMatch();
@@ -213,6 +214,7 @@ public final class MachineHost implements AutoCloseable {
     public void start() throws StartRefusedException, InterruptedException {
         if (store.status().machine().active() == null) {
             own.requireLoaded();
+            own.requireDeployable(store.status().machine());
         }
         requireMatch();
         boolean first = !started;
@@ -264,7 +266,7 @@ public final class MachineHost implements AutoCloseable {
 
     /** Makes all members read their state machine files again, and activates the code if all files are identical. */
     public CompletableFuture<?> reload() {
-        return deployment.reload();
+        return deployment.reload(false);
     }
 
     /**

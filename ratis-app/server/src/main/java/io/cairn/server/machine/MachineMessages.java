@@ -135,6 +135,7 @@ final class MachineMessages {
                 .setName(change.code().name())
                 .setChecksum(change.code().checksum())
                 .setPreviousChecksum(previous == null ? "" : previous.checksum())
+                .addAllUnchecked(change.unchecked())
                 .build();
     }
 

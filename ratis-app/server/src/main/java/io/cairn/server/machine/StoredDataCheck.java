@@ -4,7 +4,6 @@ import io.cairn.common.Bytes;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.rpc.MachineStateException;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.TypedKeys;
 import io.cairn.store.Store;
@@ -13,27 +12,20 @@ import io.cairn.store.machine.ReadBudget;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.MachineFailure;
 import java.io.IOException;
-import java.lang.reflect.Field;
-import java.lang.reflect.Modifier;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.Stream;
 
 /**
- * Checks that new code can read the stored data, before it is deployed. The check decodes the pending timers, and the
- * keys of the {@link TypedKeys} in the code's static fields. Not thread-safe.
+ * Checks that code can read the stored data, before it is activated. The check decodes the timers and the {@link
+ * DeclaredKeys}, and reports what it left out. Not thread-safe.
  */
 final class StoredDataCheck {
-    private static final Logger LOG = LoggerFactory.getLogger(StoredDataCheck.class);
-
     /** How long the keys are checked. This covers about a million keys, and keeps a deployment within its timeout. */
     private static final Duration SCAN_TIME_MAX = Duration.ofSeconds(10);
 
@@ -42,40 +34,32 @@ final class StoredDataCheck {
 
     private static final int SHOWN_CHARACTERS_MAX = 100;
 
-    private final StateMachine machine;
-    private final List<TypedKeys<?, ?>> declared;
-    private final List<TypedKeys<?, ?>> running;
+    private record Code(StateMachine machine, DeclaredKeys keys) {}
 
-    private StoredDataCheck(StateMachine machine, List<TypedKeys<?, ?>> declared, List<TypedKeys<?, ?>> running) {
-        this.machine = machine;
-        this.declared = declared;
+    private final Code next;
+    private final Optional<Code> running;
+    private final QueryKeys stored;
+    private final List<String> unchecked = new ArrayList<>();
+
+    private StoredDataCheck(Code next, Optional<Code> running, QueryKeys stored) {
+        this.next = next;
         this.running = running;
-    }
-
-    /** Returns the names of the classes that may have a field with {@link TypedKeys}. */
-    static List<String> typedKeyOwners(MachineJar jar) {
-        return jar.files().entrySet().stream()
-                .filter(file -> MachineJar.isClass(file.getKey())
-                        && !file.getKey().startsWith("io/cairn/statemachine/")
-                        && new String(file.getValue(), StandardCharsets.ISO_8859_1)
-                                .contains(TypedKeys.class.descriptorString()))
-                .map(file -> MachineJar.className(file.getKey()))
-                .toList();
+        this.stored = stored;
     }
 
     /**
      * Runs the check. Blocks.
      *
+     * @param machine an instance of the code in the jar
+     * @return a description of each part of the data that was not checked
      * @throws MachineStateException if the code cannot read a key or a timer
      */
-    static void run(MachineFile file, Store store) {
+    static List<String> run(StateMachine machine, MachineJar jar, Store store) {
         QueryKeys keys = new QueryKeys(store.view(), ReadBudget.unlimited());
         try {
-            List<TypedKeys<?, ?>> running = file.typedKeyOwners().isEmpty() ? List.of() : running(store);
-            MachineThread.call(
-                    () -> new StoredDataCheck(
-                                    file.instance(), declared(file.instance(), file.typedKeyOwners()), running)
-                            .check(keys),
+            Optional<Code> running = running(store);
+            return MachineThread.call(
+                    () -> new StoredDataCheck(new Code(machine, DeclaredKeys.of(machine, jar)), running, keys).check(),
                     MachineJar.LOAD_TIMEOUT);
         } catch (ExecutionException e) {
             keys.checkStore();
@@ -94,108 +78,137 @@ final class StoredDataCheck {
         }
     }
 
-    /** Returns the keys that the active code declares. Code that cannot be loaded must not prevent its replacement. */
-    private static List<TypedKeys<?, ?>> running(Store store) throws InterruptedException {
+    /** Returns the active code. Code that cannot be loaded must not prevent its replacement. */
+    private static Optional<Code> running(Store store) throws InterruptedException {
         try (View view = store.view()) {
             MachineCode active = view.machineState().active();
             if (active == null) {
-                return List.of();
+                return Optional.empty();
             }
             MachineJar jar = MachineJar.unpack(view.machine().code().jar(active));
             StateMachine machine = jar.instantiate().machine();
-            return MachineThread.call(() -> declared(machine, typedKeyOwners(jar)), MachineJar.LOAD_TIMEOUT);
+            return Optional.of(new Code(
+                    machine, MachineThread.call(() -> DeclaredKeys.of(machine, jar), MachineJar.LOAD_TIMEOUT)));
         } catch (IOException | ExecutionException | TimeoutException unloadable) {
-            return List.of();
+            return Optional.empty();
         }
     }
 
-    private static List<TypedKeys<?, ?>> declared(StateMachine machine, List<String> owners)
-            throws ReflectiveOperationException {
-        List<TypedKeys<?, ?>> declared = new ArrayList<>();
-        ClassLoader loader = machine.getClass().getClassLoader();
-        Thread.currentThread().setContextClassLoader(loader);
-        for (String owner : owners) {
-            for (Field field : loader.loadClass(owner).getDeclaredFields()) {
-                if (Modifier.isStatic(field.getModifiers())
-                        && field.getType() == TypedKeys.class
-                        && field.trySetAccessible()
-                        && field.get(null) instanceof TypedKeys<?, ?> found) {
-                    declared.add(found);
-                }
-            }
+    private List<String> check() {
+        List<Bytes> prefixes = next.keys().prefixes();
+        prefixes.forEach(prefix -> scan(prefix, SCAN_TIME_MAX.dividedBy(prefixes.size())));
+        if (running.isEmpty() && !prefixes.isEmpty()) {
+            unchecked.add("renamed components, because there is no running code to compare with");
         }
-        return declared;
+        firstKeyOutside(prefixes)
+                .ifPresent(key -> unchecked.add("the keys that no TypedKeys field covers, such as " + shown(key)));
+        checkTimers(false);
+        checkTimers(true);
+        return List.copyOf(unchecked);
     }
 
-    private StoredDataCheck check(QueryKeys keys) {
-        List<String> prefixes =
-                declared.stream().map(TypedKeys::prefix).distinct().toList();
-        prefixes.forEach(prefix -> scan(prefix, keys, SCAN_TIME_MAX.dividedBy(prefixes.size())));
-        keys.read(view -> view.machine().timers(false, TIMERS_MAX)).forEach(timer -> checkTimer(timer.id()));
-        return this;
-    }
-
-    private void scan(String prefix, Keys keys, Duration time) {
+    private void scan(Bytes prefix, Duration time) {
         long deadline = System.nanoTime() + time.toNanos();
-        keys.scan(KeyRange.prefix(Bytes.utf8(prefix)), (key, value) -> {
-            checkKey(key, value);
-            boolean continues = System.nanoTime() - deadline < 0;
-            if (!continues) {
-                LOG.warn("checked the new code only against the keys with the prefix {} up to {}", prefix, shown(key));
+        stored.scan(KeyRange.prefix(prefix), (key, value) -> {
+            if (System.nanoTime() - deadline >= 0) {
+                unchecked.add("the keys with the prefix " + shown(prefix) + " from " + shown(key)
+                        + " onward, for lack of time");
+                return false;
             }
-            return continues;
+            checkKey(key, value);
+            return true;
         });
     }
 
-    /** A key that the running code cannot read either is not a value of that type, for example a counter with the same prefix. */
-    private void checkKey(Bytes key, Bytes value) {
-        Optional<String> problem = problem(declared, key, value);
-        if (problem.isPresent() && problem(running, key, value).isEmpty()) {
-            throw unreadable("the key " + shown(key), problem.get());
-        }
-    }
-
-    /** During a migration, the code declares the old and the new type for one prefix, and either may read a key. */
-    private static Optional<String> problem(List<TypedKeys<?, ?>> types, Bytes key, Bytes value) {
-        Optional<String> problem = Optional.empty();
-        for (TypedKeys<?, ?> keys : types) {
-            if (KeyRange.prefix(Bytes.utf8(keys.prefix())).contains(key)) {
-                try {
-                    decode(keys, key, value);
-                    return Optional.empty();
-                } catch (RuntimeException e) {
-                    problem = Optional.of(String.valueOf(e.getMessage()));
-                }
+    /** Skips from prefix to prefix, so that it reads one key for each. */
+    private Optional<Bytes> firstKeyOutside(List<Bytes> prefixes) {
+        Optional<Bytes> key = firstKey(KeyRange.all());
+        for (Bytes prefix : prefixes) {
+            KeyRange covered = KeyRange.prefix(prefix);
+            if (key.filter(covered::contains).isPresent()) {
+                key = Optional.ofNullable(covered.end()).flatMap(end -> firstKey(new KeyRange(end, null)));
             }
         }
-        return problem;
+        return key;
     }
 
-    private static <K> void decode(TypedKeys<K, ?> keys, Bytes key, Bytes value) {
-        Bytes name = Bytes.unsafeWrap(
-                Arrays.copyOfRange(key.unsafeArray(), Bytes.utf8(keys.prefix()).length(), key.length()));
-        Bytes rewritten = keys.names().encode(keys.names().decode(name));
-        if (!rewritten.equals(name)) {
-            throw new IllegalArgumentException(
-                    "its name would become " + shown(rewritten) + ", so it could not be found");
+    private Optional<Bytes> firstKey(KeyRange range) {
+        List<Bytes> first = new ArrayList<>();
+        stored.scan(range, (key, value) -> !first.add(key));
+        return first.stream().findFirst();
+    }
+
+    private void checkKey(Bytes key, Bytes value) {
+        String problem = "";
+        for (TypedKeys<?, ?> keys : next.keys().covering(key)) {
+            Optional<String> found = DeclaredKeys.problem(keys, key, value).or(() -> dropped(keys, key, value));
+            if (found.isEmpty()) {
+                return;
+            }
+            problem = found.get();
         }
-        keys.values().decode(value);
+        // A key that the running code cannot read either is not of that type, such as a counter with the same prefix.
+        List<TypedKeys<?, ?>> before = runningKeys(key);
+        if (before.isEmpty()
+                || before.stream()
+                        .anyMatch(keys -> DeclaredKeys.problem(keys, key, value).isEmpty())) {
+            throw unreadable("the key " + shown(key), problem);
+        }
     }
 
-    private void checkTimer(Bytes id) {
+    private List<TypedKeys<?, ?>> runningKeys(Bytes key) {
+        return running.map(Code::keys).orElse(DeclaredKeys.NONE).covering(key);
+    }
+
+    private Optional<String> dropped(TypedKeys<?, ?> keys, Bytes key, Bytes value) {
+        return runningKeys(key).stream()
+                .flatMap(before -> DroppedComponents.first(value, before.values(), keys.values()).stream())
+                .findFirst()
+                .map(name ->
+                        "it skips the component " + shown(Bytes.utf8(name)) + ", which the next write would delete");
+    }
+
+    /** A failed timer runs again with the new code. It may have failed because the running code cannot read it. */
+    private void checkTimers(boolean failed) {
+        String kind = failed ? "failed timers" : "pending timers";
+        List<Bytes> ids = stored.read(view -> view.machine().timers(failed, TIMERS_MAX + 1)).stream()
+                .map(timer -> timer.id())
+                .toList();
+        if (!ids.isEmpty() && !checksTimers(next.machine())) {
+            unchecked.add("the " + kind + ", because the code does not override checkTimer");
+        } else if (ids.size() > TIMERS_MAX) {
+            unchecked.add("the " + kind + " after the first " + TIMERS_MAX);
+        }
+        for (Bytes id : ids.subList(0, Math.min(ids.size(), TIMERS_MAX))) {
+            Optional<String> problem = timerProblem(next, id);
+            if (problem.isPresent()
+                    && !(failed
+                            && running.flatMap(code -> timerProblem(code, id)).isPresent())) {
+                throw unreadable("the timer " + shown(id), problem.get());
+            }
+        }
+    }
+
+    private static boolean checksTimers(StateMachine machine) {
+        return Stream.<Class<?>>iterate(machine.getClass(), Objects::nonNull, Class::getSuperclass)
+                .flatMap(type -> MethodCode.of(type).stream())
+                .anyMatch(method -> method.self.name().equals("checkTimer"));
+    }
+
+    private static Optional<String> timerProblem(Code code, Bytes id) {
         try {
-            machine.checkTimer(id);
+            code.machine().checkTimer(id);
+            return Optional.empty();
         } catch (RuntimeException e) {
-            throw unreadable("the timer " + shown(id), String.valueOf(e.getMessage()));
+            return Optional.of(String.valueOf(e.getMessage()));
         }
     }
 
     private static MachineStateException unreadable(String what, String problem) {
-        return new MachineStateException(
-                "the new code cannot read " + what + ": " + problem + "; see docs/guides/change-data.md");
+        return new MachineStateException("the new code cannot read " + what + ": " + problem);
     }
 
-    private static String shown(Bytes bytes) {
+    static String shown(Bytes bytes) {
         String text = bytes.text();
         return text.length() > SHOWN_CHARACTERS_MAX ? text.substring(0, SHOWN_CHARACTERS_MAX) + "..." : text;
     }

@@ -65,7 +65,7 @@ class MachineSupervisorTest {
 
     private final Map<Long, MachineReport> others = new ConcurrentHashMap<>();
     private final CompletableFuture<Throwable> stopped = new CompletableFuture<>();
-    private final AtomicInteger calls = new AtomicInteger();
+    private final transient AtomicInteger calls = new AtomicInteger();
     private final CloseStack resources = new CloseStack();
     private volatile Consumer<Transaction> code = transaction -> {};
     private volatile Set<Long> voters = Set.of(1L, 2L, 3L);
