@@ -127,7 +127,6 @@ public final class MachineHost implements AutoCloseable {
                 own.tryLoad();
             } else {
                 own.load();
-                own.requireDeployable(store.status().machine());
             }
         }
         requireMatch();
@@ -214,6 +213,7 @@ public final class MachineHost implements AutoCloseable {
     public void start() throws StartRefusedException, InterruptedException {
         if (store.status().machine().active() == null) {
             own.requireLoaded();
+            // Only now is it known which code the cluster stores, also for a restored peer.
             own.requireDeployable(store.status().machine());
         }
         requireMatch();
