@@ -91,17 +91,14 @@ public record Migration(
             } catch (CairnException failure) {
                 throw failure.kind() == Kind.COMPACTED ? historyCompacted(replay.revision()) : failure;
             }
-            Outcome outcome = new Outcome(
-                    replay.revision(),
-                    replay.revision() - first,
-                    leases.size(),
-                    usersChanged(),
-                    clusters.sourceHasUserData());
+            boolean usersChanged = usersChanged();
+            boolean keysOnly = clusters.sourceHasUserData();
             // Expiry stays paused after a failure, so that the migration can be resumed.
-            requireIgnored(Uncopied.USERS, outcome.usersChanged());
-            requireIgnored(Uncopied.LOGS, outcome.keysOnly());
+            requireIgnored(Uncopied.USERS, usersChanged);
+            requireIgnored(Uncopied.LOGS, keysOnly);
             leases.resumeExpiry();
-            listener.done(outcome);
+            listener.done(
+                    new Outcome(replay.revision(), replay.revision() - first, leases.size(), usersChanged, keysOnly));
             if (leases.size() > 0) {
                 TimeUnit.NANOSECONDS.sleep(holdLeases.toNanos());
             }
