@@ -230,6 +230,9 @@ class RestoreToMomentIT {
         long next = cluster.peer(1).client().put("new", "").getHeader().getRevision();
         assertTrue(next > seen, next + " after " + seen);
         awaitArchived(cluster.peer(1).client().put("newer", "").getHeader().getRevision());
+        String successor = Long.toHexString(
+                cluster.peer(1).client().put("last", "").getHeader().getClusterId());
+        cairn(0, "backup", "take-over", backups.toString(), successor);
         inspect(restore("--at=" + next), view -> {
             assertEquals(next, view.revision());
             assertEquals(
