@@ -194,7 +194,7 @@ class ArchitectureTest {
                 .doNotHaveFullyQualifiedName("io.cairn.consensus.ratis.workaround.RatisInternals")
                 // This class reads the fields of an application's state machine, which are not known in advance.
                 .and()
-                .doNotHaveSimpleName("StoredDataCheck")
+                .doNotHaveSimpleName("MachineField")
                 .should()
                 .dependOnClassesThat()
                 .areAssignableTo(AccessibleObject.class)

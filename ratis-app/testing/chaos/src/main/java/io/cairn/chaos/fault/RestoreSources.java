@@ -8,6 +8,7 @@ import io.cairn.chaos.cluster.ClusterUnderTest;
 import io.cairn.chaos.cluster.CommandLine;
 import io.cairn.chaos.cluster.PeerUnderTest;
 import io.cairn.chaos.fault.Fault.Target;
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Shell;
 import java.io.IOException;
@@ -73,7 +74,18 @@ final class RestoreSources {
             }
         });
         saved.add(copy);
+        takeOver(copy.path());
         return copy;
+    }
+
+    /** Confirms that the backup's cluster is no test copy, so that a restore may choose it. */
+    private void takeOver(Path backup) {
+        try {
+            long cluster = Manifest.read(backup.resolve(Manifest.NAME)).info().clusterId();
+            context.cluster().cli().run("backup take-over", List.of(location(), Long.toHexString(cluster)));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private Path location() {
