@@ -9,14 +9,14 @@ import io.cairn.client.LogRecord;
 import io.cairn.client.Start;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.DaemonThreads;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.EnumSet;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * An in-memory object that is kept up to date by applying the records of a log as commands. Any number of processes may
@@ -36,7 +36,7 @@ import java.util.function.Supplier;
  * @param <S> the type of the state
  */
 public final class LogReplica<S extends MemoryState> implements AutoCloseable {
-    private static final Logger LOG = System.getLogger(LogReplica.class.getName());
+    private static final Logger LOG = LoggerFactory.getLogger(LogReplica.class);
 
     /**
      * The delay between attempts to reload the state, which is short compared with an election and long compared with a
@@ -155,7 +155,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
             // Some languages, such as Kotlin, throw checked exceptions without declaring them.
             local.stop(e);
             if (!closed) {
-                LOG.log(Level.ERROR, "the replica of " + name + " has stopped", e);
+                LOG.error("the replica of " + name + " has stopped", e);
             }
         } finally {
             local.wake();
@@ -177,7 +177,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
             if (!e.isTransient() && !DISCONTINUED.contains(e.kind())) {
                 throw e;
             }
-            LOG.log(Level.WARNING, "the replica of " + name + " is reloading its state: " + e.getMessage());
+            LOG.warn("the replica of " + name + " is reloading its state: " + e.getMessage());
         }
     }
 

@@ -7,14 +7,14 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
 import io.cairn.client.Op;
 import io.cairn.client.replica.SavedState.Seal;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Stores the snapshots of the state that is built from a log of commands. The snapshots are kept in two logs, which are
@@ -23,7 +23,7 @@ import java.util.stream.Stream;
  * Thread-safe.
  */
 final class SnapshotPair<S extends MemoryState> {
-    private static final Logger LOG = System.getLogger(LogReplica.class.getName());
+    private static final Logger LOG = LoggerFactory.getLogger(LogReplica.class);
 
     /**
      * The maximum number of attempts to load a snapshot. A few attempts suffice, because a retry is needed only if
@@ -78,7 +78,7 @@ final class SnapshotPair<S extends MemoryState> {
                     return saved.get().loadInto(empty.get());
                 }
             } catch (RuntimeException e) {
-                LOG.log(Level.WARNING, "cannot load the snapshot in " + log.name(), e);
+                LOG.warn("cannot load the snapshot in " + log.name(), e);
                 unloadable = e;
             }
         }
@@ -94,7 +94,7 @@ final class SnapshotPair<S extends MemoryState> {
     private Optional<SavedState> intact(SnapshotLog log) {
         Optional<SavedState> saved = log.download().filter(found -> isContinued(found.seal()));
         if (saved.isEmpty() && log.seal().isPresent()) {
-            LOG.log(Level.WARNING, "ignoring the snapshot in " + log.name() + ", which is corrupt or out of date");
+            LOG.warn("ignoring the snapshot in " + log.name() + ", which is corrupt or out of date");
         }
         return saved;
     }

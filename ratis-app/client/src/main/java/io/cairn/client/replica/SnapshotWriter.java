@@ -5,17 +5,17 @@ import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
 import io.cairn.client.LogRecord;
 import io.cairn.common.concurrent.DaemonThreads;
-import java.lang.System.Logger;
-import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The thread of a replica that takes snapshots when they are due. */
 final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
-    private static final Logger LOG = System.getLogger(LogReplica.class.getName());
+    private static final Logger LOG = LoggerFactory.getLogger(LogReplica.class);
 
     /** How many times the writer checks whether a snapshot is due within one {@link SnapshotRule#quiet} period. */
     private static final int CHECKS = 10;
@@ -133,14 +133,12 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
     private synchronized void report(Throwable failure) {
         Kind kind = failure instanceof CairnException known ? known.kind() : Kind.INTERNAL;
         switch (kind) {
-            case WRONG_POSITION -> LOG.log(Level.DEBUG, "another replica is writing the snapshot of " + name);
+            case WRONG_POSITION -> LOG.debug("another replica is writing the snapshot of " + name);
             case PERMISSION_DENIED -> {
-                LOG.log(
-                        Level.INFO,
-                        "this user may not write snapshots of " + name + "; leaving that to other replicas");
+                LOG.info("this user may not write snapshots of " + name + "; leaving that to other replicas");
                 thread.shutdown();
             }
-            default -> LOG.log(Level.WARNING, "cannot take a snapshot of " + name + "; its log keeps growing", failure);
+            default -> LOG.warn("cannot take a snapshot of " + name + "; its log keeps growing", failure);
         }
     }
 
@@ -149,7 +147,7 @@ final class SnapshotWriter<S extends MemoryState> implements AutoCloseable {
         thread.shutdown();
         try {
             if (!thread.awaitTermination(FINISH_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)) {
-                LOG.log(Level.WARNING, "abandoning a snapshot of " + name);
+                LOG.warn("abandoning a snapshot of " + name);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
