@@ -6,6 +6,7 @@ import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.common.Booleans;
 import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
 import io.cairn.tools.PointInTime;
@@ -21,6 +22,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
@@ -226,7 +228,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
      * Normalizes boolean flags: etcdctl accepts {@code --prefix=true} for {@code --prefix}, and scripts rely on that.
      */
     static final class BooleanFlags {
-        private static final Pattern WITH_VALUE = Pattern.compile("(--[a-z-]+)=(true|false)");
+        private static final Pattern WITH_VALUE = Pattern.compile("(--[a-z-]+|-[a-zA-Z])=(.*)");
 
         private BooleanFlags() {}
 
@@ -240,9 +242,12 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
                 Matcher flag = WITH_VALUE.matcher(arg);
                 CommandSpec spec = command.getCommandSpec();
                 OptionSpec option = flags && flag.matches() ? spec.findOption(flag.group(1)) : null;
-                if (option == null || !option.typeInfo().isBoolean()) {
+                Optional<Boolean> value = option != null && option.typeInfo().isBoolean()
+                        ? Booleans.parse(flag.group(2))
+                        : Optional.empty();
+                if (option == null || value.isEmpty()) {
                     normalized.add(arg);
-                } else if (flag.group(2).equals("true")) {
+                } else if (value.get()) {
                     normalized.add(flag.group(1));
                 } else if (option.negatable()) {
                     // A negatable flag may be on by default, so omitting it would not turn it off.

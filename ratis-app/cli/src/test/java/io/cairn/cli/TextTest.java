@@ -50,7 +50,7 @@ class TextTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"", "5", "s", "5 s", "-5s", "5s!", "1d"})
+    @ValueSource(strings = {"", "5", "s", "-5s", "5s!", "1w"})
     void shouldRejectAnInvalidDuration(String text) {
         assertThrows(IllegalArgumentException.class, () -> GoDuration.parse(text));
     }

@@ -10,7 +10,7 @@ public final class GoDuration {
     /**
      * Matches one number with its unit, such as {@code 30s}. Go accepts both the micro sign and the Greek letter mu.
      */
-    private static final Pattern PART = Pattern.compile("(\\d++(?:\\.\\d*+)?|\\.\\d++)(ns|[uµμ]s|ms|s|m|h)");
+    private static final Pattern PART = Pattern.compile("(\\d++(?:\\.\\d*+)?|\\.\\d++) ?(ns|[uµμ]s|ms|s|m|h|d) ?");
 
     /**
      * The longest accepted duration, which is a hundred years. It is longer than any wait, but short enough that a
@@ -19,10 +19,10 @@ public final class GoDuration {
     private static final long MAX_NANOS = Duration.ofDays(36_500).toNanos();
 
     /**
-     * The maximum number of digits that are converted without an overflow check. Even a number of hours with this many
+     * The maximum number of digits that are converted without an overflow check. Even a number of days with this many
      * digits, added to {@link #MAX_NANOS}, cannot overflow.
      */
-    private static final int SAFE_DIGITS = 6;
+    private static final int SAFE_DIGITS = 4;
 
     private static final long MICRO = 1_000;
     private static final long MILLI = 1_000_000;
@@ -32,7 +32,8 @@ public final class GoDuration {
     private GoDuration() {}
 
     /**
-     * Parses a duration without a sign.
+     * Parses a duration without a sign. It also accepts days of 24 hours, as in {@code 7d}, and a space around a unit.
+     * Units are lower case, because {@code 1M} could mean a month.
      *
      * @throws IllegalArgumentException if the text is malformed
      * @throws ArithmeticException if the duration is longer than a hundred years
@@ -80,6 +81,7 @@ public final class GoDuration {
             case "s" -> SECOND;
             case "m" -> SECONDS_PER_MINUTE * SECOND;
             case "h" -> SECONDS_PER_MINUTE * SECONDS_PER_MINUTE * SECOND;
+            case "d" -> Duration.ofDays(1).toNanos();
             default -> MICRO;
         };
     }

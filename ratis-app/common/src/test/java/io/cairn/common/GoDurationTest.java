@@ -4,6 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import java.time.Duration;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -16,7 +18,7 @@ class GoDurationTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {".s", "1..5s", "1m30", "00"})
+    @ValueSource(strings = {".s", "1..5s", "1m30", "00", "1M", "7days", " "})
     void shouldRejectMalformedNumbers(String text) {
         assertThrows(IllegalArgumentException.class, () -> GoDuration.parse(text));
     }
@@ -25,5 +27,20 @@ class GoDurationTest {
     @ValueSource(strings = {"876001h", "876000h1ns", "18446744073709551617ns"})
     void shouldRejectDurationsAboveAHundredYearsInsteadOfOverflowing(String text) {
         assertThrows(ArithmeticException.class, () -> GoDuration.parse(text));
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7d,168", "1.5d,36", "1d 12h,36", "72 h,72", "36500d,876000"})
+    void shouldParseDaysAndSpaces(String text, long hours) {
+        assertEquals(Duration.ofHours(hours), GoDuration.parse(text));
+    }
+
+    @Test
+    void shouldParseWhatItPrints() {
+        Random random = new Random(1);
+        for (int i = 0; i < 10_000; i++) {
+            Duration duration = Duration.ofNanos(random.nextLong() >>> (3 + random.nextInt(61)));
+            assertEquals(duration, GoDuration.parse(GoDuration.format(duration)));
+        }
     }
 }

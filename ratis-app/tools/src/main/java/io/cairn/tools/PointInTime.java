@@ -13,7 +13,6 @@ import java.time.LocalDateTime;
 import java.time.LocalTime;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
-import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -29,7 +28,7 @@ import java.util.regex.Pattern;
  */
 public sealed interface PointInTime {
     /** The accepted forms of a point in time, for the help text of an option. */
-    String FORMS = "a revision, a time (14:05 or 2026-12-24T14:05:30) with an optional zone (Z or +01:00),"
+    String FORMS = "a revision, a time (14:05, 2026-12-24 or 2026-12-24T14:05:30) with an optional zone (Z or +01:00),"
             + " or a relative time (-10m)";
 
     /** The accepted forms for an option that reads backups. */
@@ -79,8 +78,8 @@ public sealed interface PointInTime {
      */
     record Time(Instant instant, Optional<ZoneId> assumedZone) implements PointInTime {
         private static final Pattern AGO = Pattern.compile("-(\\d.*)|(\\d.*) ago");
-        private static final Pattern CLOCK =
-                Pattern.compile("(?:(\\d{4}-\\d\\d-\\d\\d)[T ])?(\\d?\\d:\\d\\d(?::[\\d.]+)?) ?(Z|[+-][\\d:]+)?");
+        private static final Pattern CLOCK = Pattern.compile(
+                "(\\d{4}-\\d\\d-\\d\\d)?(?:(?:^|[T ])(\\d?\\d:\\d\\d(?::[\\d.]+)?))? ?(Z|UTC|GMT|[+-][\\d:]+)?");
 
         @Override
         public long revisionIn(CairnClient client, ToolListener listener) {
@@ -118,13 +117,15 @@ public sealed interface PointInTime {
                 return new Time(clock.instant().minus(since).truncatedTo(ChronoUnit.SECONDS), Optional.empty());
             }
             Matcher parts = CLOCK.matcher(text.toUpperCase(Locale.ROOT));
-            if (!parts.matches()) {
+            if (!parts.matches() || (parts.group(1) == null && parts.group(2) == null)) {
                 throw new IllegalArgumentException("\"" + text + "\" is not a point in time; use " + FORMS);
             }
-            ZoneId zone = parts.group(3) == null ? clock.getZone() : ZoneOffset.of(parts.group(3));
+            ZoneId zone = parts.group(3) == null ? clock.getZone() : ZoneId.of(parts.group(3));
             LocalDate date =
                     parts.group(1) == null ? LocalDate.now(clock.withZone(zone)) : LocalDate.parse(parts.group(1));
-            LocalTime time = LocalTime.parse(parts.group(2).replaceFirst("^\\d:", "0$0"));
+            LocalTime time = parts.group(2) == null
+                    ? LocalTime.MIDNIGHT
+                    : LocalTime.parse(parts.group(2).replaceFirst("^\\d:", "0$0"));
             return new Time(
                     onlyInstant(date.atTime(time), zone),
                     parts.group(3) == null ? Optional.of(zone) : Optional.empty());
@@ -147,7 +148,8 @@ public sealed interface PointInTime {
     }
 
     /**
-     * Parses one of the {@link #FORMS_OF_BACKUPS}. The date defaults to today, and the zone to the local zone.
+     * Parses one of the {@link #FORMS_OF_BACKUPS}. The date defaults to today, the time to midnight, and the zone to the
+     * local zone.
      *
      * @param clock the source of the current time and the local zone
      * @throws IllegalArgumentException with a line for the user, if the text is malformed, ambiguous or in the future

@@ -25,6 +25,10 @@ class PointInTimeTest {
         01:00+12:00               | 2026-12-24T13:00:00Z
         2026-10-25T02:30:00+01:00 | 2026-10-25T01:30:00Z
         2026-12-24t13:00:01.123z  | 2026-12-24T13:00:01.123Z
+        2026-12-01                | 2026-12-01T00:00:00+01:00 (assuming the zone Europe/Berlin)
+        2026-12-01 utc            | 2026-12-01T00:00:00Z
+        2026-12-24 13:05:07 UTC   | 2026-12-24T13:05:07Z
+        -7d                       | 2026-12-17T14:00:00Z
         -1h30m                    | 2026-12-24T12:30:00Z
         10m ago                   | 2026-12-24T13:50:00Z
         """)
@@ -49,6 +53,7 @@ class PointInTimeTest {
         2026-10-25T02:30     | occurs twice in Europe/Berlin; use 2026-10-25T02:30+02:00 or 2026-10-25T02:30+01:00
         25:00                | is not a valid time
         2026-02-30 10:00     | is not a valid time
+        UTC                  | is not a point in time
         yesterday            | is not a point in time; use a revision
         0                    | is not a point in time
         99999999999999999999 | is not a point in time

@@ -3,6 +3,7 @@ package io.cairn.api.channel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.util.Locale;
 
 /**
  * The client address of a peer: {@code host:port}, optionally prefixed with {@code http://} or {@code https://}.
@@ -14,8 +15,11 @@ public record Endpoint(String text, String scheme, String host, int port) {
 
     public static Endpoint parse(String text) {
         String trimmed = text.trim();
-        String scheme = trimmed.startsWith("https://") ? "https" : trimmed.startsWith("http://") ? "http" : "";
-        String authority = scheme.isEmpty() ? trimmed : trimmed.substring(scheme.length() + "://".length());
+        String lower = trimmed.toLowerCase(Locale.ROOT);
+        String scheme = lower.startsWith("https://") ? "https" : lower.startsWith("http://") ? "http" : "";
+        String authority = scheme.isEmpty()
+                ? trimmed
+                : trimmed.substring(scheme.length() + "://".length()).replaceFirst("/$", "");
         try {
             // URI rejects host names with an underscore, so underscores are replaced with a letter for validation.
             URI uri = new URI("http://" + authority.replace('_', 'x'));

@@ -27,7 +27,7 @@ final class ConfigMistakesTest {
                 "--name | --name needs a value: --name=NAME",
                 "--name=a/b | --name=a/b (from the command line): 'a/b' is not a name; "
                         + "use up to 253 letters, digits, '.', '_' and '-'",
-                "--raft-log-max-bytes=128MB | --raft-log-max-bytes=128MB (from the command line): not a size; "
+                "--raft-log-max-bytes=128M | --raft-log-max-bytes=128M (from the command line): not a size; "
                         + "write for example 1048576, 64MiB or 8GiB",
                 "--raft-log-max-bytes=99999999999TiB | --raft-log-max-bytes=99999999999TiB (from the command line): too large",
                 "--raft-log-max-bytes=1MiB | --raft-log-max-bytes=1MiB (from the command line): must be at least 67108864",
