@@ -2,6 +2,7 @@ package io.cairn.server.port.gateway;
 
 import com.google.protobuf.Message;
 import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.common.Utf8;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.SpoolException;
 import io.cairn.server.port.http.Exchange;
@@ -159,7 +160,13 @@ final class GatewayCall extends ClientCall.Listener<Response> {
                     .withDescription("cairn: received a body larger than max")
                     .asRuntimeException();
         }
-        return new String(exchange.request().body(), StandardCharsets.UTF_8);
+        try {
+            return Utf8.decode(exchange.request().body(), "the body");
+        } catch (IllegalArgumentException e) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("cairn: " + e.getMessage())
+                    .asRuntimeException();
+        }
     }
 
     private CallOptions options() {

@@ -46,10 +46,10 @@ final class ProtoJson {
         List<Message> requests = new ArrayList<>();
         try {
             for (String json = values.next(); json != null; json = values.next()) {
-                requests.add(parse(json, route.request()));
-                if (!route.streamsRequests()) {
-                    return requests;
+                if (!route.streamsRequests() && !requests.isEmpty()) {
+                    throw malformed("the body has more than one object; send each in a request of its own");
                 }
+                requests.add(parse(json, route.request()));
                 if (requests.size() > MESSAGES_MAX) {
                     throw malformed("more than " + MESSAGES_MAX + " messages");
                 }
@@ -70,8 +70,8 @@ final class ProtoJson {
 
     /**
      * Parses one message. Like etcd, it skips unknown fields. The strict parser runs first, because the lenient parser
-     * would also skip unknown names of enum constants. Cairn's own requests are parsed strictly: they need no such
-     * compatibility, and a misspelled condition must not be dropped.
+     * would also skip unknown names of enum constants. A request with any of Cairn's own messages is parsed strictly: it
+     * needs no such compatibility, and a misspelled condition must not be dropped.
      */
     private static Message parse(String json, Message prototype) throws InvalidProtocolBufferException {
         Message.Builder strict = prototype.newBuilderForType();
@@ -79,14 +79,26 @@ final class ProtoJson {
             STRICT.merge(json, strict);
             return strict.build();
         } catch (InvalidProtocolBufferException e) {
-            boolean own = prototype.getDescriptorForType().getFullName().startsWith("cairn.");
-            if (own || e.getMessage() == null || !e.getMessage().startsWith(UNKNOWN_FIELD)) {
+            if (isOwn(prototype) || e.getMessage() == null || !e.getMessage().startsWith(UNKNOWN_FIELD)) {
                 throw e;
             }
             Message.Builder lenient = prototype.newBuilderForType();
             LENIENT.merge(json, lenient);
-            return lenient.build();
+            Message parsed = lenient.build();
+            if (isOwn(parsed)) {
+                throw e;
+            }
+            return parsed;
         }
+    }
+
+    /** Returns whether a value is or contains one of Cairn's own messages. The parser has limited the depth. */
+    private static boolean isOwn(Object value) {
+        if (value instanceof Message message) {
+            return message.getDescriptorForType().getFullName().startsWith("cairn.")
+                    || message.getAllFields().values().stream().anyMatch(ProtoJson::isOwn);
+        }
+        return value instanceof List<?> list && list.stream().anyMatch(ProtoJson::isOwn);
     }
 
     /** Returns the error body in etcd's format. */

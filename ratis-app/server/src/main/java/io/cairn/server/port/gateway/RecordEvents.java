@@ -46,9 +46,15 @@ final class RecordEvents {
 
     private static void set(ReadRequest.Builder read, String name, String value) {
         FieldDescriptor field = ReadRequest.getDescriptor().findFieldByName(name);
-        if (field == null || field.getNumber() == ReadRequest.LIMIT_FIELD_NUMBER) {
+        if (field == null
+                || field.getNumber() == ReadRequest.LIMIT_FIELD_NUMBER
+                || field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             throw invalid(
                     "unsupported query parameter; use log or prefix, and optionally from, after, since_ms or last");
+        }
+        // The query's decoder has replaced the invalid bytes.
+        if (value.contains("\uFFFD")) {
+            throw invalid(name + " is not valid UTF-8");
         }
         if (field.getContainingOneof() != null && read.hasOneof(field.getContainingOneof())) {
             throw invalid(name + " conflicts with "

@@ -104,12 +104,43 @@ class ProtoJsonTest {
                 "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"limit\":\"7\",\"sort_order\":\"DESCEND\"}",
                 "{\"key\":\"Zm9vPz4\",\"rangeEnd\":\"Zw\",\"limit\":7,\"sortOrder\":2}",
                 " \n"
-                        + "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"bogus\":{\"a\":[1]},\"limit\":7,\"sort_order\":2}"
-                        + " {")) {
+                        + "{\"key\":\"Zm9vPz4=\",\"range_end\":\"Zw==\",\"bogus\":{\"a\":[1]},\"limit\":7,\"sort_order\":2}\r\n")) {
             assertEquals(List.of(expected), range(body), body);
         }
         assertEquals(List.of(RangeRequest.getDefaultInstance()), range(""));
-        assertEquals(List.of(RangeRequest.getDefaultInstance()), range(" {} trailing"));
+    }
+
+    @Test
+    void shouldUseAllOfABodyOrNoneOnEveryRoute() {
+        for (Route route : routes.all().values()) {
+            if (route.format() == Route.Format.MESSAGES) {
+                assertMalformed(route + " with text after it", () -> ProtoJson.requests(route, "{} trailing"));
+                if (!route.streamsRequests()) {
+                    assertMalformed(route + " with two objects", () -> ProtoJson.requests(route, "{}\n{}\n"));
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldRejectWhatTheParserWouldDropOrReplace() {
+        for (String append : List.of(
+                "{\"log\": \"a\", \"records\": [\"YQ==\"], \"records\": [\"Yg==\"]}",
+                "{\"log\": \"a\", \"expectd\": 7}",
+                "{\"log\": \"a\\ud83d\"}",
+                "{\"log\": \"a\\uDE00\"}")) {
+            assertMalformed(append, () -> ProtoJson.requests(route("/v3/log/append"), append));
+            assertMalformed(
+                    append,
+                    () -> txn("{\"success\": [{\"request_txn\": {\"failure\": [{\"request_append\": " + append
+                            + "}]}}]}"));
+        }
+        assertMalformed("a misspelled guard", () -> txn("{\"compares\": [], \"success\": [{\"request_append\": {}}]}"));
+        assertEquals(
+                txn(
+                        "{\"success\": [{\"request_append\": {\"log\": \"log:\uD83D\uDE00\\\\ud83d\"}}, {\"request_append\": {\"log\": \"log\"}}]}"),
+                txn(
+                        "{\"success\": [{\"request_append\": {\"log\": \"log:\\ud83d\\ude00\\\\ud83d\"}}, {\"request_append\": {\"log\": \"log\"}}]}"));
     }
 
     @Test
