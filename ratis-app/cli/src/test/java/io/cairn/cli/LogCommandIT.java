@@ -143,11 +143,11 @@ class LogCommandIT {
     @Test
     void shouldAppendAndReadLinesAndRawRecords() {
         assertEquals("1\n2\n", out("unread", "append l a b"));
-        assertEquals("3\n4\n5\n", out("c\r\n\nd", "append l --expect=3"));
+        assertEquals("3\n4\n5\n", out("\uFEFFc\r\n\nd", "append l --expect=3"));
         assertEquals("{\"position\":6}\n", out("e\nf\n", "append l --raw -w json"));
         assertEquals("", out("", "append l"));
 
-        assertEquals("a\nb\nc\r\n\nd\n", out("", "read l --limit=5"));
+        assertEquals("a\nb\nc\n\nd\n", out("", "read l --limit=5"));
         assertEquals("2\tb\n", out("", "read l --from=2 --limit=1 --positions"));
         assertEquals("e\nf\n", out("", "read l --from=6 --raw"));
         assertEquals("\\x61\n", out("", "read l --limit=1 --hex"));
@@ -196,6 +196,9 @@ class LogCommandIT {
         for (String line : List.of(
                 "append l --expect=0 c",
                 "append l --raw c",
+                "retain l* --age=7d",
+                "info l*",
+                "read l*",
                 "read l --from=-1",
                 "read l --from=1 --last=1",
                 "read l --skip-removed",
@@ -206,7 +209,7 @@ class LogCommandIT {
                 "list --limit=0",
                 "retain l",
                 "retain l --records=-1",
-                "retain l --bytes=1GB",
+                "retain l --bytes=1G",
                 "retain l --bytes=9999999TiB")) {
             assertEquals(128, log("", line).exitCode(), line);
         }

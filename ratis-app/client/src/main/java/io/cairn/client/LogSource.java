@@ -99,7 +99,7 @@ public abstract sealed class LogSource permits Log, Logs {
      * Like {@link #consume(String, CursorConsumer.RecordHandler)}, with options.
      *
      * @throws IllegalArgumentException if the dead-letter log is one of the logs that are consumed, unless the number
-     *     of attempts was set to {@link Integer#MAX_VALUE}, or if a single log is given several shards
+     *     of attempts was set to {@link Integer#MAX_VALUE}, or if a single log is given several shards or a concurrency above 1
      */
     @Preview
     public final CursorConsumer consume(String cursor, ConsumerOptions options, CursorConsumer.RecordHandler handler) {
@@ -130,9 +130,10 @@ public abstract sealed class LogSource permits Log, Logs {
             throw new IllegalArgumentException("the consumer " + cursor + " would consume its own dead-letter log "
                     + options.deadLetterLogOf(cursor));
         }
-        if (!isPrefix && options.shards() > 1) {
-            throw new IllegalArgumentException("the consumer " + cursor
-                    + " cannot have shards, because the records of one log stay in order; consume a prefix");
+        if (!isPrefix && (options.shards() > 1 || options.concurrency() > 1)) {
+            throw new IllegalArgumentException(
+                    "the consumer " + cursor
+                            + " cannot have shards or concurrent calls, because the records of one log stay in order; consume a prefix");
         }
         return calls.start(new CursorConsumer(
                 new ShardConsumer.Settings(this, cursor, options, batches, handler, new HandlerCalls(options))));

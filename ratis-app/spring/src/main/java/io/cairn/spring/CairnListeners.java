@@ -119,8 +119,9 @@ public final class CairnListeners implements SmartLifecycle {
             options = properties.applyTo(options);
             enabled = Objects.requireNonNullElse(properties.enabled(), enabled);
         }
-        // A number of shards for all listeners must not break those of a single log.
-        ConsumerOptions effective = listener.log().isEmpty() ? options : options.shards(1);
+        // The shards and the concurrency of all listeners must not break those of a single log.
+        ConsumerOptions effective =
+                listener.log().isEmpty() ? options : options.shards(1).concurrency(1);
         return enabled
                 ? Optional.of(new Listener(cursor, () -> method.consume(source, cursor, effective)))
                 : Optional.empty();

@@ -3,9 +3,9 @@ package io.cairn.cli.command;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.api.channel.Tls;
+import io.cairn.cli.text.PasswordPrompt;
 import io.cairn.client.CairnClient;
 import io.netty.handler.ssl.SslContext;
-import java.io.Console;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -122,14 +122,11 @@ public record ClusterAccess(
                     : new UserPassword(user.substring(0, colon), user.substring(colon + 1));
         }
 
-        @SuppressWarnings("SystemConsoleNull") // Only Java 22 to 24 return a console without a terminal.
         private static String prompt() {
-            Console terminal = System.console();
-            char[] typed = terminal == null ? null : terminal.readPassword("Password: ");
-            if (typed == null) {
-                throw badArguments("no password: give --user name:password, or --password");
-            }
-            return new String(typed);
+            return PasswordPrompt.read("Password: ")
+                    .orElseThrow(
+                            () -> badArguments(
+                                    "no password, and no terminal to ask on: set CAIRN_USER=name:password, or give --password"));
         }
 
         /** Omits the password. */

@@ -6,6 +6,7 @@ import io.cairn.client.CairnClient;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -106,8 +107,27 @@ public final class GlobalOptions {
         if (!endpoints.isEmpty()) {
             return endpoints;
         }
-        String variable = System.getenv(ENDPOINTS_VARIABLE);
-        return variable == null || variable.isBlank() ? List.of(DEFAULT_ENDPOINT) : List.of(variable.split(","));
+        String variable = variable(ENDPOINTS_VARIABLE);
+        if (!variable.isBlank()) {
+            return List.of(variable.split(","));
+        }
+        if (!variable("ETCDCTL_ENDPOINTS").isBlank()) {
+            // It may name an etcd cluster or this one, so neither using nor ignoring it is safe.
+            throw CliException.badArguments(
+                    "ETCDCTL_ENDPOINTS is set, but cairn does not read it; set CAIRN_ENDPOINTS, or give --endpoints");
+        }
+        return List.of(DEFAULT_ENDPOINT);
+    }
+
+    /** Returns the value of an environment variable, or an empty string. */
+    private static String variable(String name) {
+        String value = Objects.requireNonNullElse(System.getenv(name), "");
+        // The JVM has replaced the bytes that it could not decode.
+        if (value.contains("\uFFFD")) {
+            throw CliException.badArguments(
+                    name + " is not valid text in this locale; use UTF-8, and set LC_ALL=C.UTF-8");
+        }
+        return value;
     }
 
     public Format format() {
@@ -131,7 +151,7 @@ public final class GlobalOptions {
     public ClusterAccess access() {
         return new ClusterAccess(
                 endpoints(),
-                user == null ? System.getenv(USER_VARIABLE) : user,
+                user == null ? variable(USER_VARIABLE) : user,
                 password,
                 given(authorities, "CAIRN_CACERT"),
                 given(certificate, "CAIRN_CERT"),
@@ -162,7 +182,7 @@ public final class GlobalOptions {
     }
 
     private static String given(@Nullable String option, String variable) {
-        return option != null ? option : Objects.requireNonNullElse(System.getenv(variable), "");
+        return option != null ? option : variable(variable);
     }
 
     /** Values of {@code --write-out}. */
@@ -172,7 +192,7 @@ public final class GlobalOptions {
         JSON;
 
         static Format parse(String text) {
-            return switch (text) {
+            return switch (text.toLowerCase(Locale.ROOT)) {
                 case "simple" -> SIMPLE;
                 case "table" -> TABLE;
                 case "json" -> JSON;

@@ -5,18 +5,16 @@ import static io.cairn.cli.text.CliException.badArguments;
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.InputLines;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Compare;
 import io.cairn.client.Kv.TxnResult;
 import io.cairn.client.Op;
 import io.cairn.client.Txn;
-import java.io.BufferedReader;
-import java.io.IOException;
-import java.io.InputStreamReader;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -57,16 +55,25 @@ public final class TxnCommand extends ClientCommand {
             throw badArguments("txn command does not accept argument");
         }
         rejectTableFormat();
-        BufferedReader in = new BufferedReader(new InputStreamReader(console().in(), StandardCharsets.UTF_8));
-        try {
-            prompt("compares:");
-            Txn conditions = Txn.when(lines(in, TxnParser::condition).toArray(Compare[]::new));
-            prompt("success requests (get, put, del):");
-            Txn first = conditions.then(lines(in, TxnParser::operation).toArray(Op[]::new));
-            prompt("failure requests (get, put, del):");
-            txn = first.otherwise(lines(in, TxnParser::operation).toArray(Op[]::new));
-        } catch (IOException e) {
-            throw new CliException(ExitCode.INVALID_INPUT, "cannot read the transaction: " + e.getMessage());
+        InputLines in = new InputLines(console().in());
+        Txn conditions = Txn.when(section(in, "compares", TxnParser::condition).toArray(Compare[]::new));
+        Txn first = conditions.then(section(in, "success requests (get, put, del)", TxnParser::operation)
+                .toArray(Op[]::new));
+        txn = first.otherwise(section(in, "failure requests (get, put, del)", TxnParser::operation)
+                .toArray(Op[]::new));
+        if (!interactive && console().hasInput()) {
+            requireEnd(in);
+        }
+    }
+
+    private static void requireEnd(InputLines in) {
+        for (Optional<String> line = in.next(); line.isPresent(); line = in.next()) {
+            if (!line.get().isEmpty()) {
+                throw new CliException(
+                        ExitCode.INVALID_INPUT,
+                        "line " + in.number()
+                                + " follows the three sections of the transaction; each empty line ends a section");
+            }
         }
     }
 
@@ -84,15 +91,16 @@ public final class TxnCommand extends ClientCommand {
         }
     }
 
-    private static <T> List<T> lines(BufferedReader in, Function<String, T> parser) throws IOException {
+    private <T> List<T> section(InputLines in, String name, Function<String, T> parser) {
+        prompt(name + ":");
         List<T> parsed = new ArrayList<>();
-        for (String line = in.readLine(); line != null; line = in.readLine()) {
-            if (line.isBlank()) {
+        for (Optional<String> line = in.next(); line.isPresent(); line = in.next()) {
+            if (line.get().isEmpty()) {
                 return parsed;
             }
-            parsed.add(parser.apply(line.strip()));
+            parsed.add(parser.apply(line.get()));
         }
-        throw new CliException(ExitCode.INVALID_INPUT, "EOF");
+        throw new CliException(ExitCode.INVALID_INPUT, "EOF: the input ends before the empty line after the " + name);
     }
 
     /** A command that can also be an operation of a transaction. */

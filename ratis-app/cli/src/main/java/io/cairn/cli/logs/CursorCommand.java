@@ -31,7 +31,7 @@ final class CursorCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            List<Cursor.Info> cursors = client.logs(prefix).cursors();
+            List<Cursor.Info> cursors = LogNames.prefix(client, prefix).cursors();
             output(cursors.stream().map(LogTables::json).toList(), LogTables.cursors(cursors));
             return ExitCode.OK;
         }

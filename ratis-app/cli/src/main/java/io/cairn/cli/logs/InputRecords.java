@@ -3,10 +3,12 @@ package io.cairn.cli.logs;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.common.Bytes;
+import io.cairn.common.Utf8;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 
 /** Reads records from a stream, as bytes of any encoding. Not thread-safe. */
@@ -24,6 +26,7 @@ final class InputRecords {
     private final byte[] buffer = new byte[READ_BYTES];
     private final ByteArrayOutputStream record = new ByteArrayOutputStream();
     private boolean ended;
+    private boolean isFirstLine = true;
 
     InputRecords(InputStream in) {
         this.in = in;
@@ -38,7 +41,8 @@ final class InputRecords {
     }
 
     /**
-     * Returns the lines that have arrived, without their line feeds. Waits for at least one line, and returns an empty
+     * Returns the lines that have arrived, without their LF or CRLF, and without a byte order mark at the beginning
+     * of the stream. Waits for at least one line, and returns an empty
      * list at the end of the stream.
      */
     List<Bytes> nextLines() throws IOException {
@@ -49,7 +53,7 @@ final class InputRecords {
             if (!ended) {
                 split(length, lines);
             } else if (record.size() > 0) {
-                lines.add(take());
+                lines.add(takeLine());
             }
         }
         return lines;
@@ -60,7 +64,7 @@ final class InputRecords {
         for (int i = 0; i < length; i++) {
             if (buffer[i] == '\n') {
                 add(start, i);
-                lines.add(take());
+                lines.add(withoutCarriageReturn(takeLine()));
                 start = i + 1;
             }
         }
@@ -72,6 +76,19 @@ final class InputRecords {
             throw new CliException(ExitCode.INVALID_INPUT, "a record of the input is longer than 10 MiB");
         }
         record.write(buffer, from, to - from);
+    }
+
+    private Bytes takeLine() {
+        Bytes line = isFirstLine ? Utf8.withoutByteOrderMark(take()) : take();
+        isFirstLine = false;
+        return line;
+    }
+
+    private static Bytes withoutCarriageReturn(Bytes line) {
+        byte[] bytes = line.unsafeArray();
+        return bytes.length > 0 && bytes[bytes.length - 1] == '\r'
+                ? Bytes.unsafeWrap(Arrays.copyOf(bytes, bytes.length - 1))
+                : line;
     }
 
     private Bytes take() {

@@ -8,6 +8,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Cursor;
 import io.cairn.client.Log;
 import io.cairn.common.ByteSize;
+import io.cairn.common.ShellWord;
 import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -58,7 +59,7 @@ public final class LogCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            return show(client.log(name).trim(before));
+            return show(LogNames.literal(client, name).trim(before));
         }
     }
 
@@ -118,7 +119,7 @@ public final class LogCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            Log log = client.log(name);
+            Log log = LogNames.literal(client, name);
             boolean waits = waitsForCursors == null ? log.info().retention().waitsForCursors() : waitsForCursors;
             Log.Info info = log.retain(waits ? retention.waitingForCursors() : retention);
             if (waits) {
@@ -149,7 +150,9 @@ public final class LogCommand extends CommandGroup {
         @Override
         protected int run(CairnClient client) {
             return show(
-                    force ? client.log(name).forceDelete() : client.log(name).delete());
+                    force
+                            ? LogNames.literal(client, name).forceDelete()
+                            : LogNames.literal(client, name).delete());
         }
     }
 
@@ -162,8 +165,8 @@ public final class LogCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            Log.Info log = client.log(name).info();
-            List<Cursor.Info> cursors = client.log(name).cursors();
+            Log.Info log = LogNames.literal(client, name).info();
+            List<Cursor.Info> cursors = LogNames.literal(client, name).cursors();
             output(
                     () -> LogTables.json(log)
                             .put(
@@ -203,14 +206,16 @@ public final class LogCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            List<Log.Info> found =
-                    client.logs(prefix).listAfter(after).limit(limit + 1L).toList();
+            List<Log.Info> found = LogNames.prefix(client, prefix)
+                    .listAfter(after)
+                    .limit(limit + 1L)
+                    .toList();
             List<Log.Info> page = found.subList(0, Math.min(limit, found.size()));
             output(page.stream().map(LogTables::json).toList(), LogTables.logs(page));
             if (found.size() > limit) {
                 console()
                         .error("more logs follow; continue with --after="
-                                + page.get(limit - 1).name());
+                                + ShellWord.of(page.get(limit - 1).name()));
             }
             return ExitCode.OK;
         }

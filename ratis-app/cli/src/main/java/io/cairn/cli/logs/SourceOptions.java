@@ -20,6 +20,6 @@ final class SourceOptions {
     }
 
     LogSource in(CairnClient client) {
-        return prefix ? client.logs(name) : client.log(name);
+        return prefix ? LogNames.prefix(client, name) : LogNames.literal(client, name);
     }
 }

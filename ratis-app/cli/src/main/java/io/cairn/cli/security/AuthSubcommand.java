@@ -7,6 +7,7 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.Header;
 import io.cairn.client.admin.Auth.NameList;
+import io.cairn.common.Printable;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Parameters;
@@ -51,7 +52,7 @@ abstract class AuthSubcommand extends ClientCommand {
     final int show(NameList list, String field) {
         output(
                 () -> KvJson.withHeader(list.header()).putUnlessEmpty(field, list.names()),
-                () -> list.names().forEach(console()::line));
+                () -> list.names().stream().map(Printable::word).forEach(console()::line));
         return ExitCode.OK;
     }
 }

@@ -6,11 +6,11 @@ import static io.cairn.cli.text.CliException.badArguments;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.cli.text.InputLines;
+import io.cairn.cli.text.PasswordPrompt;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Auth.NameList;
-import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.nio.charset.StandardCharsets;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -45,34 +45,19 @@ public final class UserCommand extends CommandGroup {
 
         /** Prompts for a password on a terminal, otherwise reads one line of standard input. */
         final String readPassword(String user) {
-            java.io.Console terminal = interactive && console().in() == System.in ? System.console() : null;
-            if (terminal == null) {
-                return readLine();
+            Optional<String> first = interactive && console().in() == System.in
+                    ? PasswordPrompt.read("Password of " + user + ": ")
+                    : Optional.empty();
+            if (first.isEmpty()) {
+                return new InputLines(console().in())
+                        .next()
+                        .orElseThrow(() ->
+                                new CliException(ExitCode.INVALID_INPUT, "there is no password on standard input"));
             }
-            String first = new String(terminal.readPassword("Password of %s: ", user));
-            String second = new String(terminal.readPassword("Type password of %s again for confirmation: ", user));
-            if (!first.equals(second)) {
+            if (!first.equals(PasswordPrompt.read("Type password of " + user + " again for confirmation: "))) {
                 throw badArguments("given passwords are different.");
             }
-            return first;
-        }
-
-        /** Reads one line without buffering, so that no later input is consumed. */
-        private String readLine() {
-            ByteArrayOutputStream line = new ByteArrayOutputStream();
-            try {
-                int next = console().in().read();
-                if (next < 0) {
-                    throw new CliException(ExitCode.INVALID_INPUT, "there is no password on standard input");
-                }
-                while (next >= 0 && next != '\n') {
-                    line.write(next);
-                    next = console().in().read();
-                }
-            } catch (IOException e) {
-                throw new CliException(ExitCode.INVALID_INPUT, "cannot read the password: " + e.getMessage());
-            }
-            return line.toString(StandardCharsets.UTF_8).strip();
+            return first.get();
         }
     }
 

@@ -1,5 +1,6 @@
 package io.cairn.cli.text;
 
+import io.cairn.common.Printable;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
@@ -29,14 +30,14 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
         out.write('\n');
     }
 
-    /** Writes a line. Always ends it with a line feed, like etcdctl. */
+    /** Writes a line. Always ends it with a line feed, like etcdctl. Control characters are escaped. */
     public void line(String text) {
-        out.print(text);
+        out.print(Printable.text(text));
         out.print('\n');
     }
 
     public void error(String text) {
-        err.print(text);
+        err.print(Printable.text(text));
         err.print('\n');
     }
 

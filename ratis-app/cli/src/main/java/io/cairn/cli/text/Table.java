@@ -1,5 +1,6 @@
 package io.cairn.cli.text;
 
+import io.cairn.common.Printable;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -21,7 +22,7 @@ public final class Table {
         if (cells.length != headings.size()) {
             throw new IllegalArgumentException(cells.length + " cells under " + headings.size() + " headings");
         }
-        rows.add(Arrays.stream(cells).map(Object::toString).toList());
+        rows.add(Arrays.stream(cells).map(Object::toString).map(Printable::word).toList());
     }
 
     /** Returns a copy with only the given columns. */
