@@ -8,8 +8,9 @@ public final class ShellWord {
 
     private ShellWord() {}
 
-    /** Returns the text as one word of a POSIX shell, quoted if necessary. */
-    public static String of(String text) {
+    /** Returns the text of a value as one word of a POSIX shell, quoted if necessary. */
+    public static String of(Object value) {
+        String text = value.toString();
         return PLAIN.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
     }
 }

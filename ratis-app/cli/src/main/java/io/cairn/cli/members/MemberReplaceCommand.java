@@ -16,6 +16,7 @@ import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.Members.MemberList;
 import io.cairn.client.admin.PlannedChange;
+import io.cairn.common.ShellWord;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
@@ -99,7 +100,7 @@ final class MemberReplaceCommand extends MembershipChange {
             if (!gone) {
                 throw new CliException(newName() + " at " + String.join(",", newUrls())
                         + " is already a voter; to finish a replacement that was interrupted, run `cairn member remove "
-                        + onlyArg() + "`");
+                        + ShellWord.of(onlyArg()) + "`");
             }
             output(json(list), newName() + " is a member and " + onlyArg() + " is not: nothing to do");
             return;
@@ -155,8 +156,8 @@ final class MemberReplaceCommand extends MembershipChange {
         long id = added.member().id();
         console().error("Member " + Long.toHexString(id) + " added as learner. Start its peer with");
         console()
-                .error("  --name " + newName() + " --initial-cluster-state existing --initial-cluster "
-                        + initialCluster(added.list(), id, newName()));
+                .error("  --name " + ShellWord.of(newName()) + " --initial-cluster-state existing --initial-cluster "
+                        + ShellWord.of(initialCluster(added.list(), id, newName())));
         console().flush();
         return id;
     }

@@ -7,6 +7,7 @@ import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.admin.Members.MemberList;
+import io.cairn.common.ShellWord;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.restore.Recovery;
 import java.io.IOException;
@@ -64,9 +65,9 @@ final class ResetCommand extends ClientCommand {
                 .filter(member -> !member.name().isEmpty())
                 .map(member -> member.name() + "=" + member.peerUrls().get(0))
                 .collect(Collectors.joining(","));
-        return "--initial-cluster-state=existing --initial-cluster=" + cluster
+        return "--initial-cluster-state=existing --initial-cluster=" + ShellWord.of(cluster)
                 + reset.token()
-                        .map(token -> " --initial-cluster-token=" + token)
+                        .map(token -> " --initial-cluster-token=" + ShellWord.of(token))
                         .orElse("");
     }
 

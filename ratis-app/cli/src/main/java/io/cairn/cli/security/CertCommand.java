@@ -7,6 +7,7 @@ import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.common.DurableFiles;
+import io.cairn.common.ShellWord;
 import io.cairn.tls.Authority;
 import io.cairn.tls.Authority.Issued;
 import io.cairn.tls.Pem;
@@ -104,7 +105,7 @@ public final class CertCommand extends CommandGroup {
         final Authority authority() throws IOException {
             if (!Files.exists(file("ca.key"))) {
                 throw new IOException("there is no " + file("ca.key") + "; create one: cairn cert ca --dir="
-                        + file("ca.key").getParent());
+                        + ShellWord.of(directory));
             }
             List<X509Certificate> certificates = Pem.certificates(Files.readAllBytes(file("ca.pem")));
             byte[] key = Files.readAllBytes(file("ca.key"));
@@ -172,7 +173,8 @@ public final class CertCommand extends CommandGroup {
                 console()
                         .line(
                                 "earlier certificates stay valid until they expire; to revoke them, run: cairn cert revoke "
-                                        + name + " --superseded --dir=" + history.directory());
+                                        + ShellWord.of(name) + " --superseded --dir="
+                                        + ShellWord.of(history.directory()));
             }
         }
     }

@@ -12,6 +12,7 @@ import io.cairn.client.admin.Maintenance.Alarm;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.PeerStatus.Replication;
 import io.cairn.client.admin.Status.EtcdStatus;
+import io.cairn.common.ShellWord;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
@@ -352,7 +353,7 @@ record ClusterDiagnosis(
                         ? "start its peer. If its disk is lost, start it with an empty data"
                                 + " directory and --initial-cluster-state=existing. If it is running at a"
                                 + " new address, run: cairn member update "
-                                + peer.label() + " --peer-urls=URL" + spares.forAbsent(peer.id())
+                                + ShellWord.of(peer.label()) + " --peer-urls=URL" + spares.forAbsent(peer.id())
                         : "start its peer with its existing data directory, because a peer with"
                                 + " an empty directory cannot join without a quorum. If the peer is"
                                 + " already running, check its log. If its client URL has changed, add"

@@ -4,6 +4,7 @@ import io.cairn.cli.command.Peers.Peer;
 import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.Status.Probe;
 import io.cairn.client.admin.Status.Probes;
+import io.cairn.common.ShellWord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -101,9 +102,10 @@ record Connectivity(Map<Peer, Probes> probes) {
         return new Finding(
                 member.label(),
                 "runs at " + url + ", but the cluster expects it at " + formerAddress,
-                (leaderKnown ? "run" : "once there is a leader, run") + " `cairn member update " + member.label()
+                (leaderKnown ? "run" : "once there is a leader, run") + " `cairn member update "
+                        + ShellWord.of(member.label())
                         + " --peer-urls="
-                        + url
+                        + ShellWord.of(url)
                         + "` against the leader. If several members have moved, update the leader last. Updating the"
                         + " leader transfers leadership and may time out. In that case, repeat the command against the"
                         + " new leader");

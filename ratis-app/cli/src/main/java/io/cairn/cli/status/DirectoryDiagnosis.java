@@ -3,6 +3,7 @@ package io.cairn.cli.status;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.common.ByteSize;
+import io.cairn.common.ShellWord;
 import io.cairn.tools.restore.DirectoryReport;
 import io.cairn.tools.restore.Recovery;
 import io.cairn.tools.restore.RecoveryReport;
@@ -45,8 +46,9 @@ record DirectoryDiagnosis(RecoveryReport report) {
                 findings.add(new Finding(
                         name,
                         "was removed from its cluster, and will not start",
-                        "to add it again, run `cairn member reset " + quoted(directory) + "` and `cairn member add "
-                                + name + " --peer-urls=URL`, then start it with --initial-cluster-state=existing"));
+                        "to add it again, run `cairn member reset " + ShellWord.of(directory.path())
+                                + "` and `cairn member add " + ShellWord.of(name)
+                                + " --peer-urls=URL`, then start it with --initial-cluster-state=existing"));
             } else if (!problems.isEmpty()) {
                 findings.add(new Finding(name, "is corrupt: " + String.join("; ", problems), repair(directory)));
             } else if (JOINING.contains(directory.phase())) {
@@ -69,14 +71,15 @@ record DirectoryDiagnosis(RecoveryReport report) {
             return "check its disk, then start the peer. If the peer encounters the corrupt data, it tries to"
                     + " rebuild its store";
         }
-        String replace = "start the other peers, run `cairn member reset " + quoted(directory)
+        String replace = "start the other peers, run `cairn member reset " + ShellWord.of(directory.path())
                 + "`, and then start this peer. It fetches the data from the other peers";
         return hasMajority()
                 ? replace
                 : "if a majority of the peers is intact, " + replace + ". Otherwise, run `cairn recover inspect "
                         + report.directories().stream()
-                                .map(DirectoryDiagnosis::quoted)
-                                .collect(Collectors.joining(" ")) + "`";
+                                .map(one -> ShellWord.of(one.path()))
+                                .collect(Collectors.joining(" "))
+                        + "`";
     }
 
     /** Returns the summary to print for directories without findings. */
@@ -95,7 +98,4 @@ record DirectoryDiagnosis(RecoveryReport report) {
     }
 
     /** Returns the path, quoted as one word of a shell command. */
-    private static String quoted(DirectoryReport directory) {
-        return "'" + directory.path().toString().replace("'", "'\\''") + "'";
-    }
 }

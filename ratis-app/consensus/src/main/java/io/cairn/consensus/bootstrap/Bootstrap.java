@@ -1,5 +1,6 @@
 package io.cairn.consensus.bootstrap;
 
+import io.cairn.common.ShellWord;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
@@ -225,8 +226,8 @@ public final class Bootstrap {
         }
         if (!HelloService.listsPredecessor(cluster, self)) {
             throw new StartRefusedException("the cluster already exists, and has no member named '" + self.getName()
-                    + "'; correct --name, or run `cairn member add " + self.getName() + " --peer-urls="
-                    + options.address().advertised().url()
+                    + "'; correct --name, or run `cairn member add " + ShellWord.of(self.getName()) + " --peer-urls="
+                    + ShellWord.of(options.address().advertised().url())
                     + "` and start this peer with --initial-cluster-state=existing");
         }
         LOG.warn(

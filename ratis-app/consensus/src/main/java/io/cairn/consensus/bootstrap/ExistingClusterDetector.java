@@ -1,10 +1,10 @@
 package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.HostPort;
+import io.cairn.common.ShellWord;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
-import io.cairn.consensus.directory.RecoveryAdvice;
 import io.cairn.consensus.raft.RaftState;
 import io.cairn.protocol.HelloRequest;
 import io.cairn.protocol.InitialMember;
@@ -77,7 +77,7 @@ final class ExistingClusterDetector {
         return "this peer bootstrapped a new cluster on an empty data directory, but " + caller.getName()
                 + " expects it to be a member of cluster " + Long.toHexString(hello.getClusterId())
                 + ". To rejoin that cluster, start it on another, empty directory with --initial-cluster="
-                + RecoveryAdvice.quoted(members) + "; whatever it has acknowledged on its own is only in "
+                + ShellWord.of(members) + "; whatever it has acknowledged on its own is only in "
                 + directory.path() + ". To keep the new cluster instead, stop the members of the old one and delete "
                 + directory.historyConflictMarker();
     }

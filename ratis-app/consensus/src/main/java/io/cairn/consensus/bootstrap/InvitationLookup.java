@@ -1,6 +1,7 @@
 package io.cairn.consensus.bootstrap;
 
 import io.cairn.common.HostPort;
+import io.cairn.common.ShellWord;
 import io.cairn.common.concurrent.Backoff;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.LogInterval;
@@ -82,8 +83,8 @@ public final class InvitationLookup {
             if (firstResponse != 0 && now - firstResponse > INVITATION_TIMEOUT.toNanos()) {
                 throw new StartRefusedException("the cluster has no invitation for a peer at "
                         + options.address().advertised().url() + " and no member named '" + options.name()
-                        + "'; add it first: `cairn member add " + options.name() + " --peer-urls="
-                        + options.address().advertised().url() + "`");
+                        + "'; add it first: `cairn member add " + ShellWord.of(options.name()) + " --peer-urls="
+                        + ShellWord.of(options.address().advertised().url()) + "`");
             }
             if (now - start > REQUEST_TIMEOUT.toNanos() && firstResponse == 0) {
                 throw new StartRefusedException(

@@ -1,6 +1,7 @@
 package io.cairn.consensus.directory;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.ShellWord;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.Identity.Phase;
 import io.cairn.consensus.disk.OwnerOnly;
@@ -199,7 +200,8 @@ public final class DataDirectory implements AutoCloseable {
         if (identity.phase() == Phase.REMOVED) {
             throw new StartRefusedException("the data directory " + path
                     + " belongs to a peer that was removed from its cluster;"
-                    + " to add it again, run `" + RecoveryAdvice.resetCommand(path) + "` and `cairn member add " + name
+                    + " to add it again, run `" + RecoveryAdvice.resetCommand(path) + "` and `cairn member add "
+                    + ShellWord.of(name)
                     + " --peer-urls=URL`, then start it with --initial-cluster-state=existing");
         }
         return identity;

@@ -1,6 +1,7 @@
 package io.cairn.consensus.directory;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.ShellWord;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.StartRefusedException;
 import java.io.IOException;
@@ -53,9 +54,9 @@ public final class FirstStart {
         String members = options.cluster().members().entrySet().stream()
                 .map(member -> member.getKey() + "=" + member.getValue().url())
                 .collect(Collectors.joining(","));
-        return "cairn import etcd " + RecoveryAdvice.quoted(source) + " --data-dir=NEW-DIR --name="
-                + RecoveryAdvice.quoted(options.name()) + " --initial-cluster=" + RecoveryAdvice.quoted(members)
+        return "cairn import etcd " + ShellWord.of(source) + " --data-dir=NEW-DIR --name="
+                + ShellWord.of(options.name()) + " --initial-cluster=" + ShellWord.of(members)
                 + " --initial-cluster-token="
-                + RecoveryAdvice.quoted(options.cluster().token());
+                + ShellWord.of(options.cluster().token());
     }
 }

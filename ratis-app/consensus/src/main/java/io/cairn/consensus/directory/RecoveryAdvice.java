@@ -1,14 +1,13 @@
 package io.cairn.consensus.directory;
 
+import io.cairn.common.ShellWord;
 import java.nio.file.Path;
-import java.util.regex.Pattern;
 
 /**
  * Advice for a data directory that its peer cannot use. It never includes deleting the directory, which may hold the last
  * copy of the data.
  */
 public final class RecoveryAdvice {
-    private static final Pattern SHELL_SAFE = Pattern.compile("[\\w./:=,@+-]+");
 
     private RecoveryAdvice() {}
 
@@ -20,7 +19,7 @@ public final class RecoveryAdvice {
     }
 
     public static String resetCommand(Path directory) {
-        return "cairn member reset " + quoted(directory);
+        return "cairn member reset " + ShellWord.of(directory);
     }
 
     /** Returns the advice for a failing disk. */
@@ -31,12 +30,6 @@ public final class RecoveryAdvice {
 
     private static String otherwise(Path directory) {
         return "If they do not, start them first. If there are none, or a majority is lost, keep this directory and run"
-                + " `cairn recover inspect " + quoted(directory) + "`, or restore a backup";
-    }
-
-    /** Quotes a value, if necessary, so that it is a single word in a shell command. */
-    public static String quoted(Object word) {
-        String text = word.toString();
-        return SHELL_SAFE.matcher(text).matches() ? text : "'" + text.replace("'", "'\\''") + "'";
+                + " `cairn recover inspect " + ShellWord.of(directory) + "`, or restore a backup";
     }
 }

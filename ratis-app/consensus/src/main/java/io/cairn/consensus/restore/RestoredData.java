@@ -1,5 +1,6 @@
 package io.cairn.consensus.restore;
 
+import io.cairn.common.ShellWord;
 import io.cairn.common.snapshot.CheckedText;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import java.util.Collections;
@@ -59,7 +60,7 @@ public record RestoredData(Contents contents, Options options, long highestRevis
 
         @Override
         public String toString() {
-            return "--initial-cluster=" + memberList()
+            return "--initial-cluster=" + ShellWord.of(memberList())
                     + (bumpRevision.isPresent() ? " --bump-revision=" + bumpRevision.getAsLong() : "")
                     + (markCompacted ? "" : " --no-mark-compacted");
         }

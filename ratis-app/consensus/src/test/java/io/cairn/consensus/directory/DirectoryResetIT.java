@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.ShellWord;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.testkit.Shell;
 import java.nio.file.Files;
@@ -87,8 +88,7 @@ class DirectoryResetIT {
     @Test
     void shouldQuoteAPathForTheShell() {
         String path = "/a b/it's $HOME;*";
-        assertEquals(
-                path, Shell.tryRun("printf %s " + RecoveryAdvice.quoted(path)).output());
+        assertEquals(path, Shell.tryRun("printf %s " + ShellWord.of(path)).output());
     }
 
     /** The operator is advised to delete the old files afterwards, so unrelated files must not be moved with them. */

@@ -94,7 +94,7 @@ class RestoredInitialMembersTest {
 
         assertEquals(Optional.empty(), initialMembers.coordinator());
         assertTrue(
-                initialMembers.differences().contains("n3=[::1]:3 --bump-revision=0;"), initialMembers.differences());
+                initialMembers.differences().contains("n3=[::1]:3' --bump-revision=0;"), initialMembers.differences());
         assertEquals(20, firstRevision(seenBy(exact, exact, exact, exact)));
     }
 

@@ -1,5 +1,6 @@
 package io.cairn.server.admin;
 
+import io.cairn.common.ShellWord;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.protocol.ArchiveReport;
@@ -129,7 +130,7 @@ public final class ArchiveProgress {
                                 ? " has not reported since this peer started, or reads from a peer of version 1.0"
                                 : " has archived only up to entry " + progress.index())
                         + ". Wait for it or restart it. To abandon its archive instead, run: cairn backup unschedule "
-                        + schedule.label());
+                        + ShellWord.of(schedule.label()));
             }
         }
         return Optional.empty();

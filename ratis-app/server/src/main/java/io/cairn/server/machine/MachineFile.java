@@ -1,6 +1,7 @@
 package io.cairn.server.machine;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Utf8;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.statemachine.StateMachine;
@@ -156,7 +157,15 @@ public final class MachineFile {
         if (ModuleLayer.boot().findModule("jdk.compiler").isEmpty()) {
             throw new IOException("this Java runtime has no compiler; use a JDK, or build a jar");
         }
-        return MachineSource.compile(file.toString(), source.text());
+        return MachineSource.compile(file.toString(), text(file, source));
+    }
+
+    private static String text(Path file, Bytes source) throws IOException {
+        try {
+            return Utf8.decode(source.unsafeArray(), file.toString());
+        } catch (IllegalArgumentException e) {
+            throw new IOException(e.getMessage(), e);
+        }
     }
 
     /**

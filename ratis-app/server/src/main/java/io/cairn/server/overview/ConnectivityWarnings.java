@@ -2,6 +2,7 @@ package io.cairn.server.overview;
 
 import io.cairn.api.admin.PeerProbe;
 import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.common.ShellWord;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import java.time.Duration;
@@ -72,8 +73,8 @@ public final class ConnectivityWarnings implements AutoCloseable {
 
     private String moved(String knownAddress) {
         return "this peer's URL is " + reachability.advertisedUrl() + ", but the cluster expects it at " + knownAddress
-                + ". If the cluster has a leader, run `cairn member update " + name + " --peer-urls="
-                + reachability.advertisedUrl()
+                + ". If the cluster has a leader, run `cairn member update " + ShellWord.of(name) + " --peer-urls="
+                + ShellWord.of(reachability.advertisedUrl())
                 + "` against the leader; otherwise see \"Addresses have changed\" in docs/guides/troubleshoot.md";
     }
 

@@ -19,6 +19,7 @@ import io.cairn.store.model.MachineFailure;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -250,5 +251,23 @@ class MachineFileTest {
                 ExecutionException.class,
                 () -> MachineThread.call(() -> machine.query(Bytes.EMPTY, cancelling), MachineJar.LOAD_TIMEOUT));
         assertEquals("Cancelled", failure.getCause().getClass().getSimpleName());
+    }
+
+    @Test
+    void shouldAcceptAByteOrderMarkAndNameTheLineOfAnotherEncoding() throws Exception {
+        String source =
+                "import io.cairn.common.*; import io.cairn.statemachine.*;\r\n// ung\u00fcltig\r\npublic class A" + BODY
+                        + "}";
+        Path file = directory.resolve("A.java");
+
+        assertEquals(
+                "A",
+                MachineFile.load(Files.writeString(file, "\uFEFF" + source))
+                        .code()
+                        .name());
+        Files.writeString(file, source, StandardCharsets.ISO_8859_1);
+        assertTrue(assertThrows(StartRefusedException.class, () -> MachineFile.load(file))
+                .getMessage()
+                .contains("line 2 of " + file));
     }
 }

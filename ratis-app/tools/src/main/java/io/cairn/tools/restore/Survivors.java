@@ -1,6 +1,7 @@
 package io.cairn.tools.restore;
 
 import io.cairn.common.Majority;
+import io.cairn.common.ShellWord;
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.directory.SurvivingDirectory;
@@ -97,7 +98,8 @@ final class Survivors implements AutoCloseable {
         return all.stream()
                 .filter(s -> s.directory().path().equals(path))
                 .findFirst()
-                .orElseThrow(() -> new ToolException("--from=" + directory + " is not among the given directories"));
+                .orElseThrow(() ->
+                        new ToolException("--from=" + ShellWord.of(directory) + " is not among the given directories"));
     }
 
     /** The highest index that any survivor applied, which is therefore known to be committed. */

@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.ShellWord;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
@@ -139,10 +140,6 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
     }
 
     private String deleteCommand(String argument) {
-        return "cairn backup delete " + quoted(location) + " " + quoted(argument);
-    }
-
-    static String quoted(String word) {
-        return word.matches("[\\w@%+=:,./-]+") ? word : "'" + word.replace("'", "'\\''") + "'";
+        return "cairn backup delete " + ShellWord.of(location) + " " + ShellWord.of(argument);
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.ShellWord;
 import java.io.IOException;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -45,7 +46,7 @@ public record TakeOver(BackupStore store, List<StoredBackup> backups) {
         String id = Long.toHexString(clusterId);
         return Optional.of("cluster " + id + " is a restored copy of another cluster in " + store.location()
                 + ", so a restore uses its backups only by name. If it replaces that cluster and is not a test, run"
-                + " `cairn backup take-over " + BackupInventory.quoted(store.location()) + " " + id + "`");
+                + " `cairn backup take-over " + ShellWord.of(store.location()) + " " + id + "`");
     }
 
     /** A corrupt backup may have lost its lineage, so the longest one counts. */
