@@ -1,8 +1,9 @@
 package io.cairn.embedded;
 
 import io.cairn.common.DurableFiles;
+import io.cairn.common.Utf8;
 import java.io.IOException;
-import java.io.Reader;
+import java.io.StringReader;
 import java.io.UncheckedIOException;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -38,12 +39,13 @@ final class ClusterAddresses {
 
     private static Map<String, Map<String, String>> read(Path file, List<String> names) throws IOException {
         Properties known = new Properties();
-        try (Reader reader = Files.newBufferedReader(file)) {
-            known.load(reader);
-        }
+        known.load(new StringReader(Utf8.decode(Files.readAllBytes(file), file.toString())));
         Map<String, Map<String, String>> addresses = new LinkedHashMap<>();
         for (String key : new TreeSet<>(known.stringPropertyNames())) {
             int dot = key.indexOf('.');
+            if (dot < 0) {
+                throw new IllegalStateException("the key " + key + " in " + file + " is not PEER.SETTING");
+            }
             addresses
                     .computeIfAbsent(key.substring(0, dot), name -> new LinkedHashMap<>())
                     .put(key.substring(dot + 1), known.getProperty(key));

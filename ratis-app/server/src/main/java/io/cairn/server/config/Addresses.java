@@ -8,15 +8,23 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
+import java.util.regex.Pattern;
 
 /** Parses addresses. */
 final class Addresses {
     private static final String COMMA = ",";
     private static final String EXAMPLE = "write for example http://127.0.0.1:2379";
     private static final String UNIX = "unix://";
+    private static final Pattern SCHEME = Pattern.compile("(?i)\\b(https?|unix)://");
 
     private Addresses() {}
+
+    /** Normalizes the URLs in a text. As in etcd and in the client, the letter case of a scheme has no meaning. */
+    static String withLowerCaseSchemes(String text) {
+        return SCHEME.matcher(text).replaceAll(scheme -> scheme.group().toLowerCase(Locale.ROOT));
+    }
 
     /** Parses exactly one URL, because Ratis supports only one address per peer. */
     static HostPort one(SettingValue given) throws ConfigException {
@@ -101,7 +109,8 @@ final class Addresses {
         if (!secure && !"http".equals(uri.getScheme())
                 || uri.getRawUserInfo() != null
                 || !bare
-                || uri.getRawQuery() != null) {
+                || uri.getRawQuery() != null
+                || uri.getRawFragment() != null) {
             throw given.invalid("'" + url + "' is not http://HOST:PORT; " + EXAMPLE);
         }
         String authority = uri.getRawAuthority();

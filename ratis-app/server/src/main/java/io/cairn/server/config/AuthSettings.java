@@ -32,6 +32,9 @@ final class AuthSettings {
     private static @Nullable JwtOptions jwt(SettingValue given, Consumer<String> warnings) throws ConfigException {
         String[] parts = given.text().split(",", -1);
         if (given.with(parts[0]).isFirst("simple", "jwt")) {
+            if (parts.length > 1) {
+                warnings.accept(given.message("simple tokens have no options; use " + Setting.AUTH_TOKEN_TTL.flag()));
+            }
             return null;
         }
         Map<String, String> unread = new TreeMap<>();

@@ -1,11 +1,14 @@
 package io.cairn.server.config;
 
+import io.cairn.common.Utf8;
 import java.io.IOException;
 import java.io.StringReader;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
@@ -19,11 +22,24 @@ record ConfigFile(Path path, String text) {
 
     static ConfigFile read(Path path) throws ConfigException {
         try {
-            return new ConfigFile(path, Files.readString(path));
+            return new ConfigFile(path, decoded(path, Files.readAllBytes(path)));
         } catch (NoSuchFileException e) {
             throw new ConfigException("the file " + path + " named by --config-file does not exist");
         } catch (IOException e) {
             throw unreadable(path, e instanceof AccessDeniedException ? "permission denied" : e.getMessage());
+        }
+    }
+
+    private static String decoded(Path path, byte[] bytes) throws ConfigException {
+        try {
+            String text = Utf8.decode(bytes, path.toString());
+            // UTF-16 without a byte order mark is valid UTF-8.
+            if (text.contains("\0")) {
+                throw unreadable(path, "it contains a zero byte; convert it to UTF-8");
+            }
+            return text;
+        } catch (IllegalArgumentException e) {
+            throw new ConfigException(String.valueOf(e.getMessage()));
         }
     }
 
@@ -44,21 +60,37 @@ record ConfigFile(Path path, String text) {
                 .anyMatch(YAML_START.asMatchPredicate());
     }
 
-    /** Returns the values by flag name, without dashes. */
+    /** Returns the values by flag name, without dashes. Fails if a key has several different values. */
     Map<String, String> texts() throws ConfigException {
-        return isEtcdFormat() ? EtcdFile.texts(this) : properties();
+        Map<String, String> texts = new TreeMap<>();
+        for (Map.Entry<String, String> entry : isEtcdFormat() ? EtcdFile.entries(this) : properties()) {
+            String value = entry.getValue().strip();
+            String other = texts.put(entry.getKey(), value);
+            if (other != null && !other.equals(value)) {
+                throw unreadable(
+                        path, entry.getKey() + " is set twice, to '" + other + "' and to '" + value + "'; remove one");
+            }
+        }
+        return texts;
     }
 
-    private Map<String, String> properties() throws ConfigException {
-        Properties properties = new Properties();
+    private List<Map.Entry<String, String>> properties() throws ConfigException {
+        List<Map.Entry<String, String>> entries = new ArrayList<>();
+        // Properties itself keeps only the last value of a key.
+        @SuppressWarnings("serial")
+        Properties collector = new Properties() {
+            @Override
+            public synchronized @Nullable Object put(Object key, Object value) {
+                entries.add(Map.entry(key.toString(), value.toString()));
+                return null;
+            }
+        };
         try {
-            properties.load(new StringReader(text));
+            collector.load(new StringReader(text));
         } catch (IOException | IllegalArgumentException e) {
             throw unreadable(path, e.getMessage());
         }
-        Map<String, String> texts = new TreeMap<>();
-        properties.stringPropertyNames().forEach(key -> texts.put(key, properties.getProperty(key)));
-        return texts;
+        return entries;
     }
 
     static ConfigException unreadable(Path path, @Nullable String reason) {

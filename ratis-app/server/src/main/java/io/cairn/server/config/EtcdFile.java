@@ -1,8 +1,8 @@
 package io.cairn.server.config;
 
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
-import java.util.TreeMap;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
@@ -33,8 +33,8 @@ final class EtcdFile {
     private EtcdFile() {}
 
     /** Returns the values by flag name (without dashes), omitting keys that have no value. */
-    static Map<String, String> texts(ConfigFile file) throws ConfigException {
-        Map<String, String> texts = new TreeMap<>();
+    static List<Map.Entry<String, String>> entries(ConfigFile file) throws ConfigException {
+        List<Map.Entry<String, String>> texts = new ArrayList<>();
         for (Map.Entry<?, ?> entry : mapping(file, parsed(file)).entrySet()) {
             String key = String.valueOf(entry.getKey());
             String section = SECTIONS.get(key);
@@ -79,16 +79,16 @@ final class EtcdFile {
         return section + name;
     }
 
-    private static void put(Map<String, String> texts, String key, @Nullable Object value) {
+    private static void put(List<Map.Entry<String, String>> texts, String key, @Nullable Object value) {
         if (value == null || value.equals("")) {
             return;
         }
         if (value instanceof List<?> list) {
-            texts.put(key, list.stream().map(String::valueOf).collect(Collectors.joining(",")));
+            texts.add(Map.entry(key, list.stream().map(String::valueOf).collect(Collectors.joining(","))));
         } else if (key.matches(IN_NANOS) && value instanceof Number nanos) {
-            texts.put(key, nanos.longValue() / NANOS_PER_MILLI + "ms");
+            texts.add(Map.entry(key, nanos.longValue() / NANOS_PER_MILLI + "ms"));
         } else {
-            texts.put(key, String.valueOf(value));
+            texts.add(Map.entry(key, String.valueOf(value)));
         }
     }
 }

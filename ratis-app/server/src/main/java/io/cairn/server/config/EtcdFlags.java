@@ -1,5 +1,6 @@
 package io.cairn.server.config;
 
+import io.cairn.common.Booleans;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -123,14 +124,14 @@ final class EtcdFlags {
             gates(text, origin, layers);
             return true;
         }
-        if (name.equals(SKIP_SAN) && text.matches(EtcdValues.FALSE)) {
+        if (name.equals(SKIP_SAN) && isFalse(text)) {
             throw new ConfigException(
                     "--" + key + "=false (" + origin
                             + ") is not supported: a peer's address is not checked against its certificate; remove it, and restrict peers with --peer-cert-allowed-cn or --peer-cert-allowed-hostname");
         }
         String instead = REJECTED.get(name);
         String reason = IGNORED.get(name);
-        boolean off = text.matches(EtcdValues.FALSE) && !ALWAYS_ON.contains(key);
+        boolean off = isFalse(text) && !ALWAYS_ON.contains(key);
         if (!text.isEmpty() && !off) {
             if (instead != null) {
                 throw new ConfigException("--" + key + " (" + origin + ") is not supported: " + instead);
@@ -140,6 +141,10 @@ final class EtcdFlags {
             }
         }
         return instead != null || reason != null;
+    }
+
+    private static boolean isFalse(String text) {
+        return !Booleans.parse(text).orElse(true);
     }
 
     /**

@@ -22,10 +22,6 @@ final class EtcdValues {
     private static final String UNLIMITED = "1024TiB";
 
     static final String DEFAULT_NAME = "default";
-    /** The spellings of Go's {@code strconv.ParseBool}, as patterns. */
-    static final String TRUE = "1|t|T|true|True|TRUE";
-
-    static final String FALSE = "0|f|F|false|False|FALSE";
 
     private static final String ANY_PORT = ":0";
 
@@ -37,7 +33,6 @@ final class EtcdValues {
     }
 
     void translate() throws ConfigException {
-        switches();
         numbers();
         history();
         initialCluster();
@@ -46,20 +41,6 @@ final class EtcdValues {
         choosePorts(Setting.LISTEN_METRICS_URLS);
         onePeerUrl();
         singleMember();
-    }
-
-    /**
-     * Translates the spellings of Go's {@code strconv.ParseBool}, such as {@code 1} and {@code F}, into {@code true}
-     * and {@code false}. The {@code --supervise} flag is excluded, because the supervisor script does not support these
-     * spellings.
-     */
-    private void switches() {
-        for (Setting setting : Setting.values()) {
-            if (setting.isSwitch() && setting != Setting.SUPERVISE) {
-                replaceIf(setting, TRUE, "true");
-                replaceIf(setting, FALSE, "false");
-            }
-        }
     }
 
     private void numbers() {

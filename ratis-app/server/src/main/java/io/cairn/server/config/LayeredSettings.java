@@ -1,5 +1,6 @@
 package io.cairn.server.config;
 
+import io.cairn.common.Printable;
 import java.util.EnumMap;
 import java.util.LinkedHashSet;
 import java.util.Map;
@@ -20,7 +21,8 @@ final class LayeredSettings {
     private boolean etcds;
 
     LayeredSettings(Map<String, String> env) {
-        this.dataDirectory = env.getOrDefault(DATA_VARIABLE, DATA_DEFAULT);
+        String data = env.getOrDefault(DATA_VARIABLE, "").strip();
+        this.dataDirectory = data.isEmpty() ? DATA_DEFAULT : data;
         this.cgroupMemory = env.get(MemoryLimit.CGROUP_VARIABLE);
     }
 
@@ -32,7 +34,8 @@ final class LayeredSettings {
 
     /** Overrides any earlier value; call in order of increasing precedence. */
     void put(Setting setting, String text, String origin) {
-        given.put(setting, new SettingValue(setting, text.strip(), origin));
+        String value = setting.hasUrls() ? Addresses.withLowerCaseSchemes(text) : text;
+        given.put(setting, new SettingValue(setting, value.strip(), origin));
     }
 
     /** Returns a copy of the values that have been set so far. */
@@ -76,7 +79,7 @@ final class LayeredSettings {
 
     /** Records a warning about a setting that is not honored. */
     void warn(String text) {
-        warnings.add(text);
+        warnings.add(Printable.word(text));
     }
 
     Set<String> warnings() {

@@ -68,8 +68,11 @@ public final class PeerConfigReader {
         try {
             EtcdValues values = new EtcdValues(layers);
             values.translateName();
+            layers.get(Setting.NAME).requireLiteral();
+            layers.get(Setting.DATA_DIR).requireLiteral();
             Optional<PersistedSettings> earlier =
                     directories.apply(layers.get(Setting.DATA_DIR).path());
+            requireLiterals(layers, earlier.map(PersistedSettings::token));
             if (earlier.isEmpty()) {
                 requireSameDataDirectory(layers, directories);
                 new ReleaseData(directories).requireNotLeftBehind(layers.get(Setting.DATA_DIR));
@@ -80,6 +83,15 @@ public final class PeerConfigReader {
             return new ConfigAssembly(layers, member, peerPort).config();
         } finally {
             layers.warnings().forEach(warnings);
+        }
+    }
+
+    /** Checks each value, except for a token that the cluster already has, because a token cannot be changed. */
+    private static void requireLiterals(LayeredSettings layers, Optional<String> token) throws ConfigException {
+        for (SettingValue value : layers.given().values()) {
+            if (value.setting() != Setting.INITIAL_CLUSTER_TOKEN || !token.equals(Optional.of(value.text()))) {
+                value.requireLiteral();
+            }
         }
     }
 
@@ -102,6 +114,7 @@ public final class PeerConfigReader {
         SettingSources.etcdEnvironment(env, layers);
         SettingSources.environment(env, layers);
         SettingSources.flags(args, layers);
+        layers.get(Setting.CONFIG_FILE).requireLiteral();
         Path path = layers.get(Setting.CONFIG_FILE).optionalPath();
         if (path == null) {
             return layers;

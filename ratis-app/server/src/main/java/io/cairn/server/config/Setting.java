@@ -242,6 +242,14 @@ enum Setting {
         return placeholder.equals("true|false");
     }
 
+    boolean isPath() {
+        return placeholder.equals("DIR") || placeholder.equals("FILE");
+    }
+
+    boolean hasUrls() {
+        return placeholder.contains("URL");
+    }
+
     /** Returns whether a configuration file may contain this setting; it cannot name another configuration file. */
     boolean allowedInFile() {
         return this != CONFIG_FILE;

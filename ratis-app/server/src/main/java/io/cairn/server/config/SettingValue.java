@@ -1,8 +1,12 @@
 package io.cairn.server.config;
 
+import io.cairn.common.Booleans;
+import io.cairn.common.Literals;
+import io.cairn.common.Printable;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
+import java.util.Optional;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -25,13 +29,19 @@ record SettingValue(Setting setting, String text, String origin) {
         return origin.equals(DEFAULT);
     }
 
+    boolean differsFromDefault() {
+        return setting.isSwitch()
+                ? !Booleans.parse(text).equals(Booleans.parse(setting.defaultText()))
+                : !text.equals(setting.defaultText());
+    }
+
     ConfigException invalid(String reason) {
         return new ConfigException(message(reason));
     }
 
     /** Formats a message about this setting for the operator. */
     String message(String what) {
-        return setting.flag() + "=" + text + " (" + origin + "): " + what;
+        return Printable.word(setting.flag() + "=" + text + " (" + origin + "): " + what);
     }
 
     /** Returns a copy with different text, such as a substring. */
@@ -48,7 +58,19 @@ record SettingValue(Setting setting, String text, String origin) {
     }
 
     boolean isTrue() throws ConfigException {
-        return isFirst("true", "false");
+        return Booleans.parse(text).orElseThrow(() -> invalid("must be true or false"));
+    }
+
+    /** Rejects a value that was probably not meant as it reads. */
+    void requireLiteral() throws ConfigException {
+        // The JVM replaces the bytes of arguments and variables that it cannot decode.
+        if (text.contains("\uFFFD")) {
+            throw invalid("is not valid text in this locale; use UTF-8, and set LC_ALL=C.UTF-8");
+        }
+        Optional<String> doubt = setting.isPath() ? Literals.doubtAboutPath(text) : Literals.doubt(text);
+        if (doubt.isPresent()) {
+            throw invalid(doubt.get());
+        }
     }
 
     /**

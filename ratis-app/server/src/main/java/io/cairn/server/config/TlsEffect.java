@@ -81,7 +81,7 @@ record TlsEffect(
     private static List<SettingValue> changed(LayeredSettings layers, List<Setting> settings) {
         return settings.stream()
                 .map(layers::get)
-                .filter(given -> !given.text().equals(given.setting().defaultText()))
+                .filter(SettingValue::differsFromDefault)
                 .toList();
     }
 }

@@ -44,7 +44,7 @@ final class ConfigMistakesTest {
                 "--election-timeout=1m | --election-timeout=1m (from the command line): must be at most 50000ms",
                 "--data-dir= | --data-dir= (from the command line): must not be empty",
                 "--initial-cluster-state=old | --initial-cluster-state=old (from the command line): must be existing or new",
-                "--supervise=yes | --supervise=yes (from the command line): must be true or false",
+                "--supervise=maybe | --supervise=maybe (from the command line): must be true or false",
             })
     void shouldReportTheMistakeAndItsOriginInOneLine(String flag, String message) {
         assertEquals(message, mistake(Map.of(), flag));
@@ -59,6 +59,7 @@ final class ConfigMistakesTest {
                 "http://h | 'http://h' lacks a host or a port; write for example http://127.0.0.1:2379",
                 "http://h:70000 | 'http://h:70000': a port is 1 to 65535",
                 "http://h:1/v3 | 'http://h:1/v3' is not http://HOST:PORT; write for example http://127.0.0.1:2379",
+                "http://h:1#x | 'http://h:1#x' is not http://HOST:PORT; write for example http://127.0.0.1:2379",
                 "http://a b:1 | 'http://a b:1' is not a URL; write for example http://127.0.0.1:2379",
             })
     void shouldRejectAddressesThatCannotWork(String urls, String why) {

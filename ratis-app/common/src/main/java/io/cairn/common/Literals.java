@@ -1,0 +1,56 @@
+package io.cairn.common;
+
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Finds values that were written for a shell or a template, but arrived unprocessed. Properties files, service managers
+ * and container runtimes all pass such text on, and it would name a new, empty directory.
+ */
+public final class Literals {
+    private record Sign(Pattern pattern, String reason) {
+        Sign(String regex, String reason) {
+            this(Pattern.compile(regex), reason);
+        }
+    }
+
+    private static final List<Sign> SIGNS = List.of(
+            new Sign("(^|\\s)#", "a comment would be part of the value; put it on a line of its own"),
+            new Sign("^[\"'“‘]|[\"”]$", "the quotes would be part of the value; remove them"),
+            new Sign("(^|=)~", "~ is not expanded here; write the full path"),
+            new Sign("(^|[/=])\\$[A-Za-z_]|\\$[{(]|\\{\\{", "variables are not expanded here; write the value itself"),
+            new Sign("^\\s|\\s$", "the white space around it would be part of the value; remove it"));
+
+    private Literals() {}
+
+    /** Returns why the text was probably not meant literally; empty if there is no reason to think so. */
+    public static Optional<String> doubt(String text) {
+        return SIGNS.stream()
+                .filter(sign -> sign.pattern().matcher(text).find())
+                .map(Sign::reason)
+                .findFirst();
+    }
+
+    /** Like {@link #doubt}, but takes the part of the path that exists literally, because it may hold data. */
+    public static Optional<String> doubtAboutPath(String path) {
+        return doubt(path).flatMap(reason -> doubt(missingPart(path)));
+    }
+
+    private static String missingPart(String text) {
+        try {
+            Path path = Path.of(text);
+            for (Path part = path; part != null; part = part.getParent()) {
+                if (Files.exists(part)) {
+                    return part.relativize(path).toString();
+                }
+            }
+            return text;
+        } catch (InvalidPathException e) {
+            return text;
+        }
+    }
+}
