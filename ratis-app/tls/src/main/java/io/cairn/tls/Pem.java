@@ -1,17 +1,15 @@
 package io.cairn.tls;
 
-import java.io.ByteArrayInputStream;
+import io.cairn.common.PemBlock;
 import java.io.IOException;
-import java.io.InputStreamReader;
+import java.io.StringReader;
 import java.io.StringWriter;
 import java.math.BigInteger;
-import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.KeyPair;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.CertificateException;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
@@ -20,12 +18,12 @@ import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.x509.SubjectPublicKeyInfo;
 import org.bouncycastle.cert.X509CRLEntryHolder;
 import org.bouncycastle.cert.X509CRLHolder;
 import org.bouncycastle.cert.X509CertificateHolder;
-import org.bouncycastle.cert.jcajce.JcaX509CertificateConverter;
 import org.bouncycastle.crypto.params.AsymmetricKeyParameter;
 import org.bouncycastle.crypto.params.ECPrivateKeyParameters;
 import org.bouncycastle.crypto.params.ECPublicKeyParameters;
@@ -54,21 +52,7 @@ public final class Pem {
      * @throws IOException with a human-readable message
      */
     public static List<X509Certificate> certificates(byte[] pem) throws IOException {
-        List<X509Certificate> all = new ArrayList<>();
-        JcaX509CertificateConverter converter = new JcaX509CertificateConverter();
-        for (Object part : parts(pem)) {
-            if (part instanceof X509CertificateHolder holder) {
-                try {
-                    all.add(converter.getCertificate(holder));
-                } catch (CertificateException e) {
-                    throw new IOException("a certificate cannot be read: " + e.getMessage(), e);
-                }
-            }
-        }
-        if (all.isEmpty()) {
-            throw new IOException("no PEM certificate found");
-        }
-        return List.copyOf(all);
+        return PemBlock.certificates(pem);
     }
 
     /**
@@ -170,8 +154,8 @@ public final class Pem {
 
     private static List<Object> parts(byte[] pem) throws IOException {
         List<Object> parts = new ArrayList<>();
-        try (PEMParser parser =
-                new PEMParser(new InputStreamReader(new ByteArrayInputStream(pem), StandardCharsets.US_ASCII))) {
+        String text = PemBlock.all(pem).stream().map(PemBlock::text).collect(Collectors.joining());
+        try (PEMParser parser = new PEMParser(new StringReader(text))) {
             for (Object part = parser.readObject(); part != null; part = parser.readObject()) {
                 parts.add(part);
             }

@@ -13,7 +13,12 @@ import java.security.KeyPair;
 import java.security.KeyPairGenerator;
 import java.security.PrivateKey;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bouncycastle.asn1.ASN1Encodable;
 import org.bouncycastle.asn1.pkcs.PrivateKeyInfo;
 import org.bouncycastle.asn1.sec.ECPrivateKey;
@@ -41,6 +46,66 @@ class PemTest {
                 Pem.certificates(bytes(
                         Pem.text(List.of(peer.certificate(), authority.own().certificate())))));
         assertEquals(peer.key(), Pem.privateKey(bytes(Pem.text(peer.key())), "EC"));
+    }
+
+    @Test
+    void shouldReadEveryCertificateOfFilesThatWereConcatenated() throws IOException {
+        for (int seed = 0; seed < 200; seed++) {
+            Random random = new Random(seed);
+            int count = 1 + random.nextInt(4);
+            StringBuilder bundle = new StringBuilder();
+            for (int i = 0; i < count; i++) {
+                String file = pick(random, "", "\uFEFF")
+                        + pick(random, "", "# Zürich\n", "subject=CN = a\n")
+                        + certificate().strip()
+                        + pick(random, "", "\n", " \n\n");
+                bundle.append(file.replace("\n", pick(random, "\n", "\r\n")));
+            }
+            assertEquals(
+                    Collections.nCopies(count, authority.own().certificate()),
+                    Pem.certificates(bundle.toString().getBytes(StandardCharsets.UTF_8)),
+                    "seed " + seed);
+        }
+    }
+
+    @Test
+    void shouldRejectABundleWithAPartThatItCannotUse() {
+        String good = certificate();
+        for (String bad : List.of(
+                good.substring(0, good.length() / 2),
+                good.substring(good.length() / 2),
+                "//" + good,
+                good.replace("CERTIFICATE", "TRUSTED CERTIFICATE"),
+                good.replaceFirst("\n", "\n!"),
+                new String(good.getBytes(StandardCharsets.UTF_16LE), StandardCharsets.US_ASCII))) {
+            assertTrue(reason(() -> Pem.certificates(bytes(good + bad))).startsWith("malformed PEM"), bad);
+            assertTrue(reason(() -> Pem.certificates(bytes(bad + good))).startsWith("malformed PEM"), bad);
+        }
+    }
+
+    @Test
+    void shouldNotTrustACertificateThatIsCommentedOut() throws IOException {
+        String disabled = certificate().replaceAll("(?m)^", "# ");
+        assertEquals(1, Pem.certificates(bytes(disabled + certificate())).size());
+    }
+
+    @Test
+    void shouldReadAKeyAndRevocationsAfterAMissingLineFeed() throws IOException {
+        PrivateKey key = authority.own().key();
+        assertEquals(key, Pem.privateKey(bytes(certificate().strip() + Pem.text(key)), "EC"));
+        String lists = Stream.of(BigInteger.ONE, BigInteger.TWO)
+                .map(serial -> Pem.text(authority.revoke(List.of(serial), Duration.ofHours(1)))
+                        .strip())
+                .collect(Collectors.joining());
+        assertEquals(Set.of(BigInteger.ONE, BigInteger.TWO), Pem.revoked(bytes(lists)));
+    }
+
+    private String certificate() {
+        return Pem.text(List.of(authority.own().certificate()));
+    }
+
+    private static String pick(Random random, String... choices) {
+        return choices[random.nextInt(choices.length)];
     }
 
     /** The format that kubeadm writes. */

@@ -1,32 +1,27 @@
 package io.cairn.api.channel;
 
-import java.io.ByteArrayInputStream;
+import io.cairn.common.PemBlock;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
 import java.security.PublicKey;
-import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Base64;
 import java.util.List;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.Set;
 
 /**
  * Reads certificates and unencrypted keys in PKCS#8, PKCS#1 or SEC 1. The JDK reads only PKCS#8, and Bouncy Castle
  * would add 9 MB to every application that uses the client.
  */
 final class PemFile {
-    private static final Pattern CERTIFICATE = Pattern.compile("-----BEGIN CERTIFICATE-----([^-]*)-----END");
-    private static final Pattern KEY = Pattern.compile("-----BEGIN (RSA |EC )?PRIVATE KEY-----([^-]*)-----END");
+    private static final String PKCS8 = "PRIVATE KEY";
+    private static final Set<String> KEYS = Set.of(PKCS8, "RSA PRIVATE KEY", "EC PRIVATE KEY");
 
     private static final int SEQUENCE = 0x30;
     private static final int OCTET_STRING = 0x04;
@@ -39,16 +34,16 @@ final class PemFile {
     private static final int LONG_LENGTH = 0x80;
 
     private final Path path;
-    private final String text;
+    private final byte[] content;
 
-    private PemFile(Path path, String text) {
+    private PemFile(Path path, byte[] content) {
         this.path = path;
-        this.text = text;
+        this.content = content;
     }
 
     static PemFile read(Path path) throws IOException {
         try {
-            return new PemFile(path, Files.readString(path, StandardCharsets.ISO_8859_1));
+            return new PemFile(path, Files.readAllBytes(path));
         } catch (IOException e) {
             throw new IOException("cannot read " + path, e);
         }
@@ -56,37 +51,34 @@ final class PemFile {
 
     /** Returns the certificates in file order; never empty. */
     List<X509Certificate> certificates() throws IOException {
-        List<X509Certificate> all = new ArrayList<>();
         try {
-            CertificateFactory factory = CertificateFactory.getInstance("X.509");
-            for (Matcher block = CERTIFICATE.matcher(text); block.find(); ) {
-                byte[] der = Base64.getMimeDecoder().decode(block.group(1));
-                all.add((X509Certificate) factory.generateCertificate(new ByteArrayInputStream(der)));
-            }
-        } catch (GeneralSecurityException | IllegalArgumentException e) {
-            throw new IOException(path + " contains a malformed certificate", e);
+            return PemBlock.certificates(content);
+        } catch (IOException e) {
+            throw named(e);
         }
-        if (all.isEmpty()) {
-            throw new IOException(path + " contains no PEM certificate");
-        }
-        return List.copyOf(all);
     }
 
     /** Returns the first private key, which must have the algorithm of the given public key. */
     PrivateKey privateKey(PublicKey publicKey) throws IOException {
-        Matcher block = KEY.matcher(text);
-        if (!block.find()) {
-            throw new IOException(path + " contains no unencrypted PEM private key");
-        }
         try {
-            byte[] der = Base64.getMimeDecoder().decode(block.group(2));
-            byte[] pkcs8 = block.group(1) == null
+            PemBlock block = PemBlock.all(content).stream()
+                    .filter(key -> KEYS.contains(key.label()) && !key.body().contains("Proc-Type:"))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException("no unencrypted PEM private key found"));
+            byte[] der = block.der();
+            byte[] pkcs8 = block.label().equals(PKCS8)
                     ? der
                     : element(SEQUENCE, VERSION_0, algorithmOf(publicKey), element(OCTET_STRING, der));
             return KeyFactory.getInstance(publicKey.getAlgorithm()).generatePrivate(new PKCS8EncodedKeySpec(pkcs8));
         } catch (GeneralSecurityException | IllegalArgumentException e) {
             throw new IOException(path + " contains no valid key for " + publicKey.getAlgorithm(), e);
+        } catch (IOException e) {
+            throw named(e);
         }
+    }
+
+    private IOException named(IOException failure) {
+        return new IOException(path + ": " + failure.getMessage(), failure);
     }
 
     /**

@@ -6,7 +6,6 @@ import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
 import io.netty.handler.ssl.util.InsecureTrustManagerFactory;
 import java.io.IOException;
-import java.lang.System.Logger.Level;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Objects;
@@ -14,13 +13,15 @@ import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLException;
 import javax.net.ssl.SSLSessionContext;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Rereads the TLS files for every new connection, so that a running client picks up a renewed certificate or CA. While
  * a file is missing or partly written, its last valid contents are used. Thread-safe.
  */
 final class ReloadingSslContext extends SslContext {
-    private static final System.Logger LOG = System.getLogger(ReloadingSslContext.class.getName());
+    private static final Logger LOG = LoggerFactory.getLogger(ReloadingSslContext.class);
 
     private final Tls files;
     private @Nullable List<X509Certificate> authorities;
@@ -83,7 +84,7 @@ final class ReloadingSslContext extends SslContext {
             fault += e.getMessage() + "; ";
         }
         if (!fault.isEmpty() && !fault.equals(lastFault)) {
-            LOG.log(Level.WARNING, fault + "using the previous contents");
+            LOG.warn("{}using the previous contents", fault);
         }
         lastFault = fault;
         return context;

@@ -1,5 +1,6 @@
 package io.cairn.tls.endpoint;
 
+import io.cairn.common.PemBlock;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
@@ -9,6 +10,7 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509CRL;
 import java.security.cert.X509Certificate;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Date;
 import java.util.List;
@@ -40,13 +42,12 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StrictTrust
      */
     static Revocations read(byte[] bytes, Collection<X509Certificate> authorities, @Nullable Revocations before)
             throws IOException {
-        List<X509CRL> lists;
-        try {
-            lists = CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(bytes)).stream()
-                    .map(X509CRL.class::cast)
-                    .toList();
-        } catch (CRLException | CertificateException e) {
-            throw new IOException("malformed revocation list", e);
+        List<PemBlock> blocks = PemBlock.all(bytes);
+        List<X509CRL> lists = new ArrayList<>(blocks.isEmpty() ? decoded(bytes) : List.of());
+        for (PemBlock block : blocks) {
+            if (block.label().endsWith("CRL") || block.label().equals("PKCS7")) {
+                lists.addAll(decoded(block.der()));
+            }
         }
         if (lists.isEmpty()) {
             throw new IOException("no revocation list found");
@@ -57,6 +58,16 @@ record Revocations(List<X509CRL> lists, boolean verified) implements StrictTrust
                 ? Stream.empty()
                 : before.lists.stream().filter(trusted);
         return new Revocations(Stream.concat(lists.stream(), kept).toList(), verified);
+    }
+
+    private static List<X509CRL> decoded(byte[] der) throws IOException {
+        try {
+            return CertificateFactory.getInstance("X.509").generateCRLs(new ByteArrayInputStream(der)).stream()
+                    .map(X509CRL.class::cast)
+                    .toList();
+        } catch (CRLException | CertificateException e) {
+            throw new IOException("malformed revocation list", e);
+        }
     }
 
     /** Returns the chain that the remote side presented; throws if there is none. */
