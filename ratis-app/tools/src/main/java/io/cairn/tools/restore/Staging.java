@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.ShellWord;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.model.FaultException;
 import io.cairn.tools.ToolException;
@@ -87,8 +88,8 @@ public record Staging(Path directory) {
         } catch (CorruptSnapshotException e) {
             Scrub.recordCorruption(store, DirectoryBackups.name(found.path()));
             throw new ToolException(
-                    "the backup is corrupt: " + e.getMessage() + "; `cairn backup list " + store.location()
-                            + "` shows the others there",
+                    "the backup is corrupt: " + e.getMessage() + "; `cairn backup list "
+                            + ShellWord.of(store.location()) + "` shows the others there",
                     e);
         } catch (FaultException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);

@@ -78,7 +78,7 @@ public final class BucketBackups implements BackupStore {
                     .filter(bytes -> BackupText.decode(bytes).isEmpty())
                     .isPresent();
         } catch (UnreadableFileException e) {
-            return true;
+            return !ArchivedObjectException.explains(String.valueOf(e.getMessage()));
         }
     }
 

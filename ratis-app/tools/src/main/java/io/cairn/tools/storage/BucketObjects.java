@@ -120,6 +120,8 @@ record BucketObjects(S3Address address, Bucket bucket) {
     <T> Optional<T> read(String key, long size, Bucket.Reader<T> reader) throws IOException {
         try {
             return bucket.read(key, size, reader);
+        } catch (ArchivedObjectException archived) {
+            throw new UnreadableFileException(new IOException("it " + ArchivedObjectException.PROBLEM));
         } catch (IOException first) {
             bucket.list(key, String::isEmpty);
             try {

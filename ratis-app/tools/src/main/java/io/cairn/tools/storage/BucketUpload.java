@@ -54,7 +54,11 @@ final class BucketUpload {
         Optional<String> problem = objects.check(file);
         if (problem.isPresent()) {
             upload(file);
-            steps.accept("repaired " + objects.url(objects.key(file)) + ", which was corrupt: " + problem.get());
+            String url = objects.url(objects.key(file));
+            steps.accept(
+                    ArchivedObjectException.explains(problem.get())
+                            ? "uploaded " + url + " again, because the store had archived it"
+                            : "repaired " + url + ", which was corrupt: " + problem.get());
         }
     }
 

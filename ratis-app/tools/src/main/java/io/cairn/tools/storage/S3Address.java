@@ -1,5 +1,6 @@
 package io.cairn.tools.storage;
 
+import io.cairn.common.Literals;
 import io.cairn.tools.ToolException;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -13,11 +14,31 @@ import java.util.regex.Pattern;
  */
 public record S3Address(String bucket, String prefix, Optional<BackupName> backup) {
     private static final String SCHEME = "s3://";
-    private static final Pattern FORM = Pattern.compile("s3://([a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(/.*)?");
+    private static final Pattern FORM = Pattern.compile("s3://([a-z0-9][a-z0-9._-]{1,61}[a-z0-9])(/.*)?");
 
-    /** Returns whether the target names an object store rather than a local path. */
+    /** Matches the beginning of a URL, even a mistyped one, or of a target of scp. */
+    private static final Pattern REMOTE = Pattern.compile("(?i)[^/]*:/|[^/]+@[^/]+:|(s3|gs):");
+
+    /**
+     * Returns true if the target names an object store, and false if it is a local path.
+     *
+     * @throws ToolException if it is neither, so that no backup ends up in a local directory by mistake
+     */
     public static boolean is(String target) {
-        return target.startsWith(SCHEME);
+        if (target.startsWith(SCHEME)) {
+            return true;
+        }
+        if (target.isEmpty()) {
+            throw ToolException.badArguments("the location is empty; give a directory or s3://BUCKET/PREFIX");
+        }
+        if (REMOTE.matcher(target).lookingAt()) {
+            throw ToolException.badArguments("'" + target + "' is not s3://BUCKET/PREFIX; for another S3-compatible"
+                    + " store, also set AWS_ENDPOINT_URL. For a local directory, begin with ./");
+        }
+        Literals.doubtAboutPath(target).ifPresent(reason -> {
+            throw ToolException.badArguments("'" + target + "': " + reason);
+        });
+        return false;
     }
 
     /** @throws ToolException with a message that gives the expected format */

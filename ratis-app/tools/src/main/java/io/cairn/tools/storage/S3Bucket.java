@@ -21,31 +21,18 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
-import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.Nullable;
-import software.amazon.awssdk.auth.credentials.DefaultCredentialsProvider;
 import software.amazon.awssdk.awscore.AwsRequestOverrideConfiguration;
-import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
 import software.amazon.awssdk.core.exception.RetryableException;
-import software.amazon.awssdk.core.exception.SdkClientException;
 import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
-import software.amazon.awssdk.http.urlconnection.UrlConnectionHttpClient;
-import software.amazon.awssdk.regions.Region;
-import software.amazon.awssdk.regions.providers.DefaultAwsRegionProviderChain;
 import software.amazon.awssdk.services.s3.S3Client;
-import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.ListObjectsV2Response;
 import software.amazon.awssdk.services.s3.model.S3Exception;
 import software.amazon.awssdk.services.s3.model.S3Object;
 
 /** A bucket of Amazon S3, or of any store that speaks its protocol. */
-record S3Bucket(S3Address address, S3Client client) implements Bucket {
-    private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
-
-    /** Socket read timeout. */
-    private static final Duration READ_TIMEOUT = Duration.ofSeconds(30);
-
+record S3Bucket(S3Address address, S3Client client, boolean sendsChecksums) implements Bucket {
     /** Base timeout per attempt, excluding transfer time. */
     private static final Duration ATTEMPT_TIMEOUT = Duration.ofMinutes(1);
 
@@ -53,6 +40,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
     private static final long BYTES_PER_SECOND_MIN = 64 << 10;
 
     private static final String NO_BUCKET = "NoSuchBucket";
+    private static final String ARCHIVED = "InvalidObjectState";
 
     private static final int FORBIDDEN = 403;
     private static final int NOT_FOUND = 404;
@@ -62,65 +50,9 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
 
     static S3Bucket open(S3Address address) throws IOException {
         try {
-            return connect(address);
+            return new S3Bucket(address, S3Connection.open(address), S3Connection.sendsChecksums());
         } catch (SdkException | IllegalArgumentException | IllegalStateException e) {
             throw new IOException("the AWS settings for " + address + " are invalid: " + e.getMessage(), e);
-        }
-    }
-
-    private static S3Bucket connect(S3Address address) throws IOException {
-        UrlConnectionHttpClient.Builder http = UrlConnectionHttpClient.builder()
-                .connectionTimeout(CONNECT_TIMEOUT)
-                .socketTimeout(READ_TIMEOUT);
-        Optional<CaBundle> bundle = CaBundle.configured();
-        if (bundle.isPresent()) {
-            TrustManager[] trusted = bundle.get().trustManagers();
-            http.tlsTrustManagersProvider(() -> trusted);
-        }
-        S3ClientBuilder builder = S3Client.builder()
-                .credentialsProvider(credentials(address))
-                .region(region())
-                // Callers check the content against the manifest, which lets them name the corrupt file.
-                .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
-                .httpClientBuilder(http);
-        S3Client client = builder.build();
-        // Outside of Amazon's cloud, few stores have a host name for each bucket.
-        if (client.serviceClientConfiguration().endpointOverride().isPresent()) {
-            client.close();
-            client = builder.forcePathStyle(true).build();
-        }
-        return new S3Bucket(address, client);
-    }
-
-    private static DefaultCredentialsProvider credentials(S3Address address) throws IOException {
-        DefaultCredentialsProvider credentials =
-                DefaultCredentialsProvider.builder().build();
-        try {
-            credentials.resolveCredentials();
-            return credentials;
-        } catch (SdkClientException e) {
-            // If a role or profile is configured but does not work, advising the user to set a key would mislead.
-            boolean configured = Stream.of(
-                            "AWS_PROFILE", "AWS_WEB_IDENTITY_TOKEN_FILE", "AWS_CONTAINER_CREDENTIALS_FULL_URI")
-                    .anyMatch(variable -> System.getenv(variable) != null);
-            throw new IOException(
-                    "no credentials for " + address + ": "
-                            + (configured
-                                    ? e.getMessage()
-                                    : "set AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY, or AWS_PROFILE"),
-                    e);
-        }
-    }
-
-    /** Resolves the region like the AWS CLI, which unlike the SDK also reads AWS_DEFAULT_REGION and has a default. */
-    private static Region region() {
-        try {
-            return Optional.ofNullable(System.getenv("AWS_DEFAULT_REGION"))
-                    .filter(region -> System.getenv("AWS_REGION") == null)
-                    .map(Region::of)
-                    .orElseGet(() -> new DefaultAwsRegionProviderChain().getRegion());
-        } catch (SdkClientException none) {
-            return Region.US_EAST_1;
         }
     }
 
@@ -183,7 +115,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
                 () -> client.putObject(
                         request -> request.bucket(address.bucket())
                                 .key(key)
-                                .checksumCRC32C(sum)
+                                .checksumCRC32C(sendsChecksums ? sum : null)
                                 .overrideConfiguration(timeoutFor(checksum.size())),
                         body));
     }
@@ -196,7 +128,7 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
                         request -> request.bucket(address.bucket()).key(key).overrideConfiguration(timeoutFor(size)),
                         (response, content) -> consume(content, response.contentLength(), reader)));
             } catch (S3Exception e) {
-                if (e.statusCode() == NOT_FOUND && !code(e).equals(NO_BUCKET)) {
+                if (isMissingObject(e)) {
                     return Optional.empty();
                 }
                 throw e;
@@ -265,10 +197,22 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
 
     @Override
     public void delete(String key) throws IOException {
-        call(
-                "delete",
-                () -> client.deleteObject(
-                        request -> request.bucket(address.bucket()).key(key).overrideConfiguration(timeoutFor(0))));
+        call("delete", () -> {
+            try {
+                client.deleteObject(
+                        request -> request.bucket(address.bucket()).key(key).overrideConfiguration(timeoutFor(0)));
+            } catch (S3Exception e) {
+                // Amazon reports success for a missing object, but Google Cloud Storage does not.
+                if (!isMissingObject(e)) {
+                    throw e;
+                }
+            }
+            return key;
+        });
+    }
+
+    private static boolean isMissingObject(S3Exception e) {
+        return e.statusCode() == NOT_FOUND && !code(e).equals(NO_BUCKET);
     }
 
     /** @param action the verb that describes the request in error messages, such as "read" */
@@ -276,6 +220,9 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
         try {
             return request.get();
         } catch (S3Exception e) {
+            if (code(e).equals(ARCHIVED)) {
+                throw new ArchivedObjectException(describe(e, action), e);
+            }
             throw isTransient(e)
                     ? new TransientStorageException(describe(e, action), e)
                     : new IOException(describe(e, action), e);
@@ -343,7 +290,11 @@ record S3Bucket(S3Address address, S3Client client) implements Bucket {
                     case "RequestTimeTooSkewed" -> "; check the clocks of this machine and of the store";
                     case "PermanentRedirect", "AuthorizationHeaderMalformed" ->
                         "; set AWS_REGION to the region of the bucket";
-                    case "InvalidObjectState" -> "; the object is archived, and must be restored in the store first";
+                    case ARCHIVED -> "; the object " + ArchivedObjectException.PROBLEM;
+                    case "NotImplemented" ->
+                        sendsChecksums && action.equals("write")
+                                ? "; if the store rejects checksums, set AWS_REQUEST_CHECKSUM_CALCULATION=when_required"
+                                : "";
                     case "AccessDenied" -> "; check that the credentials may " + action + " objects there";
                     default ->
                         e.statusCode() == FORBIDDEN

@@ -115,6 +115,22 @@ class BucketBackupsTest {
     }
 
     @Test
+    void shouldUploadAnArchivedFileAgainWithoutCallingItCorrupt() throws IOException {
+        upload(1, "a");
+        bucket.hook = (verb, key) -> {
+            if (key.equals(key("a")) && verb.equals("put")) {
+                bucket.hook = (nextVerb, nextKey) -> {};
+            } else if (key.equals(key("a")) && verb.equals("read")) {
+                throw new ArchivedObjectException("HTTP 403", null);
+            }
+        };
+
+        assertEquals(1, upload(2, "a").uploadedFiles());
+
+        assertEquals(List.of("uploaded s3://bucket/" + key("a") + " again, because the store had archived it"), steps);
+    }
+
+    @Test
     void shouldUploadOnlyWhatIsNewAndReadAllBackBeforeTheManifest() throws IOException {
         assertEquals(2, upload(1, "a.sst", "b.sst").uploadedFiles());
         bucket.requests.clear();

@@ -46,7 +46,8 @@ class S3BucketIT {
                                     .backoffStrategy(BackoffStrategy.retryImmediately())
                                     .throttlingBackoffStrategy(BackoffStrategy.retryImmediately())
                                     .build()))
-                    .build());
+                    .build(),
+            true);
 
     S3BucketIT() throws IOException {
         server.createContext("/", exchange -> {
@@ -93,6 +94,20 @@ class S3BucketIT {
         assertRefusal(503, "SlowDown", true, "HTTP 503 SlowDown");
         answerWithError(404, "NoSuchKey");
         assertEquals(Optional.empty(), read());
+    }
+
+    @Test
+    void shouldDeleteAMissingObjectButNotFromAMissingBucket() throws IOException {
+        answerWithError(404, "NoSuchKey");
+        bucket.delete("key");
+        answerWithError(404, "NoSuchBucket");
+        assertThrows(IOException.class, () -> bucket.delete("key"));
+    }
+
+    @Test
+    void shouldDistinguishAnArchivedObject() {
+        answerWithError(403, "InvalidObjectState");
+        assertThrows(ArchivedObjectException.class, this::read);
     }
 
     @Test
