@@ -109,7 +109,10 @@ final class JsonInput {
     }
 
     IllegalArgumentException unexpected(String what) {
-        return new IllegalArgumentException("expected " + what + ", but found " + json.getString());
+        String found = json.currentToken() == JsonToken.VALUE_STRING
+                ? "the string \"" + json.getString() + '"'
+                : json.getString();
+        return new IllegalArgumentException("expected " + what + ", but found " + found);
     }
 
     /** Counts the heap that is about to be allocated. */

@@ -206,6 +206,15 @@ class RecordCodecTest {
     }
 
     @Test
+    void shouldShowThatANumberWasGivenAsAString() {
+        String message = assertThrows(
+                        IllegalArgumentException.class,
+                        () -> RecordCodec.of(Plain.class).decode(Bytes.utf8("{\"amount\":\"1250\"}")))
+                .getMessage();
+        assertTrue(String.valueOf(message).endsWith("expected an integer, but found the string \"1250\""), message);
+    }
+
+    @Test
     void shouldWriteArrays() {
         String json = "{\"numbers\":[1],\"bytes\":\"AQ==\",\"records\":[{\"amount\":2},null]}";
         assertEquals(json, json(read(Arrayed.class, json)));

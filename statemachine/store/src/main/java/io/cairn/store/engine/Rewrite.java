@@ -93,8 +93,10 @@ public final class Rewrite {
         while (true) {
             List<BlobFile> remaining =
                     blobs().stream().filter(file -> file.number() <= last).toList();
-            // A step can miss its files if a concurrent compaction changes the number of files.
-            if (remaining.isEmpty() || remaining.get(0).number() == oldest || !copyOldest(remaining)) {
+            if (!remaining.isEmpty() && remaining.get(0).number() == oldest) {
+                return copyAll() && blobs().stream().allMatch(file -> file.number() > last);
+            }
+            if (remaining.isEmpty() || !copyOldest(remaining)) {
                 return remaining.isEmpty();
             }
             oldest = remaining.get(0).number();
@@ -113,11 +115,30 @@ public final class Rewrite {
         }
         if (count > 0) {
             // RocksDB multiplies the share by the number of files, and rounds down.
-            copyWhileCompacting(Math.min(1, (count + 0.5) / blobs().size()));
-            compact(Family.RECORDS, null, null);
-            copyWhileCompacting(0);
+            copy(Math.min(1, (count + 0.5) / blobs().size()));
         }
         return count > 0;
+    }
+
+    /**
+     * Copies all files if the budget allows it, after a step has missed its files. A concurrent compaction can cause
+     * that by changing the number of files. In a locale with a decimal comma every step misses, because RocksDB receives
+     * the share as text and reads only its whole part.
+     */
+    private boolean copyAll() throws RocksDBException {
+        long wanted = tableBytes(Family.RECORDS)
+                + blobs().stream().mapToLong(BlobFile::liveBytes).sum();
+        if (budget.grant(wanted) < wanted) {
+            return false;
+        }
+        copy(1);
+        return true;
+    }
+
+    private void copy(double share) throws RocksDBException {
+        copyWhileCompacting(share);
+        compact(Family.RECORDS, null, null);
+        copyWhileCompacting(0);
     }
 
     private List<BlobFile> blobs() throws RocksDBException {

@@ -42,8 +42,15 @@ public final class NativeLibrary {
     private static void unpackAndLoad() {
         try {
             Path directory = Files.createTempDirectory("cairn-rocksdb-");
-            NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
-            DurableFiles.delete(directory);
+            try {
+                NativeLibraryLoader.getInstance().loadLibrary(directory.toString());
+            } catch (UnsatisfiedLinkError e) {
+                throw new UnsatisfiedLinkError("cannot load RocksDB's native library from " + directory.getParent()
+                        + "; if that directory is mounted with noexec, set -Djava.io.tmpdir to another one: "
+                        + e.getMessage());
+            } finally {
+                DurableFiles.delete(directory);
+            }
         } catch (IOException e) {
             throw new UncheckedIOException("cannot unpack RocksDB's native library into the temporary directory", e);
         }

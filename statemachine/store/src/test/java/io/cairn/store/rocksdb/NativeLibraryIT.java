@@ -3,15 +3,17 @@ package io.cairn.store.rocksdb;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
-import java.io.IOException;
+import io.cairn.common.DurableFiles;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.concurrent.TimeUnit;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.rocksdb.Options;
+import org.rocksdb.util.Environment;
 
 class NativeLibraryIT {
     @TempDir
@@ -32,35 +34,23 @@ class NativeLibraryIT {
     @ParameterizedTest
     @ValueSource(strings = {"engine.Database", "offline.Inspection"})
     void shouldLeaveNothingBehindWhenTheProcessIsKilled(String firstUser) throws Exception {
-        Path output = directory.resolve("output");
         Path temporary = Files.createDirectory(directory.resolve("temporary"));
-        Process process = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Djava.io.tmpdir=" + temporary,
-                        "-XX:-UsePerfData",
-                        "-cp",
-                        System.getProperty("surefire.test.class.path", System.getProperty("java.class.path")),
-                        Killed.class.getName(),
-                        firstUser)
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            assertTrue(process.waitFor(120, TimeUnit.SECONDS), "still runs");
-            assertEquals(0, process.exitValue(), () -> read(output));
-        } finally {
-            process.destroyForcibly();
-        }
+        ChildJvm.Result result = new ChildJvm(directory, temporary).run(Map.of(), Killed.class, firstUser);
+        assertEquals(0, result.exitCode(), result.output());
         try (var left = Files.list(temporary)) {
             assertEquals(List.of(), left.toList());
         }
     }
 
-    private static String read(Path file) {
-        try {
-            return Files.readString(file);
-        } catch (IOException e) {
-            return e.toString();
-        }
+    /** A library that is no library fails to load at the same point as one in a directory with noexec. */
+    @Test
+    void shouldNameTheTemporaryDirectoryIfTheLibraryDoesNotLoad() throws Exception {
+        Files.writeString(directory.resolve(Environment.getJniLibraryFileName("rocksdb")), "no library");
+        Path temporary = Files.createDirectory(directory.resolve("temporary"));
+        String output = new ChildJvm(directory, temporary)
+                .run(Map.of(), Killed.class, "engine.Database")
+                .output();
+        assertTrue(output.contains(temporary + "; if that directory is mounted with noexec"), output);
+        assertEquals(List.of(), DurableFiles.list(temporary));
     }
 }
