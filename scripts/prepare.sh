@@ -14,7 +14,7 @@
 # dev/image.sh passes --image ROOT to create the archive of the image whose root file system is ROOT.
 set -euo pipefail
 # shellcheck source=lib/common.sh
-source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
+source "$(dirname "$(realpath -- "${BASH_SOURCE[0]}")")/lib/common.sh"
 # shellcheck source=lib/ports.sh
 source "$CAIRN_HOME/scripts/lib/ports.sh"
 

@@ -28,7 +28,7 @@
 #   scripts/start-cluster.sh --state-machine=conf/examples/Bank.java
 set -euo pipefail
 # shellcheck source=lib/common.sh
-source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
+source "$(dirname "$(realpath -- "${BASH_SOURCE[0]}")")/lib/common.sh"
 # shellcheck source=lib/ports.sh
 source "$CAIRN_HOME/scripts/lib/ports.sh"
 # shellcheck source=lib/peers.sh
@@ -37,11 +37,13 @@ source "$CAIRN_HOME/scripts/lib/peers.sh"
 source "$CAIRN_HOME/scripts/lib/lock.sh"
 
 # Always connect to the local peers, even if the caller's environment points to another cluster.
-unset CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
+unset ETCDCTL_ENDPOINTS CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
 
 readonly DEFAULT_PEERS=3
 readonly MAX_PEERS=5
 readonly PROGRESS_SECONDS=5
+# For how long to repeat a rejected addition. The leader accepts one only after the previous member has settled.
+readonly ADD_SECONDS=30
 readonly MACHINE_FILE=$CAIRN_DATA/state-machine
 # Marks a cluster that was imported from etcd.
 readonly FROM_ETCD=$CAIRN_DATA/from-etcd
@@ -79,7 +81,7 @@ read_arguments() {
       help_of "${BASH_SOURCE[0]}"
       exit 0
       ;;
-    '') ;;
+    '') (($# <= 1)) || die "an argument is empty; specify how many peers, or their names ($LOCAL_PEERS)" 2 ;;
     [0-9]*) first_peers "$1" "$#" ;;
     *)
       for name in "$@"; do
@@ -145,15 +147,11 @@ local_members() {
 peer_url() { local_url "$(peer_port "$1")"; }
 
 bootstrap_cluster() {
-  local name
   if [[ -e $INITIAL_CLUSTER ]]; then
     [[ -z $snapshot ]] || die "$CAIRN_DATA already contains a cluster; to create another one, run: \
-scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --from-etcd $snapshot${restore_flags[*]:+ --exact}" 2
+scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --from-etcd $(printf %q "$snapshot")${restore_flags[*]:+ --exact}" 2
     [[ -z $secure ]] || is_secure || die "the cluster in $CAIRN_DATA was created without TLS; to create another one, run: \
 scripts/stop-cluster.sh && CAIRN_DATA=DIR scripts/start-cluster.sh --secure" 2
-    for name in "${names[@]}"; do
-      is_initial_member "$name" || [[ -d $CAIRN_DATA/$name ]] || add_member "$name"
-    done
     return
   fi
   local made=
@@ -190,14 +188,64 @@ pairs() {
 
 # add_member NAME: adds the peer to the running cluster, unless it was already added manually.
 add_member() {
-  local url members
+  local url members failure deadline=$((SECONDS + ADD_SECONDS))
   url=$(peer_url "$1")
   members=$(is_running && "$CAIRN_HOME/scripts/cairn" member list 2>/dev/null) \
     || die "$1 cannot join the cluster in $CAIRN_DATA, which does not respond; start the cluster first with scripts/start-cluster.sh" 2
-  if [[ $members != *"$url"* ]]; then
-    "$CAIRN_HOME/scripts/cairn" member add "$1" --peer-urls="$url" >/dev/null
-    say "added $1 to the cluster"
-  fi
+  [[ $members != *"$url"* ]] || return 0
+  until failure=$("$CAIRN_HOME/scripts/cairn" member add "$1" --peer-urls="$url" 2>&1); do
+    # An addition that timed out may have succeeded.
+    [[ $("$CAIRN_HOME/scripts/cairn" member list 2>/dev/null) != *"$url"* ]] || break
+    ((SECONDS < deadline)) || die "cannot add $1 to the cluster: $failure"
+    sleep 1
+  done
+  say "added $1 to the cluster"
+}
+
+# start_peers NAME...: starts those that are not running, releases the lock, and waits until all are ready.
+start_peers() {
+  local name stopped=()
+  for name in "$@"; do
+    peer_pid "$name" >/dev/null || stopped+=("$name")
+  done
+  for name in "${stopped[@]}"; do
+    initial_cluster "$name"
+    start_peer "$name" "${cluster_flags[@]}" "${machine_flags[@]}"
+  done
+  for name in "${stopped[@]}"; do
+    await_process "$name"
+    say "started $name, client port $(client_port "$name"), log ${CAIRN_DATA/#"$PWD"\//}/$name.log"
+  done
+  # Every peer now has a valid pid. Release the lock, because these peers may be waiting for a peer that another run of
+  # this script has yet to start.
+  release_lock
+  wait_until_ready "$@"
+}
+
+# join_cluster NAME: a member that has not started yet counts against the majority, so peers must join one at a time.
+join_cluster() {
+  acquire_lock
+  peer_pid "$1" >/dev/null || add_member "$1"
+  start_peers "$1"
+}
+
+# Prints the local peers that joined later and have lost their data. Only the cluster knows that they are members.
+wiped_joiners() {
+  local name members
+  members=$("$CAIRN_HOME/scripts/cairn" member list 2>/dev/null) || return 0
+  for name in $LOCAL_PEERS; do
+    if [[ $members == *", $name, $(peer_url "$name"),"* && ! -d $CAIRN_DATA/$name ]]; then
+      say "$name"
+    fi
+  done
+}
+
+# require_free_ports NAME
+require_free_ports() {
+  local port
+  for port in "$(client_port "$1")" "$(peer_port "$1")" "$(http_port "$1")"; do
+    require_free_port "$port" "$1"
+  done
 }
 
 # Succeeds if the peer's data directory does not belong to a cluster yet, but other members are already running. Such a
@@ -226,11 +274,12 @@ initial_cluster() {
   cluster_flags=(--initial-cluster-state=existing --initial-cluster="$(pairs "${others[@]}")")
 }
 
+# wait_until_ready NAME...
 wait_until_ready() {
   local began=$SECONDS reported=$SECONDS name waiting
   while true; do
     waiting=()
-    for name in "${names[@]}"; do
+    for name in "$@"; do
       http_ok "$(http_port "$name")" '/readyz?exclude=non_learner' || waiting+=("$name")
     done
     ((${#waiting[@]} > 0)) || return 0
@@ -302,8 +351,9 @@ prepare_peers() {
 }
 
 read_arguments "$@"
-mkdir -p "$CAIRN_DATA" || die "cannot create $CAIRN_DATA"
+mkdir -p "$CAIRN_DATA" || die "cannot create $CAIRN_DATA; set CAIRN_DATA to a directory that you can write"
 acquire_lock
+selected=${#names[@]}
 default_peers
 build_if_needed
 require_build
@@ -313,9 +363,7 @@ for name in "${names[@]}"; do
   peer_pid "$name" >/dev/null || missing+=("$name")
 done
 for name in "${missing[@]}"; do
-  for port in "$(client_port "$name")" "$(peer_port "$name")" "$(http_port "$name")"; do
-    require_free_port "$port" "$name"
-  done
+  require_free_ports "$name"
 done
 select_machine
 existed=
@@ -324,19 +372,22 @@ bootstrap_cluster
 # Like etcd, an imported cluster keeps all history, unless the environment says otherwise.
 [[ ! -e $FROM_ETCD ]] || export ETCD_AUTO_COMPACTION_RETENTION=${ETCD_AUTO_COMPACTION_RETENTION:-0}
 prepare_peers
-share_memory "$(local_members | wc -l)"
-for name in "${missing[@]}"; do
-  initial_cluster "$name"
-  start_peer "$name" "${cluster_flags[@]}" "${machine_flags[@]}"
+known=()
+joiners=()
+for name in "${names[@]}"; do
+  if is_initial_member "$name" || [[ -d $CAIRN_DATA/$name ]]; then known+=("$name"); else joiners+=("$name"); fi
 done
-for name in "${missing[@]}"; do
-  await_process "$name"
-  say "started $name, client port $(client_port "$name"), log ${CAIRN_DATA/#"$PWD"\//}/$name.log"
+share_memory $(($(local_members | wc -l) + ${#joiners[@]}))
+start_peers "${known[@]}"
+if [[ -n $existed ]] && ((selected == 0)); then
+  for name in $(wiped_joiners); do
+    require_free_ports "$name"
+    joiners+=("$name")
+  done
+fi
+for name in "${joiners[@]}"; do
+  join_cluster "$name"
 done
-# Every peer now has a valid pid. Release the lock, because these peers may be waiting for a peer that another run of
-# this script has yet to start.
-release_lock
-wait_until_ready
 [[ -z $existed ]] || print_recoveries
 [[ -z $machine ]] || printf '%s\n' "$machine" >"$MACHINE_FILE"
 ! is_secure || enable_users

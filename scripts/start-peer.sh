@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Usage: start-peer.sh [--supervise] [FLAG...]
 #
-# Runs one peer in the foreground. All flags except --supervise are passed to the peer. 'start-peer.sh --help' lists them.
+# Runs one peer in the foreground. The flags are passed to the peer. 'start-peer.sh --help' lists them.
 #
 # Options:
 #   --supervise      Restart the peer after a fatal error. The first restart is immediate, and later ones back off
@@ -16,7 +16,7 @@
 #   scripts/start-peer.sh --supervise --config-file=conf/peer.properties
 set -euo pipefail
 # shellcheck source=lib/common.sh
-source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
+source "$(dirname "$(realpath -- "${BASH_SOURCE[0]}")")/lib/common.sh"
 
 readonly BACKOFF_MIN_SECONDS=1
 readonly BACKOFF_MAX_SECONDS=30
@@ -31,27 +31,20 @@ readonly EXIT_DISK_FULL=5
 # out-of-memory killer looks the same, so use a service manager to restart a peer in that case.
 readonly EXITS_KILLED=" 130 137 143 "
 
-supervise=${CAIRN_SUPERVISE:-}
-config_file=${CAIRN_CONFIG_FILE:-}
 peer_args=()
 
-# Parses the arguments. For supervise, the flag and the environment variable override the config file.
+# Sets peer_args and supervise. The peer rejects a value that is neither true nor false.
 read_arguments() {
-  local given=("$@") i
-  for ((i = 0; i < ${#given[@]}; i++)); do
-    case ${given[i]} in
-      --supervise | --supervise=true) supervise=true ;;
-      --supervise=false) supervise=false ;;
-      *) peer_args+=("${given[i]}") ;;
-    esac
-    case ${given[i]} in
-      --config-file=*) config_file=${given[i]#*=} ;;
-      --config-file) config_file=${given[i + 1]:-} ;;
+  local word flags=()
+  for word in "$@"; do
+    case $word in
+      --supervise | -supervise) flags+=(--supervise=true) ;;
+      *) flags+=("$word") peer_args+=("$word") ;;
     esac
   done
-  if [[ -z $supervise && -r $config_file ]]; then
-    supervise=$(sed -n 's/^[[:space:]]*supervise[[:space:]]*[=:][[:space:]]*\([a-z]*\)[[:space:]]*$/\1/p' "$config_file" | tail -n 1)
-  fi
+  setting supervise "${flags[@]}"
+  supervise=
+  [[ ! ${SETTING,,} =~ ^[[:space:]]*(true|t|1|yes|on)[[:space:]]*$ ]] || supervise=true
 }
 
 java_command() {

@@ -18,7 +18,7 @@
 #   scripts/stop-cluster.sh --remove n4 n5    # shrink the cluster from five peers to three
 set -euo pipefail
 # shellcheck source=lib/common.sh
-source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
+source "$(dirname "$(realpath -- "${BASH_SOURCE[0]}")")/lib/common.sh"
 # shellcheck source=lib/lock.sh
 source "$CAIRN_HOME/scripts/lib/lock.sh"
 # shellcheck source=lib/tls.sh
@@ -42,7 +42,7 @@ is_peer_data() {
 }
 
 # Runs the CLI against the local peers, even if the caller's environment points to another cluster.
-cairn() { env -u CAIRN_ENDPOINTS -u CAIRN_USER -u CAIRN_CACERT -u CAIRN_CERT -u CAIRN_KEY "$CAIRN_HOME/scripts/cairn" "$@"; }
+cairn() { env -u ETCDCTL_ENDPOINTS -u CAIRN_ENDPOINTS -u CAIRN_USER -u CAIRN_CACERT -u CAIRN_CERT -u CAIRN_KEY "$CAIRN_HOME/scripts/cairn" "$@"; }
 
 # Removes the named peers from the cluster. If the cluster rejects that, the script exits before it deletes any data.
 remove_members() {

@@ -34,7 +34,7 @@
 #   WEED_BIN        a directory with weed and rclone, for the S3 backup tests
 set -euo pipefail
 # shellcheck source=lib/common.sh
-source "$(dirname "${BASH_SOURCE[0]}")/lib/common.sh"
+source "$(dirname "$(realpath -- "${BASH_SOURCE[0]}")")/lib/common.sh"
 # shellcheck source=dev/test/maven.sh
 source "$CAIRN_HOME/scripts/dev/test/maven.sh"
 
@@ -106,7 +106,7 @@ test_group() {
 
 first_group() {
   test_group 1 "$FIRST_GROUP"
-  script_tests formats programs jvm-flags long-tier chart-hook
+  script_tests formats programs jvm-flags environments long-tier chart-hook
 }
 
 second_group() { test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance"; }

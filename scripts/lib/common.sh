@@ -15,6 +15,10 @@ fi
 readonly CAIRN_DIST
 
 CAIRN_DATA=${CAIRN_DATA:-$CAIRN_HOME/data}
+if [[ $CAIRN_DATA == [\~\$\"\']* && ! -e $CAIRN_DATA ]]; then
+  printf 'cairn: CAIRN_DATA is %q, but ~, variables and quotes are not expanded there; write the full path\n' "$CAIRN_DATA" >&2
+  exit 2
+fi
 # Canonicalize the path, because peers are identified by it.
 CAIRN_DATA=$(realpath -m -- "$CAIRN_DATA")
 export CAIRN_DATA

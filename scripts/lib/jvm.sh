@@ -73,10 +73,31 @@ class_archive() {
   fi
 }
 
+# The JVM opens its own files on the lowest free descriptors. With standard input closed, it would read one of them as
+# its input. Input and output are opened in the wrong direction, so that using them still fails.
+occupy_closed_descriptors() {
+  true 9>&2 || exec 2>/dev/null
+  { true 9<&0; } 2>/dev/null || exec 0>/dev/null
+  { true 9>&1; } 2>/dev/null || exec 1</dev/null
+}
+
+# Keeps only the character set of the locale, because RocksDB misreads numbers if the locale has a decimal comma.
+# Without a working character set, as under cron, the JVM would lose the letters outside ASCII, so UTF-8 is assumed.
+neutral_locale() {
+  local characters=${LC_ALL:-${LC_CTYPE:-${LANG:-}}}
+  [[ $'\xc3\xa9' == ? || $'\xe9' == [[:alpha:]] ]] || characters=C.UTF-8
+  {
+    unset "${!LC_@}"
+    export LANG=C LC_CTYPE=$characters
+  } 2>/dev/null
+}
+
 # peer_jvm HOME DIST ARCHIVE ARGUMENT...: sets PEER_JVM to all JVM flags, except the class path, for a peer with these
 # arguments. HOME contains conf/, and DIST contains lib/.
 peer_jvm() {
   local archive more gc=$DEFAULT_GC trim=()
+  occupy_closed_descriptors
+  neutral_locale
   memory_limit "${@:4}"
   memory_flags
   ((MEMORY_MIB >= MEMORY_SMALL_MIB)) || gc=$SMALL_GC
@@ -118,6 +139,8 @@ encrypts_bulk_data() {
 # commands need the flags that it was created with.
 cli_jvm() {
   local home=$1 dist=$2 archive more jit=(-XX:TieredStopAtLevel=1)
+  occupy_closed_descriptors
+  neutral_locale
   class_archive "$3"
   shift 3
   ! encrypts_bulk_data "$@" || jit=("${LATE_OPTIMIZER[@]}" "${EARLY_CRYPTOGRAPHY[@]}")

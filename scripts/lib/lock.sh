@@ -9,7 +9,7 @@ readonly LOCK_FILE=$CAIRN_DATA/.lock
 # Acquires the lock; the directory must exist. File descriptor 8 holds it until release_lock or script exit. Processes that
 # outlive the script must not inherit the descriptor (8>&-).
 acquire_lock() {
-  { exec 8>>"$LOCK_FILE"; } 2>/dev/null || die "cannot write $LOCK_FILE"
+  { exec 8>>"$LOCK_FILE"; } 2>/dev/null || die "cannot write $LOCK_FILE; set CAIRN_DATA to a directory that you can write"
   flock -n 8 && return
   warn "another start-cluster.sh or stop-cluster.sh is running in $CAIRN_DATA; waiting for it ..."
   flock -w "$LOCK_SECONDS" 8 || die "$CAIRN_DATA is still locked after $LOCK_SECONDS s; stop the other script or wait for it, and try again"

@@ -28,7 +28,7 @@ setting() {
   SETTING=
   [[ -f $file && -r $file ]] || return 0
   while IFS= read -r line || [[ -n $line ]]; do
-    [[ ! $line =~ $pattern ]] || SETTING=${BASH_REMATCH[1]}
+    [[ ! ${line#$'\xef\xbb\xbf'} =~ $pattern ]] || SETTING=${BASH_REMATCH[1]}
   done <"$file"
 }
 
@@ -56,10 +56,19 @@ cgroup_memory() {
   done <"$root/proc/self/cgroup"
 }
 
+# read_mebibytes TEXT: sets MEMORY_MIB if the text is a size, in the spellings of ByteSize.
+read_mebibytes() {
+  local -A powers=([b]=0 [k]=1 [m]=2 [g]=3 [t]=4 [p]=5 [e]=6)
+  [[ ${1,,} =~ ^[[:space:]]*([0-9]+)(\.([0-9]+))?[[:space:]]*(([kmgtpe])(ib?|b)|b)?[[:space:]]*$ ]] || return 0
+  local base=1024 fraction=${BASH_REMATCH[3]}000000 unit
+  [[ ${BASH_REMATCH[6]} != b ]] || base=1000
+  unit=$((base ** ${powers[${BASH_REMATCH[5]:-b}]}))
+  MEMORY_MIB=$(((10#${BASH_REMATCH[1]} * unit + 10#${fraction:0:6} * unit / 1000000) >> 20))
+}
+
 # memory_limit ARGUMENT...: sets MEMORY_MIB for a peer with these arguments, and exports the limit of its cgroup.
 # shellcheck disable=SC2120 # jvm.sh passes arguments
 memory_limit() {
-  local -A shifts=([b]=0 [kib]=10 [mib]=20 [gib]=30 [tib]=40)
   cgroup_memory /
   unset CAIRN_CGROUP_MEMORY
   MEMORY_MIB=$MEMORY_DEFAULT_MIB
@@ -68,9 +77,7 @@ memory_limit() {
     MEMORY_MIB=$((CGROUP_BYTES >> 20))
   fi
   setting memory-limit "$@"
-  if [[ ${SETTING,,} =~ ^\ *([0-9]+)\ *(b|[kmgt]ib)?\ *$ ]]; then
-    MEMORY_MIB=$((10#${BASH_REMATCH[1]} << ${shifts[${BASH_REMATCH[2]:-b}]} >> 20))
-  fi
+  read_mebibytes "$SETTING"
   ((MEMORY_MIB >= MEMORY_MIN_MIB)) || MEMORY_MIB=$MEMORY_MIN_MIB
 }
 

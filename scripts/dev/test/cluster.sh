@@ -273,4 +273,14 @@ three_stop
 for name in n1 n2 n3; do
   ! any_pid "$name" >/dev/null || die "a process of $name is left"
 done
+
+step "a stopped cluster of one peer grows to three, and a peer that joined returns after losing its data"
+"$SCRIPTS/stop-cluster.sh" --purge >/dev/null
+"$SCRIPTS/start-cluster.sh" 1 >/dev/null
+"$SCRIPTS/stop-cluster.sh" >/dev/null
+ETCDCTL_ENDPOINTS=127.0.0.1:1 "$SCRIPTS/start-cluster.sh" 3 >/dev/null
+[[ $(member_names) == "n1 n2 n3" ]] || die "the members after growing are $(member_names)"
+"$SCRIPTS/stop-cluster.sh" n3 --purge >/dev/null
+expect "a start after a wipe" '^started n3' "$SCRIPTS/start-cluster.sh"
+eventually hashes_equal
 say "passed"

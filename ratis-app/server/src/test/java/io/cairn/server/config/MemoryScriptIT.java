@@ -34,7 +34,14 @@ final class MemoryScriptIT {
         String yaml =
                 write("etcd.yaml", "name: a\nmemory-limit: '310MiB' # small\n").toString();
 
+        String marked =
+                write("marked.properties", "\uFEFFmemory-limit=290MiB\r\n").toString();
+
         assertSameLimit(1024, Map.of());
+        assertSameLimit(290, Map.of(), "--config-file=" + marked);
+        assertSameLimit(1536, Map.of(), "--memory-limit=1.5GiB");
+        assertSameLimit(2048, Map.of(), "--memory-limit=2Gi");
+        assertSameLimit(15_625, Map.of(), "--memory-limit=16.384 GB");
         assertSameLimit(320, Map.of(), "--memory-limit=1GiB", "--memory-limit", "335544320");
         assertSameLimit(330, Map.of("CAIRN_MEMORY_LIMIT", "2GiB"), "-memory-limit=0330mib");
         assertSameLimit(1024, Map.of("CAIRN_MEMORY_LIMIT", "2GiB"), "--memory-limit=auto");
