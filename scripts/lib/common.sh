@@ -28,7 +28,11 @@ source "$CAIRN_HOME/scripts/lib/jvm.sh"
 
 say() { printf '%s\n' "$*"; }
 
-warn() { printf 'cairn: %s\n' "$*" >&2; }
+# Messages repeat arguments, so this replaces the control characters that act on a terminal.
+warn() {
+  local text=$*
+  printf 'cairn: %s\n' "${text//[$'\a\b\e\f\r\v']/?}" >&2
+}
 
 # die MESSAGE [EXIT_CODE]
 die() {

@@ -3,6 +3,7 @@ package io.cairn.server.config;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.ByteSize;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
@@ -12,8 +13,10 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Random;
 import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -49,6 +52,24 @@ final class MemoryScriptIT {
         assertSameLimit(3072, Map.of("ETCD_MEMORY_LIMIT", "3GiB"), "--config-file", properties);
         assertSameLimit(300, Map.of("CAIRN_CONFIG_FILE", properties));
         assertSameLimit(310, Map.of("CAIRN_CONFIG_FILE", properties), "--config-file=" + yaml);
+    }
+
+    @Test
+    void shouldParseRandomSizesAsThePeerDoes() throws Exception {
+        Random random = new Random(0);
+        List<String> units = List.of("kB", "KiB", " MB", "mib", "Mi", "GB", " GiB", "gi", "TB", "TiB");
+        String[] sizes = Stream.generate(() -> random.nextInt(5000)
+                        + (random.nextBoolean() ? "" : "." + "0".repeat(random.nextInt(3)) + random.nextInt(1000))
+                        + units.get(random.nextInt(units.size())))
+                .limit(500)
+                .toArray(String[]::new);
+        assertEquals(
+                Stream.of(sizes)
+                        .map(size -> size + "=" + ByteSize.parse(size) / MIB)
+                        .toList(),
+                bash("for size; do read_mebibytes \"$size\"; echo \"$size=$MEMORY_MIB\"; done", Map.of(), sizes)
+                        .lines()
+                        .toList());
     }
 
     private static void assertSameLimit(long mebibytes, Map<String, String> env, String... flags) throws Exception {

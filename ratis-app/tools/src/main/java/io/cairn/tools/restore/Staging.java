@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.Literals;
 import io.cairn.common.ShellWord;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.model.FaultException;
@@ -13,6 +14,7 @@ import io.cairn.tools.storage.Scrub;
 import io.cairn.tools.storage.StagingDirectory;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Optional;
 
 /**
  * The local directory for what is uploaded to or downloaded from a bucket, for the scratch copy of a read-only backup,
@@ -23,6 +25,14 @@ import java.nio.file.Path;
 public record Staging(Path directory) {
     /** The default directory, as the help text of an option describes it. */
     public static final String DEFAULT_DIRECTORY = "$XDG_CACHE_HOME/cairn or ~/.cache/cairn";
+
+    /** Throws {@link ToolException} if the path was probably not meant literally. */
+    public Staging {
+        Optional<String> doubt = Literals.doubtAboutPath(directory.toString());
+        if (doubt.isPresent()) {
+            throw ToolException.badArguments("the staging directory " + directory + ": " + doubt.get());
+        }
+    }
 
     /** Returns a staging area in the {@link #DEFAULT_DIRECTORY}. */
     public static Staging inCache() {

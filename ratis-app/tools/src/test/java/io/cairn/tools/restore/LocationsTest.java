@@ -40,6 +40,11 @@ class LocationsTest {
     }
 
     @Test
+    void shouldRejectAStagingDirectoryThatTheShellDidNotExpand() {
+        assertThrows(ToolException.class, () -> new Staging(Path.of("~/staging")));
+    }
+
+    @Test
     void shouldAcceptAnUnderscoreInTheNameOfABucket() {
         assertEquals("my_bucket", S3Address.parse("s3://my_bucket/prod").bucket());
     }
