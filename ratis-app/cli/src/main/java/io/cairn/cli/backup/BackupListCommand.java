@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Locale;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -62,7 +63,7 @@ final class BackupListCommand extends CliCommand {
                     backup.isManual() ? "manually" : "",
                     Lineage.of(backup).last().map(Lineage.Restore::toString).orElse(""),
                     backup.problem()
-                            .map(problem -> "CORRUPT " + problem)
+                            .map(problem -> backup.condition().toUpperCase(Locale.ROOT) + " " + problem)
                             .or(() -> backup.verified()
                                     .map(time -> age(time) + " ago" + (backup.isStale() ? ", STALE" : "")))
                             .orElse("never"));

@@ -169,7 +169,8 @@ public record Archive(long clusterId, BackupStore store) {
             count.incrementAndGet();
             Optional<String> problem = check(file);
             problem.ifPresent(problems);
-            if (problem.isPresent() != knownCorrupt) {
+            boolean archived = problem.filter(ArchivedObjectException::explains).isPresent();
+            if (!archived && problem.isPresent() != knownCorrupt) {
                 record(file, problem.isPresent());
             }
             return true;

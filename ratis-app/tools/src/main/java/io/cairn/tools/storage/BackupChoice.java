@@ -49,7 +49,7 @@ public final class BackupChoice {
         }
         StoredBackup newest = mostAdvancedLike(backups.get(backups.size() - 1));
         if (newest.problem().isPresent()) {
-            throw new IOException("the newest backup, " + newest.name() + ", is corrupt ("
+            throw new IOException("the newest backup, " + newest.name() + ", is " + newest.condition() + " ("
                     + newest.problem().get() + ")"
                     + alternatives(". Specify another backup; the newest that are not known to be corrupt:"));
         }

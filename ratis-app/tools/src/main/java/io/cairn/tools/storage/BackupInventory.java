@@ -133,7 +133,7 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
     }
 
     private String corrupt(StoredBackup backup, String problem) {
-        String line = backup.name() + " is corrupt and does not count as a backup (" + problem + ")";
+        String line = backup.name() + " is " + backup.condition() + " and does not count as a backup (" + problem + ")";
         return backup.belongsTo(clusterId)
                 ? line
                 : line + ". This schedule never deletes it. To delete it: " + deleteCommand(backup.name());

@@ -118,6 +118,16 @@ public record StoredBackup(
         return state.number("version").orElse(0L);
     }
 
+    /** Returns whether the known problem is that the object store has archived a file, which may well be intact. */
+    private boolean isArchived() {
+        return problem.filter(ArchivedObjectException::explains).isPresent();
+    }
+
+    /** Returns the word for the known problem in messages. */
+    public String condition() {
+        return isArchived() ? "archived" : "corrupt";
+    }
+
     /** Returns whether the backup was verified, is not stale, and no corruption is known. */
     public boolean isGood() {
         return verified().isPresent() && problem.isEmpty() && !isStale();

@@ -115,6 +115,23 @@ class BucketBackupsTest {
     }
 
     @Test
+    void shouldNotCallArchivedObjectsCorrupt() throws IOException {
+        upload(1, "a");
+        Archive archive = backups.archive(SampleBackups.CLUSTER);
+        archive.add(SampleArchive.entries(2, 3));
+        List<String> keys = bucket.keys();
+        bucket.hook = (verb, key) -> {
+            if (verb.equals("read")) {
+                throw new ArchivedObjectException("HTTP 403", null);
+            }
+        };
+
+        assertEquals("archived", backups.list().get(0).condition());
+        assertEquals(1, archive.verify(1, 3, () -> false, steps::add));
+        assertEquals(keys, bucket.keys());
+    }
+
+    @Test
     void shouldUploadAnArchivedFileAgainWithoutCallingItCorrupt() throws IOException {
         upload(1, "a");
         bucket.hook = (verb, key) -> {
