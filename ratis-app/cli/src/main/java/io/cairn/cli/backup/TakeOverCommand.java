@@ -4,6 +4,7 @@ import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.ClusterIds;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
+import io.cairn.common.ShellWord;
 import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.TakeOver;
 import java.io.IOException;
@@ -32,7 +33,13 @@ final class TakeOverCommand extends CliCommand {
     protected int run() throws IOException {
         long clusterId = ClusterIds.parse("CLUSTER-ID", cluster);
         try (BackupStore store = BackupStore.open(target)) {
-            TakeOver.in(store).confirm(clusterId);
+            for (long rival : TakeOver.in(store).confirm(clusterId)) {
+                console()
+                        .error("cluster " + Long.toHexString(rival)
+                                + " is not confirmed. While it has the newest backup, a restore needs the name of a backup."
+                                + " If it is a test, run `cairn backup delete " + ShellWord.of(target)
+                                + " --cluster-id=" + Long.toHexString(rival) + "`");
+            }
         }
         String id = Long.toHexString(clusterId);
         output(new Json().put("cluster_id", id), "Cluster " + id + " has taken over " + target);

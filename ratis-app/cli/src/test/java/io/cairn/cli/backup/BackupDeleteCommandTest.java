@@ -46,8 +46,13 @@ class BackupDeleteCommandTest {
         assertEquals(2, notices.size(), notices.toString());
 
         for (String notice : notices) {
-            CommandLineRun run = CommandLineRun.of(
-                    notice.substring(notice.indexOf("backup delete ")).split(" "));
+            // Another cluster may be in production, so its notice names only the ID, and no command to paste.
+            boolean isForeign = notice.contains("backups of cluster fffffffffffffffe");
+            assertEquals(!isForeign, notice.contains("backup delete " + directory), notice);
+            String command = isForeign
+                    ? "backup delete " + directory + " --cluster-id=fffffffffffffffe"
+                    : notice.substring(notice.indexOf("backup delete "));
+            CommandLineRun run = CommandLineRun.of(command.split(" "));
             assertEquals(0, run.exitCode(), run.err());
             assertTrue(run.out().startsWith("deleted " + directory), run.out());
         }

@@ -128,8 +128,7 @@ public record BackupInventory(String location, long clusterId, List<StoredBackup
 
     private String otherCluster(String id) {
         return location + " also holds backups of cluster " + id + ": another cluster, or this one before a restore."
-                + " This schedule neither counts nor deletes them. To delete them: "
-                + deleteCommand("--cluster-id=" + id);
+                + " This schedule neither counts nor deletes them. That cluster may still need them; if not, see `cairn backup delete --help`";
     }
 
     private String corrupt(StoredBackup backup, String problem) {

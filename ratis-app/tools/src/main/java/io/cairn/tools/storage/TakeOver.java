@@ -22,13 +22,29 @@ public record TakeOver(BackupStore store, List<StoredBackup> backups) {
         return new TakeOver(store, store.list());
     }
 
-    /** @throws IOException if the store has no backup of the cluster */
-    public void confirm(long clusterId) throws IOException {
-        if (lineage(clusterId).isEmpty()) {
-            throw new IOException(
-                    "there is no backup of cluster " + Long.toHexString(clusterId) + " in " + store.location());
+    /**
+     * Confirms a cluster, and withdraws the confirmations of its rivals, so that a mistake can be corrected.
+     *
+     * @return the IDs of the rivals, which are the related clusters in the store other than its ancestors
+     * @throws IOException if the store has no backup of the cluster
+     */
+    public List<Long> confirm(long clusterId) throws IOException {
+        Lineage own = lineage(clusterId)
+                .orElseThrow(() -> new IOException(
+                        "there is no backup of cluster " + Long.toHexString(clusterId) + " in " + store.location()));
+        List<Long> rivals = backups.stream()
+                .map(Lineage::of)
+                .filter(other -> other.clusterId() != clusterId
+                        && other.isRelatedTo(own)
+                        && !own.descendsFrom(other.clusterId()))
+                .map(Lineage::clusterId)
+                .distinct()
+                .toList();
+        for (long rival : rivals) {
+            withdraw(rival);
         }
         store.write(DIRECTORY + name(clusterId), new byte[0]);
+        return rivals;
     }
 
     /** Deletes the confirmation, if there is one. */

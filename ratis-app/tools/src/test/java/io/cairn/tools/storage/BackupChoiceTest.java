@@ -60,6 +60,16 @@ class BackupChoiceTest {
         assertEquals(List.of(production, drill), refusal("cairn backup take-over " + directory + " 2"));
     }
 
+    @Test
+    void shouldWithdrawAMistakenTakeOverWhenTheOriginalIsConfirmed() throws IOException {
+        Path production = backup(1, 5, 1);
+        Path drill = backup(2, 1029, 3, restored(1, 2));
+        takeOver(2);
+        takeOver(1);
+
+        assertEquals(List.of(production, drill), refusal("cairn backup take-over " + directory + " 2"));
+    }
+
     private void takeOver(long cluster) throws IOException {
         TakeOver.in(new DirectoryBackups(directory)).confirm(cluster);
     }

@@ -128,7 +128,8 @@ class S3BackupIT {
     private void deleteTheBackupsOfTheOldCluster() throws IOException {
         String output = cairn.ok("backup schedule " + TARGET + KEEP + 1);
         assertThat(output).contains("saved " + TARGET).doesNotContain("deleted " + TARGET);
-        assertThat(cairn.ok(OperatorShell.find(output, "To delete them: cairn (.*)")))
+        assertThat(cairn.ok("backup delete " + TARGET + " --cluster-id="
+                        + OperatorShell.find(output, "also holds backups of cluster (\\w+)")))
                 .contains("deleted " + TARGET);
         assertThat(backups()).isEqualTo(1);
         assertThat(cairn.ok("backup verify " + TARGET)).contains(" is intact");
