@@ -68,6 +68,18 @@ class CertCommandTest {
     }
 
     @Test
+    void shouldNotReplaceACertificateWithOneOfAnotherKindOrUser() throws Exception {
+        cert("ca");
+        cert("peer", "n1", "--hosts=localhost");
+        cert("client", "app", "--for-user=app");
+        for (String name : new String[] {"n1", "app"}) {
+            X509Certificate before = certificate(name + ".pem");
+            assertEquals(ExitCode.ERROR, cert("client", name).exitCode());
+            assertEquals(before, certificate(name + ".pem"));
+        }
+    }
+
+    @Test
     void shouldNotReplaceACa() throws Exception {
         assertEquals(ExitCode.OK, cert("ca").exitCode());
         X509Certificate authority = certificate("ca.pem");

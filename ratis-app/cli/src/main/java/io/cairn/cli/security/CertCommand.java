@@ -23,7 +23,9 @@ import java.security.cert.X509Certificate;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import javax.security.auth.x500.X500Principal;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -163,9 +165,23 @@ public final class CertCommand extends CommandGroup {
             return days;
         }
 
+        /** A peer reloads its files, so a certificate of another kind would lock its clients out immediately. */
+        private static void requireSameSubject(IssuedCertificates history, X509Certificate next) throws IOException {
+            Optional<X500Principal> other = history.current()
+                    .map(X509Certificate::getSubjectX500Principal)
+                    .filter(subject -> !subject.equals(next.getSubjectX500Principal()));
+            if (other.isPresent()) {
+                throw new IOException(
+                        history.file() + " belongs to " + other.get() + ", but the new certificate to "
+                                + next.getSubjectX500Principal()
+                                + ". To renew it, repeat its command with the same --for-user; otherwise choose another name, or move the file elsewhere");
+            }
+        }
+
         final void issue(String name, Profile profile) throws IOException {
             IssuedCertificates history = issuedAs(name);
             Issued issued = authority().issue(profile);
+            requireSameSubject(history, issued.certificate());
             boolean renews = !history.all().isEmpty();
             history.add(issued.certificate());
             write(name, issued);
