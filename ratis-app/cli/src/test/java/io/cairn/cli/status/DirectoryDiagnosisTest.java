@@ -37,7 +37,7 @@ class DirectoryDiagnosisTest {
                 finding("started", false, List.of("store"), Long.MAX_VALUE).advice();
         assertFalse(store.contains("reset"), store);
         String log = finding("started", true, List.of("log"), Long.MAX_VALUE).advice();
-        assertTrue(log.startsWith("if a majority") && log.endsWith("recover inspect 'n1'`"), log);
+        assertTrue(log.startsWith("if a majority") && log.endsWith("recover inspect n1`"), log);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.cairn.server.config;
 
+import io.cairn.common.ShellWord;
 import io.cairn.consensus.directory.PersistedSettings;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -33,7 +34,7 @@ record ReleaseData(Function<Path, Optional<PersistedSettings>> identities) {
         List<String> earlier = neighbors(release).stream()
                 .map(neighbor -> neighbor.resolve(release.relativize(directory)))
                 .filter(this::holdsMember)
-                .map(found -> "--data-dir=" + found)
+                .map(found -> "--data-dir=" + ShellWord.of(found))
                 .toList();
         if (!earlier.isEmpty()) {
             throw given.invalid("does not exist, but another release has data for this peer. To keep that data, move it"

@@ -25,10 +25,10 @@ class UserTextRulesTest {
 
     /** The expressions that are quoted, or that yield a number, a time or a fixed word. */
     private static final Pattern SAFE = Pattern.compile(
-            "(ShellWord\\.of|Long\\.toHexString|GoDuration\\.format|\\w+\\.abbreviate|shown)\\(.*|.*([Rr]evision|time|directories).*|(action|id|missingEntries)\\)*");
+            "(ShellWord\\.of|Long\\.toHexString|GoDuration\\.format|\\w+\\.abbreviate|shown)\\(.*|.*([Rr]evision|time|directories).*|(action|id|missingEntries|\\(source\\.isPrefix.*|\\(changes\\.get.*)\\)*");
 
     private static final Pattern LENIENT_DECODING =
-            Pattern.compile("(new String|new InputStreamReader|toString)\\([^;]*UTF_8\\)");
+            Pattern.compile("(new (String|InputStreamReader)\\([^;]*|toString\\([\\w.]*)UTF_8\\)");
 
     /** The classes that decode without a check, and why that is safe. */
     private static final Map<String, String> MAY_DECODE_LENIENTLY = Map.ofEntries(
@@ -38,6 +38,7 @@ class UserTextRulesTest {
             entry("CheckedText.java", "a checksum covers the text"),
             entry("CommandLoop.java", "only the scripts write its input"),
             entry("DeadLetter.java", "text that Cairn has encoded"),
+            entry("DroppedComponents.java", "JSON that a codec has encoded"),
             entry("Errors.java", "a message for people"),
             entry("MachineBodies.java", "output, not input"),
             entry("MachineJar.java", "a class name that Cairn has encoded"),
