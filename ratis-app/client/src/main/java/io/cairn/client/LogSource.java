@@ -227,7 +227,7 @@ public abstract sealed class LogSource permits Log, Logs {
      * Reads the records that a cursor has not passed, like {@link #read(Start)}. The cursor and its consumer are not
      * affected.
      *
-     * @throws CairnException with NOT_FOUND if the cursor does not exist
+     * @throws CairnException with NOT_FOUND if the cursor does not exist, or with TRIMMED if it has missed records
      */
     @Preview
     public final Stream<LogRecord> peek(String cursor) {

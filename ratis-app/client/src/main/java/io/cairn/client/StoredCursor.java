@@ -40,7 +40,7 @@ record StoredCursor(LogSource source, String name) {
 
     private void claim(ClaimCursorRequest.Builder step) {
         if (source.calls.claim(step.setCursor(source.cursorName(name))).getEpoch() == 0) {
-            throw failure(Kind.NOT_FOUND, "does not exist");
+            throw failure(Kind.NOT_FOUND, missing());
         }
     }
 
@@ -49,11 +49,18 @@ record StoredCursor(LogSource source, String name) {
         long slowest = shards.stream()
                 .mapToLong(CursorShard::getAfter)
                 .min()
-                .orElseThrow(() -> failure(Kind.NOT_FOUND, "does not exist"));
+                .orElseThrow(() -> failure(Kind.NOT_FOUND, missing()));
+        if (shards.stream().anyMatch(CursorShard::getMissedRecords)) {
+            throw failure(Kind.TRIMMED, "has missed records that were trimmed or deleted");
+        }
         return source.read(Start.skippingRemovedAfter(slowest))
                 .filter(record -> record.sequence()
                         > shards.get(Shard.of(record.log(), shards.size()).index())
                                 .getAfter());
+    }
+
+    private String missing() {
+        return "does not exist on the " + (source.isPrefix() ? "prefix " : "log ") + source.text();
     }
 
     private List<CursorShard> shards() {

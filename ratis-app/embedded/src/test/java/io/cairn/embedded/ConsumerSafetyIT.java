@@ -174,7 +174,10 @@ class ConsumerSafetyIT {
             if (!remedy.equals("option")) {
                 awaitProblem(billing, "cairn log cursor reset --skip-removed --prefix " + remedy + "/ billing");
                 Await.until("the other shards are done", () -> read(invoices).size() == 1 + unaffected);
-                assertEquals(40 - unaffected, orders.peek("billing").count());
+                assertEquals(
+                        Kind.TRIMMED,
+                        assertThrows(CairnException.class, () -> orders.peek("billing"))
+                                .kind());
             }
             if (remedy.equals("reset")) {
                 orders.resetCursor(
@@ -306,5 +309,29 @@ class ConsumerSafetyIT {
                 assertEquals(2, orders.cursors().get(0).lag());
             }
         }
+    }
+
+    @Test
+    void shouldPeekAtTheRecordsThatEachShardHasLeft() throws InterruptedException {
+        Logs logs = client.logs("peek/");
+        String blocked = "peek/0";
+        String other = IntStream.range(1, 40)
+                .mapToObj(i -> "peek/" + i)
+                .filter(log -> !Shard.of(blocked, 4).contains(log))
+                .findFirst()
+                .orElseThrow();
+        append(blocked, "left");
+        long done = append(other, "done");
+        CursorConsumer consumer = logs.consume("peek", QUICK.shards(4), record -> {
+            if (record.log().equals(blocked)) {
+                throw new ConnectException("down");
+            }
+            return List.of();
+        });
+        assertTrue(client.log(other).awaitCursor("peek", done, Await.LONG));
+        assertEquals(
+                List.of("left"),
+                logs.peek("peek").map(record -> record.value().text()).toList());
+        consumer.close();
     }
 }

@@ -16,7 +16,11 @@ public final class CursorAdvice {
     }
 
     private static String command(String action, Cursor.Info cursor) {
-        return "`cairn log cursor " + action + (cursor.isPrefix() ? " --prefix " : " ") + ShellWord.of(cursor.logs())
-                + " " + ShellWord.of(cursor.name()) + "`";
+        return command(action, cursor.isPrefix(), cursor.logs(), cursor.name());
+    }
+
+    static String command(String action, boolean isPrefix, String logs, String cursor) {
+        return "`cairn log cursor " + action + (isPrefix ? " --prefix " : " ") + ShellWord.of(logs) + " "
+                + ShellWord.of(cursor) + "`";
     }
 }

@@ -5,6 +5,7 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.Cursor;
 import io.cairn.client.Follower;
 import io.cairn.client.LogRecord;
@@ -134,11 +135,9 @@ final class ReadCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
-        LogSource logs = source.in(client);
-        if (cursor != null && peek) {
-            logs.peek(cursor).limit(limit).forEach(this::show);
-        } else if (cursor != null) {
-            consume(logs, cursor);
+        LogSource logs = cursor == null ? source.in(client) : source.forCursor(client, cursor);
+        if (cursor != null) {
+            readAt(logs, cursor);
         } else if (follow) {
             try (Follower subscriber = logs.follow(start.value())) {
                 follow(subscriber, Long.MAX_VALUE, printed -> {});
@@ -147,6 +146,21 @@ final class ReadCommand extends ClientCommand {
             logs.read(start.value(), limit).forEach(this::show);
         }
         return ExitCode.OK;
+    }
+
+    private void readAt(LogSource logs, String name) throws InterruptedException {
+        try {
+            if (peek) {
+                logs.peek(name).limit(limit).forEach(this::show);
+            } else {
+                consume(logs, name);
+            }
+        } catch (CairnException e) {
+            if (e.kind() == CairnException.Kind.TRIMMED || e.kind() == CairnException.Kind.DELETED) {
+                console().error("To continue without the missed records, run " + source.skipRemovedAdvice(name));
+            }
+            throw e;
+        }
     }
 
     private void consume(LogSource logs, String name) throws InterruptedException {

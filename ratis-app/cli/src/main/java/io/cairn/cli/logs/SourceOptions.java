@@ -1,7 +1,11 @@
 package io.cairn.cli.logs;
 
+import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
+import io.cairn.client.Cursor;
 import io.cairn.client.LogSource;
+import io.cairn.common.ShellWord;
+import java.util.List;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -17,6 +21,33 @@ final class SourceOptions {
 
     boolean isPrefix() {
         return prefix;
+    }
+
+    /**
+     * Returns the logs for a command that would create the cursor if it is missing.
+     *
+     * @throws CliException if only a cursor on other, overlapping logs has that name, as when --prefix was forgotten
+     */
+    LogSource forCursor(CairnClient client, String cursor) {
+        LogSource logs = in(client);
+        List<Cursor.Info> namesakes = logs.cursors().stream()
+                .filter(other -> other.name().equals(cursor))
+                .toList();
+        if (!namesakes.isEmpty()
+                && namesakes.stream()
+                        .noneMatch(other ->
+                                other.isPrefix() == prefix && other.logs().equals(name))) {
+            Cursor.Info other = namesakes.get(0);
+            throw CliException.badArguments("the cursor " + cursor + " belongs to "
+                    + (other.isPrefix() ? "--prefix " : "") + ShellWord.of(other.logs())
+                    + "; name those logs, or choose another name for a new cursor");
+        }
+        return logs;
+    }
+
+    /** Returns the command that lets the cursor continue without the records that it has missed. */
+    String skipRemovedAdvice(String cursor) {
+        return CursorAdvice.command("reset --skip-removed", prefix, name, cursor);
     }
 
     LogSource in(CairnClient client) {

@@ -65,7 +65,10 @@ class CursorCommandsIT {
 
             jobs.trim(3);
             assertThat(cairn(1, "doctor")).contains("`cairn log cursor reset --skip-removed jobs worker`");
+            assertThat(cairn(11, "log read jobs --cursor=worker --peek")).contains("reset --skip-removed jobs worker");
             cairn(0, "log cursor reset --skip-removed jobs worker");
+            assertThat(cairn(128, "log read --prefix jo --cursor=worker"))
+                    .contains("the cursor worker belongs to jobs");
 
             cairn(0, "log retain jobs --records=9 --wait-for-cursors");
             assertThat(cairn(0, "log retain jobs --records=1")).contains("waits for cursors");
