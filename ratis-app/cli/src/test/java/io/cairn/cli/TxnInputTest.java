@@ -15,8 +15,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 class TxnInputTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
-        ~put a 1~~                    | the input ends before the empty line after the failure requests
+        ~put a 1~~                    | The input ends before the empty line after the failure requests
         ~~put a 1~~put b 2~~          | line 5 follows the three sections
+        ver("a") > "0" && ver("b") > "0"~~~~ | text follows the value
+        ~put a "hello~~~              | a quote is not closed
         ~put a 1~~~put b 2            | line 5 follows the three sections
         ~put name M\u00fcller~~~ | line 2 of standard input is not valid UTF-8
         """)

@@ -19,7 +19,8 @@ public final class Literals {
     }
 
     private static final List<Sign> SIGNS = List.of(
-            new Sign("(^|\\s)#", "a comment would be part of the value; put it on a line of its own"),
+            new Sign("\\p{Cntrl}", "it has a control character; in a properties file, write a backslash twice"),
+            new Sign("(^|\\s)#|\\s(;|//)", "a comment would be part of the value; put it on a line of its own"),
             new Sign("^[\"'“‘]|[\"”]$", "the quotes would be part of the value; remove them"),
             new Sign("(^|=)~", "~ is not expanded here; write the full path"),
             new Sign("(^|[/=])\\$[A-Za-z_]|\\$[{(]|\\{\\{", "variables are not expanded here; write the value itself"),

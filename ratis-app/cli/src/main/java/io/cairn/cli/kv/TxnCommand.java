@@ -100,7 +100,7 @@ public final class TxnCommand extends ClientCommand {
             }
             parsed.add(parser.apply(line.get()));
         }
-        throw new CliException(ExitCode.INVALID_INPUT, "EOF: the input ends before the empty line after the " + name);
+        throw new CliException(ExitCode.INVALID_INPUT, "EOF\nThe input ends before the empty line after the " + name);
     }
 
     /** A command that can also be an operation of a transaction. */

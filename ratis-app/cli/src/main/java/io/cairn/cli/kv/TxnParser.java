@@ -52,8 +52,12 @@ public final class TxnParser {
     public static List<String> words(String line) {
         List<String> words = new ArrayList<>();
         Matcher word = WORD.matcher(line);
-        while (word.find()) {
+        int end = 0;
+        for (; word.find() && line.substring(end, word.start()).isBlank(); end = word.end()) {
             words.add(unquoted(word.group(), line));
+        }
+        if (!line.substring(end).isBlank()) {
+            throw invalid(line + " (a quote is not closed)");
         }
         return words;
     }
@@ -84,6 +88,7 @@ public final class TxnParser {
         String key = "";
         String relation = "";
         String value = "";
+        String trailing = "";
         try {
             GoQuoted.Part keyPart = GoQuoted.read(line, open + 1);
             key = keyPart.value();
@@ -96,9 +101,14 @@ public final class TxnParser {
                 throw new IllegalArgumentException("expected a relation and a value");
             }
             relation = words[0];
-            value = GoQuoted.read(words[1], 0).value();
+            GoQuoted.Part valuePart = GoQuoted.read(words[1], 0);
+            value = valuePart.value();
+            trailing = words[1].substring(valuePart.end());
         } catch (IllegalArgumentException e) {
             throw malformed(line, "; got " + target + "(\"" + key + "\") " + relation + " \"" + value + "\"");
+        }
+        if (!trailing.isBlank()) {
+            throw malformed(line, " (text follows the value; give each comparison its own line)");
         }
         return compare(line, target, Bytes.utf8(key), relation(line, relation), value);
     }

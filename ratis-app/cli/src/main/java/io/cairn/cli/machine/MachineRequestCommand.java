@@ -19,7 +19,8 @@ abstract class MachineRequestCommand extends ClientCommand {
     @Parameters(
             paramLabel = "WORD",
             arity = "0..*",
-            description = "text to send. Multiple words are joined with spaces (default: standard input, unchanged)")
+            description =
+                    "text to send. Multiple words are joined with spaces (default: standard input, without a byte order mark)")
     private List<String> words = new ArrayList<>();
 
     abstract Bytes send(Machine machine, Bytes message);

@@ -51,6 +51,7 @@ public final class UserCommand extends CommandGroup {
             if (first.isEmpty()) {
                 return new InputLines(console().in())
                         .next()
+                        .filter(line -> !line.isEmpty())
                         .orElseThrow(() ->
                                 new CliException(ExitCode.INVALID_INPUT, "there is no password on standard input"));
             }

@@ -16,7 +16,8 @@ public final class PasswordPrompt {
         // The JDK's console needs a terminal for the output too.
         if (Terminal.isStandardOutput() && System.console() != null) {
             return Optional.ofNullable(System.console().readPassword("%s", prompt))
-                    .map(String::new);
+                    .map(String::new)
+                    .map(PasswordPrompt::requireText);
         }
         if (!stty("-echo")) {
             return Optional.empty();
@@ -31,6 +32,14 @@ public final class PasswordPrompt {
             Runtime.getRuntime().removeShutdownHook(restore);
             System.err.println();
         }
+    }
+
+    /** The console has replaced the bytes that it could not decode, so that other passwords would match too. */
+    private static String requireText(String typed) {
+        if (typed.contains("\uFFFD")) {
+            throw new CliException(ExitCode.INVALID_INPUT, "the password is not valid text; set the terminal to UTF-8");
+        }
+        return typed;
     }
 
     /** Returns false if standard input is not a terminal. */

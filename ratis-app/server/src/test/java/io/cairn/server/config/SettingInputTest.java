@@ -23,6 +23,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 final class SettingInputTest {
     private static final Map<String, String> DOUBTFUL = Map.of(
             "x # note", "a comment",
+            "x ; note", "a comment",
             "\"x\"", "the quotes",
             "'x'", "the quotes",
             "~/x", "~ is not expanded",

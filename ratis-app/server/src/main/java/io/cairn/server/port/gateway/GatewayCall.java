@@ -117,6 +117,13 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     }
 
     private List<Message> parse() {
+        if (route.format() != Route.Format.EVENTS
+                && ProtoJson.isOwn(route.request())
+                && !exchange.request().parameters().isEmpty()) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("cairn: this path takes no query parameters; put the fields in the body")
+                    .asRuntimeException();
+        }
         return switch (route.format()) {
             case MESSAGES -> ProtoJson.requests(route, body());
             case VERBATIM -> List.of(MachineBodies.request(route, body()));

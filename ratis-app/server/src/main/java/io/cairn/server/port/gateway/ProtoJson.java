@@ -1,6 +1,12 @@
 package io.cairn.server.port.gateway;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
+import com.google.gson.JsonParseException;
+import com.google.gson.JsonParser;
+import com.google.protobuf.Descriptors.Descriptor;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
@@ -54,7 +60,7 @@ final class ProtoJson {
                     throw malformed("more than " + MESSAGES_MAX + " messages");
                 }
             }
-        } catch (InvalidProtocolBufferException malformed) {
+        } catch (InvalidProtocolBufferException | JsonParseException malformed) {
             throw malformed(String.valueOf(malformed.getMessage()));
         }
         // etcd treats an empty body as an empty message.
@@ -88,12 +94,35 @@ final class ProtoJson {
             if (isOwn(parsed)) {
                 throw e;
             }
+            rejectMiscasedFields(JsonParser.parseString(json), prototype.getDescriptorForType());
             return parsed;
         }
     }
 
+    /** Rejects a field such as "Compare", which etcd would drop although its meaning is clear. The parser has limited the depth. */
+    private static void rejectMiscasedFields(JsonElement json, Descriptor type) {
+        if (json instanceof JsonArray list) {
+            list.forEach(element -> rejectMiscasedFields(element, type));
+        } else if (json instanceof JsonObject object) {
+            object.asMap()
+                    .forEach((name, value) -> type.getFields().stream()
+                            .filter(field -> name.equalsIgnoreCase(field.getName())
+                                    || name.equalsIgnoreCase(field.getJsonName()))
+                            .forEach(field -> checkField(name, value, field)));
+        }
+    }
+
+    private static void checkField(String name, JsonElement value, FieldDescriptor field) {
+        if (!name.equals(field.getName()) && !name.equals(field.getJsonName())) {
+            throw malformed("there is no field " + name + "; write " + field.getName());
+        }
+        if (field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
+            rejectMiscasedFields(value, field.getMessageType());
+        }
+    }
+
     /** Returns whether a value is or contains one of Cairn's own messages. The parser has limited the depth. */
-    private static boolean isOwn(Object value) {
+    static boolean isOwn(Object value) {
         if (value instanceof Message message) {
             return message.getDescriptorForType().getFullName().startsWith("cairn.")
                     || message.getAllFields().values().stream().anyMatch(ProtoJson::isOwn);

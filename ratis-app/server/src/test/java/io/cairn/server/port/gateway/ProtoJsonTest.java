@@ -124,6 +124,8 @@ class ProtoJsonTest {
 
     @Test
     void shouldRejectWhatTheParserWouldDropOrReplace() {
+        assertMalformed("a guard in capitals", () -> txn("{\"Compare\": []}"));
+        assertMalformed("a value in capitals", () -> txn("{\"success\": [{\"request_put\": {\"Value\": \"\"}}]}"));
         for (String append : List.of(
                 "{\"log\": \"a\", \"records\": [\"YQ==\"], \"records\": [\"Yg==\"]}",
                 "{\"log\": \"a\", \"expectd\": 7}",
