@@ -11,11 +11,14 @@ import picocli.CommandLine.Option;
 @Command(
         name = "overdue",
         description = {
-            "Shows or resumes retention and timers paused by a restore",
+            "Shows or resumes retention and timers paused by a restore or a clock jump",
             "",
             "If records reached their maximum age or timers became due while no cluster was running, the"
                     + " restored cluster pauses retention by age or timers, respectively. They stay paused until"
-                    + " you run this command with --release."
+                    + " you run this command with --release.",
+            "",
+            "A single voter also pauses both if its clock is more than 30 days ahead of its last entry. Check that clock"
+                    + " first, because --release makes it the cluster's time, which cannot be set back."
         })
 final class OverdueCommand extends ClientCommand {
     @Option(

@@ -213,7 +213,8 @@ public final class Backups {
     }
 
     /**
-     * Resumes retention by age and timers after a restore, so that overdue records expire and overdue timers fire. This
+     * Resumes retention by age and timers after a restore, so that overdue records expire and overdue timers fire. If
+     * the only voter is ignoring a jump of its clock, the cluster also adopts that clock, which cannot be undone. This
      * method is idempotent. It blocks and reports failures as described in {@link io.cairn.client.Kv}.
      */
     public void releaseOverdue() {
