@@ -13,7 +13,7 @@ public interface AppliedRaftLog {
     /**
      * An entry as the Raft log stores it. It contains either commands, a configuration, or neither.
      *
-     * @param commands the encoded commands; see {@link io.cairn.store.command.EntryCodec}
+     * @param commands the encoded commands; see {@link io.cairn.store.batch.EntryCodec}
      */
     record StoredEntry(
             long term,

@@ -1,6 +1,6 @@
 package io.cairn.consensus;
 
-import io.cairn.store.command.Versions;
+import io.cairn.store.model.Versions;
 
 /**
  * The state machine that is installed on this peer. It is used if the cluster does not store the state machine's code.

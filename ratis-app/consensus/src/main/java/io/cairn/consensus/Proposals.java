@@ -1,7 +1,8 @@
 package io.cairn.consensus;
 
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /** The interface through which services submit commands. Thread-safe; never blocks. */
@@ -14,7 +15,12 @@ public interface Proposals {
      * @param requester the client that the command is queued for. If it cancels before the command is sent, the command
      *     is dropped
      */
-    CompletableFuture<Outcome> propose(Command command, Requester requester);
+    CompletableFuture<Outcome> propose(Envelope sent, Requester requester);
+
+    /** Proposes a command without a user and a request ID. */
+    default CompletableFuture<Outcome> propose(Command command, Requester requester) {
+        return propose(Envelope.of(command), requester);
+    }
 
     /** Proposes a command on behalf of {@link Requester#LOCAL}. */
     default CompletableFuture<Outcome> propose(Command command) {

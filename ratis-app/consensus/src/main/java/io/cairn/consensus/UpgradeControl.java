@@ -1,6 +1,6 @@
 package io.cairn.consensus;
 
-import io.cairn.store.command.Versions;
+import io.cairn.store.model.Versions;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -10,16 +10,19 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.statemachine.TypedKeys;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.ReadStart;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Versions;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.time.Duration;
 import java.time.Instant;
@@ -94,7 +97,7 @@ public final class MachineTester implements AutoCloseable {
 
     /** Activates the state machine's own version, as finalizing an upgrade does in a cluster. */
     public void finalizeUpgrade() {
-        checked(peer -> peer.apply(new Command.Upgrade(ClusterVersion.latest(), latest)));
+        checked(peer -> peer.apply(new Upgrade(ClusterVersion.latest(), latest)));
     }
 
     /**
@@ -159,7 +162,7 @@ public final class MachineTester implements AutoCloseable {
      * @throws IllegalStateException if the command changes more data than one Raft log entry may change
      */
     public Bytes submit(Bytes command) {
-        return execute(new Operation.Submit(command));
+        return execute(Envelope.of(new Submit(command)));
     }
 
     /** Like {@link #submit(Bytes)}, but the command and its result are UTF-8 text. */
@@ -172,7 +175,7 @@ public final class MachineTester implements AutoCloseable {
      * {@link Transaction#user}.
      */
     public Bytes submitAs(String user, Bytes command) {
-        return execute(new Command.UserCommand(new Principal(user, 0), new Operation.Submit(command)));
+        return execute(Envelope.of(new Submit(command)).with(new Principal(user, 0)));
     }
 
     /** Like {@link #submitAs(String, Bytes)}, but the command and its result are UTF-8 text. */
@@ -180,8 +183,8 @@ public final class MachineTester implements AutoCloseable {
         return submitAs(user, Bytes.utf8(command)).text();
     }
 
-    private Bytes execute(Command command) {
-        Outcome outcome = checked(peer -> peer.apply(command));
+    private Bytes execute(Envelope sent) {
+        Outcome outcome = checked(peer -> peer.apply(sent));
         advance(Duration.ZERO);
         return result(outcome);
     }
@@ -230,14 +233,14 @@ public final class MachineTester implements AutoCloseable {
     /** Reads one of the {@link Transaction#shared} keys, as a client would. */
     public Optional<Bytes> get(String key) {
         try (View view = local.view()) {
-            var found = (Outcome.Range) view.range(Operation.Range.of(KeyRange.single(Bytes.utf8(key))));
+            var found = (Outcome.Range) view.range(Range.of(KeyRange.single(Bytes.utf8(key))));
             return found.kvs().stream().findFirst().map(KeyValue::value);
         }
     }
 
     /** Writes one of the {@link Transaction#shared} keys, as a client would. */
     public void put(String key, Bytes value) {
-        checked(peer -> peer.apply(new Operation.Put(Bytes.utf8(key), value, 0, false, false, false)));
+        checked(peer -> peer.apply(new Put(Bytes.utf8(key), value, 0, false, false, false)));
     }
 
     private <T> T checked(Function<OfflinePeer, T> step) {

@@ -8,18 +8,22 @@ import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.cluster.PublishEntryLimit;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.machine.ReadBudget;
+import io.cairn.store.machine.ResolveFailedTimers;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,8 +61,8 @@ final class OfflinePeer implements AutoCloseable {
         store.use(machine);
         var members = new Configuration(List.of(new Participant(ID, "", true)), List.of());
         store.applyConfiguration(new EntryId(1, ++index), members);
-        apply(new Command.Upgrade(ClusterVersion.latest(), active));
-        apply(new Command.PublishEntryLimit(ID, EntryLimit.BYTES_MIN));
+        apply(new Upgrade(ClusterVersion.latest(), active));
+        apply(new PublishEntryLimit(ID, EntryLimit.BYTES_MIN));
     }
 
     private static Store open(CloseStack resources) {
@@ -78,13 +82,17 @@ final class OfflinePeer implements AutoCloseable {
     void deploy(StateMachine instance, Versions.Machine id) {
         machine = new TracedMachine(instance, id.name(), traces::add);
         store.use(machine);
-        apply(new Command.Upgrade(ClusterVersion.latest(), id));
-        apply(new MachineControl.ResolveFailedTimers(false));
+        apply(new Upgrade(ClusterVersion.latest(), id));
+        apply(new ResolveFailedTimers(false));
     }
 
     Outcome apply(Command command) {
+        return apply(Envelope.of(command));
+    }
+
+    Outcome apply(Envelope sent) {
         index++;
-        Batch batch = new Batch(ID, 1, 1, index, List.of(command));
+        Batch batch = new Batch(ID, 1, 1, index, List.of(sent));
         var executed = (BatchResult.Executed)
                 store.apply(new EntryId(1, index), nowMillis, List.of(batch)).get(0);
         return executed.outcomes().get(0);
@@ -111,7 +119,7 @@ final class OfflinePeer implements AutoCloseable {
                 return Optional.of(new AssertionError("timers keep scheduling timers that are due immediately"));
             }
             nowMillis = Math.max(nowMillis, due);
-            apply(new Command.Tick());
+            apply(new Tick());
         }
         nowMillis = time.toEpochMilli();
         return traces.stream()

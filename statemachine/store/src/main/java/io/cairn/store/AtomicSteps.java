@@ -1,13 +1,14 @@
 package io.cairn.store;
 
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.engine.Overlay;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.keys.KeyOverlay;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.Tenant;
+import io.cairn.store.state.Overlay;
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -21,7 +22,7 @@ final class AtomicSteps {
     private final EntryBudget budget;
 
     /** The state at the start of the current step. */
-    private Overlay.Savepoint savepoint;
+    private KeyOverlay.Savepoint savepoint;
 
     AtomicSteps(Overlay state, EntryBudget budget) {
         this.state = state;
@@ -42,7 +43,7 @@ final class AtomicSteps {
             return orAborted(step);
         } catch (CommandRejectedException rejection) {
             undo();
-            return new Outcome.Rejected(state.revision(), rejection.reason());
+            return new Outcome.Rejected(state.keys().revision(), rejection.reason());
         } catch (FaultException fault) {
             throw fault;
         } catch (UncheckedIOException e) {
@@ -54,7 +55,7 @@ final class AtomicSteps {
                     subject.getClass().getSimpleName(),
                     e);
             undo();
-            return new Outcome.Rejected(state.revision(), Reason.INTERNAL);
+            return new Outcome.Rejected(state.keys().revision(), Reason.INTERNAL);
         }
     }
 
@@ -64,7 +65,7 @@ final class AtomicSteps {
             return step.get();
         } catch (AbortException aborted) {
             undo();
-            return aborted.outcome(state.revision());
+            return aborted.outcome(state.keys().revision());
         }
     }
 

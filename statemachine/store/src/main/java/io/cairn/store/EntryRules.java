@@ -1,43 +1,57 @@
 package io.cairn.store;
 
-import io.cairn.store.engine.Overlay;
+import io.cairn.store.cluster.ClusterOverlay;
 import io.cairn.store.entry.EntryBudget;
-import io.cairn.store.kv.KvRules;
 import io.cairn.store.logs.LogRules;
 import io.cairn.store.machine.CommandTransaction;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineRules;
 import io.cairn.store.machine.MachineRunner;
-import io.cairn.store.session.Sessions;
-import io.cairn.store.timer.MachineTimers;
+import io.cairn.store.machine.MachineTimers;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.sessions.IdempotencyKeys;
+import io.cairn.store.state.Overlay;
+import io.cairn.store.state.StoreMetadata;
+import io.cairn.store.users.UserRules;
+import java.util.List;
 
-/** The rules for each kind of data, bound to the overlay and the memory budget of one entry. */
+/** The state of each feature, bound to the overlay and the memory budget of one entry. */
 record EntryRules(
         Overlay state,
         EntryBudget budget,
-        KvRules keys,
-        Sessions sessions,
+        ClusterOverlay cluster,
+        UserRules users,
+        IdempotencyKeys idempotencyKeys,
         LogRules logs,
         MachineTimers machineTimers,
         MachineRules machineRules,
         MachineRunner machine) {
-
     static EntryRules of(Overlay state, Execution.Context entry, EntryAttempt<?> attempt) {
-        long nowMillis = entry.metadata().timeMillis();
+        StoreMetadata metadata = entry.metadata();
+        TableOverlay userData = state.rows().userData();
         EntryBudget budget = new EntryBudget(entry.limit());
-        MachineRules machineRules = new MachineRules(state, entry.metadata(), entry.machine(), entry.driver());
-        LogRules logs = new LogRules(state, nowMillis, machineRules::versions, budget::take);
-        MachineTimers timers = new MachineTimers(state.userData(), budget::take);
-        CommandTransaction.Context transactions =
-                new CommandTransaction.Context(state, logs, timers, nowMillis, budget::take);
+        MachineRules machineRules =
+                new MachineRules(userData, metadata, metadata.checksum(), entry.machine(), entry.driver());
+        IdempotencyKeys idempotencyKeys = new IdempotencyKeys(userData, budget::take);
+        LogRules logs = new LogRules(
+                state.rows(), state.keys()::revision, metadata.timeMillis(), machineRules::versions, budget::take);
+        MachineTimers timers = new MachineTimers(userData, budget::take);
+        CommandTransaction.Context transactions = new CommandTransaction.Context(
+                state.keys(), userData, logs, timers, metadata.timeMillis(), budget::take);
         return new EntryRules(
                 state,
                 budget,
-                new KvRules(state, budget),
-                new Sessions(state, budget::take),
+                new ClusterOverlay(metadata.clusterMetadata()),
+                new UserRules(state.rows().meta(), entry.access(), machineRules::versions, budget::take),
+                idempotencyKeys,
                 logs,
                 timers,
                 machineRules,
-                new MachineRunner(machineRules, attempt, transactions, budget));
+                new MachineRunner(machineRules, attempt, transactions, idempotencyKeys, budget));
+    }
+
+    /** Returns the objects that commands may ask their {@code Scope} for. */
+    List<Object> features() {
+        return List.of(state.keys(), logs, idempotencyKeys, machineRules, machine, machineTimers, users, cluster);
     }
 }

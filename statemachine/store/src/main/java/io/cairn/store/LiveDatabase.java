@@ -2,11 +2,11 @@ package io.cairn.store;
 
 import io.cairn.common.DurableFiles;
 import io.cairn.store.engine.Database;
-import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -61,6 +61,10 @@ final class LiveDatabase {
 
     Database get() {
         return database;
+    }
+
+    StoreOptions options() {
+        return options;
     }
 
     Path directory() {

@@ -1,7 +1,7 @@
 package io.cairn.store;
 
-import io.cairn.store.engine.Overlay;
-import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.state.Overlay;
+import io.cairn.store.state.StoreMetadata;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;

@@ -2,30 +2,24 @@ package io.cairn.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Keys;
-import io.cairn.store.auth.Access;
-import io.cairn.store.auth.AuthTable;
-import io.cairn.store.auth.AuthView;
-import io.cairn.store.auth.Owners;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.LineageRow;
 import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Database;
-import io.cairn.store.engine.EventScan;
-import io.cairn.store.engine.KeyPrecounter;
-import io.cairn.store.engine.LineageRow;
 import io.cairn.store.engine.ReadSnapshot;
 import io.cairn.store.engine.Rows;
-import io.cairn.store.engine.StateHash;
-import io.cairn.store.engine.StoreMetadata;
-import io.cairn.store.kv.HashResult;
-import io.cairn.store.kv.HistoryCursor;
-import io.cairn.store.kv.HistoryHash;
-import io.cairn.store.kv.KeyHistory;
-import io.cairn.store.kv.Query;
-import io.cairn.store.kv.RevisionTimes;
-import io.cairn.store.kv.TxnPlan;
+import io.cairn.store.keys.EventScan;
+import io.cairn.store.keys.HashResult;
+import io.cairn.store.keys.HistoryCursor;
+import io.cairn.store.keys.HistoryHash;
+import io.cairn.store.keys.KeyHistory;
+import io.cairn.store.keys.KeyPrecounter;
+import io.cairn.store.keys.KeyRows;
+import io.cairn.store.keys.Query;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.RevisionTimes;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.keys.TxnPlan;
+import io.cairn.store.leases.Leases;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
@@ -41,11 +35,21 @@ import io.cairn.store.model.KeyChange;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.Lease;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.Tenant;
+import io.cairn.store.model.UserDataUsage;
+import io.cairn.store.model.Versions;
 import io.cairn.store.offline.UserDataExport;
+import io.cairn.store.state.StateHash;
+import io.cairn.store.state.StoreMetadata;
+import io.cairn.store.state.UsageRow;
+import io.cairn.store.users.Access;
+import io.cairn.store.users.AuthTable;
+import io.cairn.store.users.AuthView;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -58,7 +62,7 @@ public final class PinnedView implements View {
     private final StoreMetadata metadata;
     private final Access access;
     private final MachineState machineState;
-    private final Rows rows;
+    private final KeyRows keys;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Takes ownership of one reference to the RocksDB snapshot, which the caller has already retained. */
@@ -67,7 +71,7 @@ public final class PinnedView implements View {
         this.metadata = published.metadata();
         this.access = published.access();
         this.machineState = published.machine();
-        this.rows = pin.rows(metadata);
+        this.keys = published.keys();
     }
 
     @Override
@@ -97,17 +101,17 @@ public final class PinnedView implements View {
 
     @Override
     public Outcome range(Range range) {
-        return Query.run(rows(), range);
+        return Query.run(keys(), range);
     }
 
     @Override
     public Outcome scan(Range range, Consumer<KeyValue> candidates, Runnable examined) {
-        return Query.scan(rows(), range, candidates, examined);
+        return Query.scan(keys(), range, candidates, examined);
     }
 
     @Override
     public Outcome page(PageRequest page) {
-        return Query.page(rows(), page);
+        return Query.page(keys(), page);
     }
 
     @Override
@@ -117,8 +121,8 @@ public final class PinnedView implements View {
 
     @Override
     public Outcome branch(Txn txn, Runnable examined) {
-        TxnPlan plan = TxnPlan.of(rows(), txn, examined);
-        Outcome.Reason reason = plan.rejection(rows);
+        TxnPlan plan = TxnPlan.of(keys(), txn, examined);
+        Outcome.Reason reason = plan.rejection(keys);
         return reason == null
                 ? new Outcome.Txn(revision(), plan.succeeded(), List.of())
                 : new Outcome.Rejected(revision(), reason);
@@ -127,14 +131,18 @@ public final class PinnedView implements View {
     @Override
     public Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission) {
         Outcome.Reason denied = access.denial(rows(), principal, permission);
-        boolean fenced =
-                permission instanceof RequiredPermission.Execute execute && machineState.fences(execute.operation());
-        return denied == null && fenced ? Outcome.Reason.MACHINE_SUSPENDED : denied;
+
+        return denied == null && machineState.fences(permission) ? Outcome.Reason.MACHINE_SUSPENDED : denied;
+    }
+
+    @Override
+    public Tenant tenant(@Nullable Principal principal) {
+        return access.tenant(rows(), principal);
     }
 
     @Override
     public long leasesOf(String user) {
-        return Owners.LEASES.count(rows().meta(), user);
+        return Leases.OWNERS.count(rows().meta(), user);
     }
 
     @Override
@@ -144,17 +152,17 @@ public final class PinnedView implements View {
 
     @Override
     public HashResult hash(long revision) {
-        return HistoryHash.of(rows(), revision);
+        return HistoryHash.of(keys(), revision);
     }
 
     @Override
     public int stateHash(LongConsumer throttle) {
-        return StateHash.of(pin, rows(), throttle);
+        return StateHash.of(pin, keys(), throttle);
     }
 
     @Override
     public UserDataUsage usage() {
-        return UserDataUsage.read(rows().userData());
+        return UsageRow.read(rows().userData());
     }
 
     @Override
@@ -164,7 +172,7 @@ public final class PinnedView implements View {
 
     @Override
     public HistoryCursor history() {
-        return new HistoryCursor(rows());
+        return new HistoryCursor(keys());
     }
 
     @Override
@@ -179,7 +187,7 @@ public final class PinnedView implements View {
 
     @Override
     public RevisionTimes times() {
-        return new RevisionTimes(rows());
+        return new RevisionTimes(keys());
     }
 
     @Override
@@ -204,22 +212,22 @@ public final class PinnedView implements View {
 
     @Override
     public Events events(long from, long to, Events.Limits limits) {
-        return EventScan.read(rows(), from, to, limits);
+        return EventScan.read(keys(), from, to, limits);
     }
 
     @Override
     public void events(long revision, Consumer<Event> visitor) {
-        EventScan.visit(rows(), revision, visitor);
+        EventScan.visit(keys(), revision, visitor);
     }
 
     @Override
     public @Nullable KeyValue previous(Event event) {
-        return EventScan.previous(rows(), event);
+        return EventScan.previous(keys(), event);
     }
 
     @Override
     public List<KeyChange> changes(Bytes key, long revision, int limit) {
-        return KeyHistory.read(rows(), key, revision, limit);
+        return KeyHistory.read(keys(), key, revision, limit);
     }
 
     @Override
@@ -264,12 +272,12 @@ public final class PinnedView implements View {
 
     @Override
     public @Nullable Lease lease(long id) {
-        return rows().leases().get(id);
+        return keys().leases().get(id);
     }
 
     @Override
     public void leaseKeys(long id, Consumer<Bytes> visitor) {
-        rows().leases().keys(id, key -> {
+        keys().leases().keys(id, key -> {
             visitor.accept(key);
             return true;
         });
@@ -277,15 +285,20 @@ public final class PinnedView implements View {
 
     @Override
     public void leases(Consumer<Lease> visitor) {
-        rows().leases().all(visitor);
+        keys().leases().all(visitor);
     }
 
     /** Returns the raw rows, for use inside the store. */
     public Rows rows() {
+        return keys().stored();
+    }
+
+    /** Returns the keys, for use inside the store. */
+    public KeyRows keys() {
         if (closed.get()) {
             throw new IllegalStateException("the view is closed");
         }
-        return rows;
+        return keys;
     }
 
     public ReadSnapshot pin() {
@@ -301,9 +314,5 @@ public final class PinnedView implements View {
         if (closed.compareAndSet(false, true)) {
             pin.release();
         }
-    }
-
-    ReadSnapshot snapshot() {
-        return pin;
     }
 }

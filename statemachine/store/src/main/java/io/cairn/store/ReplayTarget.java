@@ -1,7 +1,7 @@
 package io.cairn.store;
 
-import io.cairn.store.engine.State;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.state.State;
 
 /** A point in a store's history at which a replay stops. */
 public sealed interface ReplayTarget {
@@ -14,7 +14,7 @@ public sealed interface ReplayTarget {
     record Revision(long revision) implements ReplayTarget {
         @Override
         public boolean isReachedBy(State state) {
-            return state.revision() >= revision;
+            return state.keys().revision() >= revision;
         }
     }
 
@@ -22,7 +22,7 @@ public sealed interface ReplayTarget {
     record Position(String log, long position) implements ReplayTarget {
         @Override
         public boolean isReachedBy(State state) {
-            return new LogView(state::userData).info(log).next() > position;
+            return new LogView(state.rows()::userData).info(log).next() > position;
         }
     }
 }

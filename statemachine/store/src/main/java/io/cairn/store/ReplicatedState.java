@@ -1,8 +1,8 @@
 package io.cairn.store;
 
+import io.cairn.store.batch.CommittedEntry;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.CommittedEntry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;

@@ -1,7 +1,7 @@
 package io.cairn.store;
 
-import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.state.StoreMetadata;
 import org.jspecify.annotations.Nullable;
 
 /** Hands the newest state from the apply thread to readers without a lock. Only the apply thread publishes, and any thread may read. */
@@ -39,7 +39,8 @@ final class StatePublisher {
     void advance(EntryId entryId) {
         PublishedState now = published;
         if (now != null && entryId.index() > now.metadata().lastEntry().index()) {
-            published = new PublishedState(now.pin(), now.metadata().at(entryId), now.access(), now.machine());
+            published = new PublishedState(
+                    now.pin(), now.caches(), now.metadata().at(entryId), now.access(), now.machine());
         }
     }
 

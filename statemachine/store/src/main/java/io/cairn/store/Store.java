@@ -1,26 +1,25 @@
 package io.cairn.store;
 
 import io.cairn.statemachine.StateMachine;
-import io.cairn.store.auth.Access;
+import io.cairn.store.batch.CommittedEntry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.cluster.DedupTable;
+import io.cairn.store.cluster.EntryLimitRow;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.CommittedEntry;
-import io.cairn.store.command.Entry;
-import io.cairn.store.engine.BatchWriter;
+import io.cairn.store.command.Trait;
 import io.cairn.store.engine.Database;
-import io.cairn.store.engine.MetaRows;
-import io.cairn.store.engine.Overlay;
 import io.cairn.store.engine.ReadSnapshot;
 import io.cairn.store.engine.RecentChecksums;
+import io.cairn.store.engine.RowBatch;
+import io.cairn.store.engine.RowChanges;
 import io.cairn.store.engine.Rows;
-import io.cairn.store.engine.State;
-import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.entry.EntryLimit;
-import io.cairn.store.kv.ClockStalls;
-import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.keys.ClockStalls;
+import io.cairn.store.keys.KeyCaches;
+import io.cairn.store.keys.RevisionTimes;
 import io.cairn.store.logs.LogListener;
 import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.EntryAttempt;
@@ -31,10 +30,18 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Restore;
+import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
-import io.cairn.store.timer.Timers;
+import io.cairn.store.row.RowOverlay;
+import io.cairn.store.state.BatchWriter;
+import io.cairn.store.state.MetaRows;
+import io.cairn.store.state.Overlay;
+import io.cairn.store.state.State;
+import io.cairn.store.state.StoreMetadata;
+import io.cairn.store.state.UsageRow;
+import io.cairn.store.users.Access;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -63,10 +70,14 @@ public final class Store implements ReplicatedState {
     private final LiveDatabase database;
     private final long entryBytesMax;
     private final StatePublisher publisher = new StatePublisher();
-    private final BatchWriter writer = new BatchWriter();
+
     private final RecentChecksums checksums = new RecentChecksums();
     private final RecentChecksums machineChecksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
+
+    // These two belong to the live database, and are replaced with it.
+    private BatchWriter writer;
+    private KeyCaches caches;
 
     /** The metadata in the database. It differs from the published metadata only in the ID of the last entry. */
     private StoreMetadata metadata;
@@ -119,6 +130,8 @@ public final class Store implements ReplicatedState {
 
     /** Reloads the in-memory values from the live database, given its metadata. */
     private void reload(StoreMetadata loaded) {
+        writer = new BatchWriter(database.get());
+        caches = new KeyCaches(database.options());
         metadata = loaded;
         access = Access.of(stored().meta(), metadata.versions());
         entryLimit = readEntryLimit();
@@ -130,17 +143,21 @@ public final class Store implements ReplicatedState {
     }
 
     private StoreMetadata load(Database from, Path where) throws IOException {
-        Rows rows = new Rows(from, lookups, null, 0, 0);
+        Rows rows = new Rows(from, lookups, null);
         MetaRows.checkFormat(rows, where.toString());
         StoreMetadata read = MetaRows.read(rows);
         if (read.equals(StoreMetadata.EMPTY)) {
-            writer.writeFormat(from);
+            try (RowBatch batch = new RowBatch(from)) {
+                MetaRows.writeFormat(batch);
+                batch.write();
+            }
         }
         return read;
     }
 
     private EntryLimit readEntryLimit() {
-        return EntryLimit.of(stored().meta(), metadata.clusterMetadata().configuration(), entryBytesMax);
+        return EntryLimitRow.smallest(
+                stored().meta(), metadata.clusterMetadata().configuration(), entryBytesMax);
     }
 
     private long readNextDue() {
@@ -152,7 +169,7 @@ public final class Store implements ReplicatedState {
     }
 
     private Rows stored() {
-        return new Rows(database.get(), lookups, null, metadata.revision(), metadata.compactedRevision());
+        return new Rows(database.get(), lookups, null);
     }
 
     /** Registers an instance of the state machine, to be called on the apply thread. */
@@ -204,7 +221,7 @@ public final class Store implements ReplicatedState {
 
     /** Returns whether the applied entries have reached the target. Runs on the apply thread. */
     public boolean hasReached(ReplayTarget target) {
-        return target.isReachedBy(stored());
+        return target.isReachedBy(latest());
     }
 
     private void apply(EntryId entryId, Entry entry, Predicate<State> isLast, Consumer<List<BatchResult>> applied) {
@@ -234,21 +251,23 @@ public final class Store implements ReplicatedState {
     /** Adds the rows that the store derives from an executed entry, and returns the metadata after the entry. */
     private StoreMetadata complete(Execution execution, StoreMetadata before, EntryId entryId, long timeMillis) {
         Overlay overlay = execution.state();
-        UserDataUsage.update(overlay.userData(), latest().userData());
+        UsageRow.update(overlay.rows().userData(), latest().rows().userData());
         StoreMetadata after = before.at(entryId, timeMillis)
-                .withRevisions(overlay.revision(), overlay.compactedRevision())
+                .withRevisions(overlay.keys().revision(), overlay.keys().compactedRevision())
                 .with(execution.clusterMetadata(), execution.origins())
                 .with(execution.versions());
-        RevisionTimes.record(overlay.meta(), before, after);
+        RevisionTimes.record(overlay.rows().meta(), before, after);
         if (clockStalled || ClockStalls.isBehind(timeMillis, before)) {
-            clockStalled = ClockStalls.record(overlay.meta(), timeMillis, before, after);
+            clockStalled = ClockStalls.record(overlay.rows().meta(), timeMillis, before, after);
         }
-        return writer.add(database.get(), overlay, after);
+        return writer.add(overlay, after);
     }
 
     /** Returns the state that the next entry reads. */
     private State latest() {
-        return pending == null ? publisher.current().pin().rows(metadata) : pending.state();
+        return pending == null
+                ? new State(publisher.current().keys())
+                : pending.state().state();
     }
 
     /**
@@ -257,15 +276,14 @@ public final class Store implements ReplicatedState {
      */
     @SuppressWarnings("ReferenceEquality") // Unchanged values are the same objects.
     private boolean changesMoreThanRows(Execution entry) {
-        Overlay state = entry.state();
+        RowOverlay state = entry.state().rows();
         return entry.clusterMetadata() != metadata.clusterMetadata()
                 || entry.versions() != metadata.versions()
                 || entry.access() != access
                 || entry.machineState() != machine
-                || EntryLimit.isChangedBy(state.meta())
-                || Timers.isNextDueChangedBy(state.userData())
-                || !state.meta().discarded().isEmpty()
-                || !state.userData().discarded().isEmpty();
+                || EntryLimitRow.isChangedBy(state.meta())
+                || TimerExecution.isNextDueChangedBy(state.userData())
+                || state.discards();
     }
 
     private void writePending() {
@@ -284,7 +302,7 @@ public final class Store implements ReplicatedState {
         // This is read before the write, which releases the state that the overlay reads from.
         long lastSequence = entries.changedLogs().isEmpty()
                 ? 0
-                : Sequences.last(entries.state().userData());
+                : Sequences.last(entries.state().rows().userData());
         write(entries.state(), entries.metadata(), machineAfter);
         if (accessChanged) {
             logListener.changedAll();
@@ -313,7 +331,7 @@ public final class Store implements ReplicatedState {
 
     private static boolean callsMachine(List<Batch> batches) {
         for (Batch batch : batches) {
-            if (batch.callsMachine()) {
+            if (batch.has(Trait.CALLS_MACHINE)) {
                 return true;
             }
         }
@@ -350,7 +368,10 @@ public final class Store implements ReplicatedState {
 
     @SuppressWarnings("ReferenceEquality") // An unchanged membership is the same object.
     private void write(@Nullable Overlay state, StoreMetadata after, MachineState machineAfter) {
-        writer.commit(database.get(), state, metadata, after);
+        writer.commit(state, metadata, after);
+        if (state != null) {
+            caches.apply(state.keys());
+        }
         CrashPoint.ENTRY_WRITTEN.reached();
         if (machineAfter.isDiverged() && !machine.isDiverged()) {
             // The peers have diverged, and an operator may choose to keep this peer's copy of the data. Flush it now,
@@ -362,13 +383,18 @@ public final class Store implements ReplicatedState {
         boolean machineChanged = machineAfter != machine;
         metadata = after;
         machine = machineAfter;
-        if (membershipChanged || (state != null && EntryLimit.isChangedBy(state.meta()))) {
+        if (membershipChanged
+                || (state != null && EntryLimitRow.isChangedBy(state.rows().meta()))) {
             entryLimit = readEntryLimit();
         }
-        if (membershipChanged || machineChanged || (state != null && Timers.isNextDueChangedBy(state.userData()))) {
+        if (membershipChanged
+                || machineChanged
+                || (state != null
+                        && TimerExecution.isNextDueChangedBy(state.rows().userData()))) {
             nextDueMillis = readNextDue();
         }
-        publish(publisher.current().pin().next(state), metadata);
+        ReadSnapshot before = publisher.current().pin();
+        publish(state == null ? before.next(null, new RowChanges(null)) : state.after(before), metadata);
     }
 
     @Override
@@ -382,7 +408,7 @@ public final class Store implements ReplicatedState {
     }
 
     private void publish(ReadSnapshot snapshot, StoreMetadata visible) {
-        publisher.publish(new PublishedState(snapshot, visible, access, machine));
+        publisher.publish(new PublishedState(snapshot, caches, visible, access, machine));
     }
 
     /** Sets the listener for new revisions and compactions, replacing any previous one. */
@@ -429,7 +455,7 @@ public final class Store implements ReplicatedState {
     @Override
     public Map<Long, Long> entryLimits() {
         try (PinnedView view = pinned()) {
-            return EntryLimit.byMember(view.rows().meta());
+            return EntryLimitRow.byMember(view.rows().meta());
         }
     }
 
@@ -490,6 +516,7 @@ public final class Store implements ReplicatedState {
 
     private void installed(StoreMetadata loaded) {
         EntryId visible = status().lastEntry();
+        writer.close();
         reload(loaded);
         // Entries that changed nothing may have advanced the visible entry ID beyond the snapshot, and readers must not
         // see that ID decrease.

@@ -1,12 +1,12 @@
 package io.cairn.store;
 
-import io.cairn.store.command.Versions;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.model.Versions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 

@@ -1,9 +1,9 @@
 package io.cairn.store;
 
 import io.cairn.store.engine.Database;
-import io.cairn.store.engine.HistoryCollector;
 import io.cairn.store.engine.Levels;
 import io.cairn.store.engine.Rewrite;
+import io.cairn.store.keys.HistoryCollector;
 import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.RocksFailures;
@@ -144,8 +144,7 @@ public final class Tables {
      */
     public int collectGarbage(int maxRows, LongSupplier delivered) {
         try (PinnedView view = store.pinned();
-                HistoryCollector collector =
-                        new HistoryCollector(view.database(), view.revision(), view.compactedRevision())) {
+                HistoryCollector collector = new HistoryCollector(view.keys())) {
             return delivered.getAsLong() < view.compactedRevision() ? -1 : collector.collect(maxRows);
         }
     }

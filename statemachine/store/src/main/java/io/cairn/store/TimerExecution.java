@@ -1,26 +1,29 @@
 package io.cairn.store;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.auth.Tenant;
 import io.cairn.store.cluster.AlarmRules;
 import io.cairn.store.cluster.ClusterMetadata;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.engine.Overlay;
-import io.cairn.store.engine.State;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.logs.LogRules;
 import io.cairn.store.machine.MachineRules;
 import io.cairn.store.machine.MachineRunner;
 import io.cairn.store.machine.MachineState;
+import io.cairn.store.machine.MachineTimers;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.Tenant;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.session.IdempotencyKeys;
-import io.cairn.store.timer.MachineTimers;
+import io.cairn.store.sessions.IdempotencyKeys;
+import io.cairn.store.state.Overlay;
+import io.cairn.store.state.State;
 import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
+import java.util.EnumSet;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -37,7 +40,17 @@ final class TimerExecution {
      */
     private static final int TIMERS_PER_ENTRY_MAX = 1000;
 
+    /** The kinds of rows that decide when the next timer is due. */
+    private static final Set<UserDataRows> SCHEDULING = EnumSet.of(
+            UserDataRows.MACHINE_TIMER,
+            UserDataRows.FAILED_TIMER,
+            UserDataRows.LOG_EXPIRY,
+            UserDataRows.LOG_SWEEP,
+            UserDataRows.IDEMPOTENCY_EXPIRY,
+            UserDataRows.HOLD);
+
     private final Overlay state;
+    private final IdempotencyKeys idempotencyKeys;
     private final EntryBudget budget;
     private final LogRules logs;
     private final MachineTimers machineTimers;
@@ -50,6 +63,7 @@ final class TimerExecution {
 
     TimerExecution(EntryRules rules, AtomicSteps steps, Execution.Context entry) {
         this.state = rules.state();
+        this.idempotencyKeys = rules.idempotencyKeys();
         this.budget = rules.budget();
         this.logs = rules.logs();
         this.machineTimers = rules.machineTimers();
@@ -87,20 +101,30 @@ final class TimerExecution {
                         : Timers.nextDue(table, UserDataRows.MACHINE_TIMER));
     }
 
+    /** Returns whether the entry may have changed when the next timer of any kind is due. */
+    static boolean isNextDueChangedBy(TableOverlay entry) {
+        for (Bytes key : entry.changes().keySet()) {
+            if (SCHEDULING.contains(UserDataRows.of(key))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     /** Fires the timers that are due at the time of the entry, unless an alarm or a restore has paused them. */
     void fireDue(ClusterMetadata clusterMetadata) {
         if (!AlarmRules.allowsTimers(clusterMetadata)) {
             return;
         }
-        RestorePause paused = RestorePause.of(state.userData());
+        RestorePause paused = RestorePause.of(state.rows().userData());
         if (!paused.expiry()) {
             expire(logs.expiries(), nowMillis, logs::expire);
         }
         expire(logs.sweeps(), nowMillis, logs::sweep);
         expire(
-                machine.idempotencyKeys().expiries(),
-                nowMillis + IdempotencyKeys.shorteningMillis(state.userData()),
-                machine.idempotencyKeys()::expire);
+                idempotencyKeys.expiries(),
+                nowMillis + IdempotencyKeys.shorteningMillis(state.rows().userData()),
+                idempotencyKeys::expire);
         if (machineTimers.resolveNext()
                 || paused.timers()
                 || machineRules.obstacle() != null
@@ -150,7 +174,7 @@ final class TimerExecution {
         for (Timers.Timer timer : due) {
             // Half of the entry's memory budget is reserved for the clients' commands.
             boolean full = budget.used() > budget.limit().bytes() / 2;
-            if (full || isLast.test(state) || !fire(queue, timer, action, onFailure)) {
+            if (full || isLast.test(state.state()) || !fire(queue, timer, action, onFailure)) {
                 break;
             }
         }
@@ -165,7 +189,7 @@ final class TimerExecution {
         }
         Outcome outcome = steps.run(timer, Tenant.ADMIN, () -> {
             action.accept(timer.id());
-            return new Outcome.Published(state.revision());
+            return new Outcome.Published(state.keys().revision());
         });
         if (outcome instanceof Outcome.Rejected rejected && rejected.reason() == Reason.ENTRY_FULL) {
             queue.restore(timer);

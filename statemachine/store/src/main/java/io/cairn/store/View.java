@@ -2,16 +2,12 @@ package io.cairn.store;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Keys;
-import io.cairn.store.auth.AuthView;
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.command.Versions;
-import io.cairn.store.kv.HashResult;
-import io.cairn.store.kv.HistoryCursor;
-import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.keys.HashResult;
+import io.cairn.store.keys.HistoryCursor;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.RevisionTimes;
+import io.cairn.store.keys.Txn;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
@@ -28,11 +24,16 @@ import io.cairn.store.model.KeyChange;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.Lease;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.Tenant;
+import io.cairn.store.model.UserDataUsage;
+import io.cairn.store.model.Versions;
 import io.cairn.store.offline.UserDataExport;
+import io.cairn.store.users.AuthView;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
@@ -113,9 +114,7 @@ public interface View extends AutoCloseable {
     Outcome.@Nullable Reason denial(@Nullable Principal principal, RequiredPermission permission);
 
     /** Returns the tenant of a caller according to the users and roles in this view. The principal is null if the caller is not authenticated. */
-    default Tenant tenant(@Nullable Principal principal) {
-        return Tenant.of(principal, permission -> denial(principal, permission) == null);
-    }
+    Tenant tenant(@Nullable Principal principal);
 
     /**
      * Returns an opaque object that identifies this version of the users and roles. A later view returns a different

@@ -9,17 +9,18 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.cluster.PublishMember;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.Command.PublishMember;
-import io.cairn.store.command.Operation.Compare;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Compare;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Txn;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -46,7 +47,7 @@ class BatchRulesTest {
     }
 
     private BatchResult apply(long origin, long incarnation, long nonce, long sequence) {
-        Batch batch = new Batch(origin, incarnation, nonce, sequence, List.of(put("k", "v")));
+        Batch batch = new Batch(origin, incarnation, nonce, sequence, List.of(Envelope.of(put("k", "v"))));
         return fixture.store.apply(fixture.next(), batch);
     }
 
@@ -57,9 +58,9 @@ class BatchRulesTest {
     /** Two copies of a batch may end up in one entry, and one batch must see what the one before it wrote. */
     @Test
     void shouldTreatBatchesOfOneEntryAsIfEachHadItsOwn() {
-        Batch first = new Batch(ORIGIN, 2, NONCE, 1, List.of(put("k", "1")));
-        Batch second = new Batch(ORIGIN, 2, NONCE, 2, List.of(put("k", "2")));
-        Batch stranger = new Batch(99, 1, 1, 1, List.of(put("k", "never")));
+        Batch first = new Batch(ORIGIN, 2, NONCE, 1, List.of(Envelope.of(put("k", "1"))));
+        Batch second = new Batch(ORIGIN, 2, NONCE, 2, List.of(Envelope.of(put("k", "2"))));
+        Batch stranger = new Batch(99, 1, 1, 1, List.of(Envelope.of(put("k", "never"))));
         List<BatchResult> applied = fixture.store.apply(fixture.next(), 0, List.of(first, first, stranger, second));
         assertInstanceOf(BatchResult.Executed.class, applied.get(0));
         assertEquals(skipped(BatchResult.SkipReason.DUPLICATE), applied.get(1));

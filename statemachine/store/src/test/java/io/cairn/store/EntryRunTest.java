@@ -2,13 +2,14 @@ package io.cairn.store;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.store.batch.CommittedEntry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.CommittedEntry;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.Operation.Retain;
-import io.cairn.store.command.Operation.Trim;
+import io.cairn.store.logs.Retain;
+import io.cairn.store.logs.Trim;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Retention;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -35,7 +36,7 @@ class EntryRunTest {
             List<List<BatchResult>> expected = new ArrayList<>();
             for (int i = 0; i < ENTRIES; i++) {
                 single.timeMillis += commands.random.nextInt(3000);
-                Command command = i == 0 ? new Command.Upgrade(ClusterVersion.V1_1, null) : next(commands, single);
+                Command command = i == 0 ? new Upgrade(ClusterVersion.V1_1, null) : next(commands, single);
                 CommittedEntry entry = new CommittedEntry(
                         single.next(), new Entry(single.timeMillis, List.of(single.batch(command))), 0);
                 single.store.apply(List.of(entry), (applied, results) -> expected.add(results));

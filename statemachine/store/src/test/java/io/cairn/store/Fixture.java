@@ -6,15 +6,13 @@ import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Records;
-import io.cairn.store.entry.EntryLimit;
-import io.cairn.store.kv.HashResult;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.HashResult;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
+import io.cairn.store.logs.Append;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.logs.ReadStart;
@@ -25,6 +23,8 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Records;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
@@ -33,6 +33,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.stream.Stream;
 
 /** A store with one member, whose batches are numbered as its proposer would number them. */
 public final class Fixture implements AutoCloseable {
@@ -50,7 +51,7 @@ public final class Fixture implements AutoCloseable {
         this(Store.open(directory, OPTIONS));
     }
 
-    /** @param entryBytesMax the {@link EntryLimit} of members that have not published theirs */
+    /** @param entryBytesMax the {@code EntryLimit} of members that have not published theirs */
     public Fixture(Path directory, long entryBytesMax) throws IOException {
         this(Store.open(directory, OPTIONS, entryBytesMax));
     }
@@ -80,15 +81,31 @@ public final class Fixture implements AutoCloseable {
         return new EntryId(1, ++index);
     }
 
+    public Batch batch(List<Envelope> sent) {
+        return new Batch(ORIGIN, 1, NONCE, ++sequence, sent);
+    }
+
     public Batch batch(Command... commands) {
-        return new Batch(ORIGIN, 1, NONCE, ++sequence, List.of(commands));
+        return batch(Arrays.stream(commands).map(Envelope::of).toList());
     }
 
     /** Applies one entry with these commands. */
     public List<Outcome> apply(Command... commands) {
-        return ((BatchResult.Executed) store.apply(next(), timeMillis, List.of(batch(commands)))
-                        .get(0))
+        return apply(Arrays.stream(commands).map(Envelope::of).toList());
+    }
+
+    public List<Outcome> apply(List<Envelope> sent) {
+        return ((BatchResult.Executed)
+                        store.apply(next(), timeMillis, List.of(batch(sent))).get(0))
                 .outcomes();
+    }
+
+    public List<Outcome> apply(Envelope first, Envelope... more) {
+        return apply(Stream.concat(Stream.of(first), Stream.of(more)).toList());
+    }
+
+    public Outcome applyOne(Envelope sent) {
+        return apply(List.of(sent)).get(0);
     }
 
     public Outcome applyOne(Command command) {
@@ -129,8 +146,8 @@ public final class Fixture implements AutoCloseable {
         return ((Rejection) ((Outcome.Failed) outcome).cause()).reason();
     }
 
-    public static Operation.Append append(String log, long expected, String... records) {
-        return new Operation.Append(
+    public static Append append(String log, long expected, String... records) {
+        return new Append(
                 log, Records.of(Arrays.stream(records).map(Bytes::utf8).toList()), expected);
     }
 

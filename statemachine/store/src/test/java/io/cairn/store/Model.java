@@ -3,22 +3,23 @@ package io.cairn.store;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Command.LeaseExpire;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Command.LeaseRevoke;
 import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Compare;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.Compare;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.leases.LeaseExpire;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.leases.LeaseRevoke;
+import io.cairn.store.machine.Upgrade;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.Lease;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -66,7 +67,7 @@ public final class Model {
         if (command instanceof LeaseExpire expire) {
             return expire(expire, entryId.term());
         }
-        if (command instanceof Command.Upgrade) {
+        if (command instanceof Upgrade) {
             return new Outcome.Published(revision());
         }
         if (command instanceof Compact compact) {

@@ -8,10 +8,10 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Versions;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
+import io.cairn.store.model.Versions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -47,8 +47,8 @@ class PartialEntryTest {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.store.use(MACHINE);
             fixture.timeMillis = 1000;
-            fixture.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)));
-            fixture.apply(new Operation.Submit(Bytes.utf8("t1")), new Operation.Submit(Bytes.utf8("t2")));
+            fixture.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)));
+            fixture.apply(new Submit(Bytes.utf8("t1")), new Submit(Bytes.utf8("t2")));
             List<Batch> batches = List.of(
                     fixture.batch(append("log", 0, "1"), put("a", ""), append("log", 0, "2")),
                     fixture.batch(put("b", ""), put("c", ""), append("log", 0, "3")));

@@ -6,8 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Command;
-import io.cairn.store.kv.RevisionTimes.Lookup;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.RevisionTimes.Lookup;
 import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
 import io.cairn.store.offline.StoreSeeder;
@@ -87,17 +89,17 @@ class RevisionTimesTest {
         long seed = System.nanoTime();
         System.out.println("seed " + seed);
         Random random = new Random(seed);
-        apply(0, new Command.Tick());
+        apply(0, new Tick());
         TreeMap<Long, Long> written = new TreeMap<>(Map.of(1L, 0L));
         long now = 0;
         long compacted = 1;
         for (int step = 0; step < 400; step++) {
             now += random.nextInt(20) == 0 ? HOUR : 250L * random.nextInt(6);
             if (random.nextInt(3) == 0) {
-                apply(now, new Command.Tick());
+                apply(now, new Tick());
             } else if (random.nextInt(20) == 0) {
                 compacted = random.nextLong(compacted, written.lastKey() + 1);
-                written.put(apply(now, put("k", "v"), new Command.Compact(compacted)), now);
+                written.put(apply(now, put("k", "v"), new Compact(compacted)), now);
             } else {
                 written.put(write(now), now);
             }
@@ -138,16 +140,16 @@ class RevisionTimesTest {
 
     @Test
     void shouldKeepRowsOnlyForSecondsWithWritesThatAreNotLongCompacted() {
-        apply(0, new Command.Tick());
+        apply(0, new Tick());
         for (int second = 1; second <= 20; second++) {
             write(second * 10_000L);
             write(second * 10_000L + 999);
-            apply(second * 10_000L + 5000, new Command.Tick());
+            apply(second * 10_000L + 5000, new Tick());
         }
         assertEquals(22, rows());
 
         long last = write(HOUR);
-        apply(HOUR, new Command.Compact(last));
+        apply(HOUR, new Compact(last));
 
         assertEquals(1, rows());
         assertEquals(new Lookup.Found(last), at(HOUR + 1000));
@@ -156,7 +158,7 @@ class RevisionTimesTest {
     @ParameterizedTest
     @CsvSource({"true", "false"})
     void shouldNotPassOffABackupAsTheStateUntilItsRestore(boolean compact) throws IOException {
-        apply(0, new Command.Tick());
+        apply(0, new Tick());
         long first = write(1000);
         long saved = write(5000);
         close();

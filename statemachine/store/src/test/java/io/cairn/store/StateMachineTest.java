@@ -9,26 +9,29 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import io.cairn.store.auth.Access;
+import io.cairn.store.cluster.SetAlarm;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Command.MachineCommand;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.command.Versions;
-import io.cairn.store.engine.Overlay;
-import io.cairn.store.engine.State;
-import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.keys.KeyState;
+import io.cairn.store.keys.Put;
+import io.cairn.store.leases.LeaseGrant;
 import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineCommand;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Events;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.Versions;
+import io.cairn.store.row.RowOverlay;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.TableOverlay;
+import io.cairn.store.state.Overlay;
+import io.cairn.store.state.State;
+import io.cairn.store.state.StoreMetadata;
+import io.cairn.store.users.Access;
 import java.io.IOException;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -192,25 +195,22 @@ class StateMachineTest {
     @Test
     void shouldStopThePeerWhenTheStateMachineCatchesAFaultOfTheStore() {
         FaultException corruption = FaultException.corruption("a block is corrupt", null);
-        State damaged = (State) Proxy.newProxyInstance(
-                State.class.getClassLoader(),
-                new Class<?>[] {State.class},
+        KeyState damagedKeys = (KeyState) Proxy.newProxyInstance(
+                KeyState.class.getClassLoader(),
+                new Class<?>[] {KeyState.class},
                 (proxy, method, args) -> switch (method.getName()) {
                     case "get", "cursor" -> throw corruption;
-                    case "revision", "compactedRevision" -> 1L;
-                    case "meta", "userData" ->
-                        Proxy.newProxyInstance(
-                                State.class.getClassLoader(),
-                                new Class<?>[] {RowTable.class},
-                                (table, row, key) -> null);
-                    default -> null;
+                    default -> 1L;
                 });
+        TableOverlay empty = new TableOverlay((RowTable) Proxy.newProxyInstance(
+                RowTable.class.getClassLoader(), new Class<?>[] {RowTable.class}, (table, row, key) -> null));
+        State damaged = new State(new RowOverlay(empty, empty, empty), damagedKeys);
         List<Consumer<Transaction>> reads =
                 List.of(keys -> keys.shared().get(A), keys -> keys.shared().scan(KeyRange.all(), (key, value) -> true));
         for (Consumer<Transaction> read : reads) {
             var entry = new Execution.Context(
                     StoreMetadata.EMPTY,
-                    Access.of(new Overlay(damaged).meta(), Versions.INITIAL),
+                    Access.of(empty, Versions.INITIAL),
                     new EntryLimit(ENTRY_BYTES_MAX),
                     MachineState.NONE,
                     MachineDriver.of(catching(read)),

@@ -7,29 +7,30 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
-import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.cluster.SetAlarm;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.OpenSession;
-import io.cairn.store.command.Command.RequestId;
-import io.cairn.store.command.Command.SessionWrite;
-import io.cairn.store.command.Command.Tick;
-import io.cairn.store.command.Command.Upgrade;
-import io.cairn.store.command.Operation.Append;
-import io.cairn.store.command.Operation.Retain;
-import io.cairn.store.command.Operation.Submit;
-import io.cairn.store.command.Operation.Trim;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Records;
-import io.cairn.store.command.Versions;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.RequestId;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.logs.Append;
 import io.cairn.store.logs.LogListener;
+import io.cairn.store.logs.Retain;
+import io.cairn.store.logs.Trim;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.ClusterVersion;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Records;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.Retention;
 import io.cairn.store.model.RewriteBudget;
+import io.cairn.store.model.UserDataUsage;
+import io.cairn.store.model.Versions;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.sessions.OpenSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -155,7 +156,7 @@ class UserDataTest {
     void shouldNotCountTheOutcomesThatASessionHasReplaced() {
         fixture.apply(new OpenSession(7));
         for (int i = 1; i <= 200; i++) {
-            fixture.apply(new SessionWrite(new RequestId(0, 7, i), submit("x".repeat(4000))));
+            fixture.apply(Envelope.of(submit("x".repeat(4000))).with(new RequestId(0, 7, i)));
         }
         assertTrue(
                 fixture.store.tables().bytes() < RECORD_BYTES,

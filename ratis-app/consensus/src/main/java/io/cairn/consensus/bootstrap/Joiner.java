@@ -17,7 +17,7 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.cluster.ClusterState;
-import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.CrashPoint;
 import java.io.IOException;

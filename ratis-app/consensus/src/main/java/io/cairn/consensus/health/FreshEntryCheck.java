@@ -6,7 +6,7 @@ import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.raft.ReplicationState;
-import io.cairn.store.command.Command;
+import io.cairn.store.cluster.Tick;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -32,7 +32,7 @@ public record FreshEntryCheck(
     public CompletableFuture<ClusterHealth> check(List<Long> members) {
         Round round = new Round(members);
         // Any new entry will do, so it does not matter whether this proposal succeeds.
-        proposals.propose(new Command.Tick(), Requester.CLUSTER);
+        proposals.propose(new Tick(), Requester.CLUSTER);
         scheduler.execute(round::poll);
         return round.result;
     }

@@ -1,12 +1,12 @@
 package io.cairn.consensus.membership;
 
-import io.cairn.store.command.ClusterCommand;
+import io.cairn.store.cluster.MemberCommand;
 import io.cairn.store.model.Configuration.Participant;
 
 /** One action of the leader in a membership change. */
 sealed interface ChangeStep {
     /** Changes the member table. The state machine may reject the command. */
-    record Propose(ClusterCommand command) implements ChangeStep {}
+    record Propose(MemberCommand command) implements ChangeStep {}
 
     /** Makes another voter the leader. The request is then sent again, and the successor plans the remaining steps. */
     record TransferLeadership(long successor) implements ChangeStep {}

@@ -15,14 +15,14 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
 import io.cairn.store.ReplicatedState;
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.ClusterCommand.ClaimMember;
-import io.cairn.store.command.ClusterCommand.SetMaintenance;
-import io.cairn.store.command.ClusterCommand.SetSpare;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.ClaimMember;
+import io.cairn.store.cluster.MemberCommand;
+import io.cairn.store.cluster.SetMaintenance;
+import io.cairn.store.cluster.SetSpare;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Invitation;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.SpareTable;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -138,7 +138,7 @@ public record JoinService(
      */
     private CompletableFuture<?> inheritMarks(long predecessor, long joiner) {
         SpareTable table = store.cluster().spareTable();
-        List<ClusterCommand> marks = new ArrayList<>();
+        List<MemberCommand> marks = new ArrayList<>();
 
         if (table.maintenance().contains(predecessor)) {
             marks.add(new SetMaintenance(joiner, true));

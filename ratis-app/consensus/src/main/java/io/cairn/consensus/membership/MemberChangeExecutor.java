@@ -16,18 +16,16 @@ import io.cairn.consensus.raft.RefusedException;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.protocol.RemovedRequest;
+import io.cairn.store.cluster.AddMember;
 import io.cairn.store.cluster.ClusterState;
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.ClusterCommand.AddMember;
-import io.cairn.store.command.ClusterCommand.SetVacancy;
-import io.cairn.store.command.ClusterCommand.UpdateMember;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.MemberCommand;
+import io.cairn.store.cluster.SetVacancy;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.SpareTable;
 import java.time.Duration;
-import java.util.Collections;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -217,7 +215,7 @@ public record MemberChangeExecutor(
         return await(raft.reconfigure(now, next)).thenApply(done -> new Configuration(next, List.of()).voterIds());
     }
 
-    private CompletableFuture<?> propose(ClusterCommand command) {
+    private CompletableFuture<?> propose(MemberCommand command) {
         return await(proposals.propose(command, Requester.CLUSTER)).thenAccept(outcome -> {
             if (outcome instanceof Outcome.Rejected rejected) {
                 throw refusal(command, rejected.reason());
@@ -228,12 +226,11 @@ public record MemberChangeExecutor(
         });
     }
 
-    private MemberChangeException refusal(ClusterCommand command, Outcome.Reason rejection) {
+    private MemberChangeException refusal(MemberCommand command, Outcome.Reason rejection) {
         return switch (rejection) {
             case MEMBER_ID_EXISTS -> new MemberChangeException(Reason.ID_EXISTS);
             case PEER_URL_EXISTS ->
-                new MemberChangeException(
-                        Reason.URL_EXISTS, "the peer URL belongs to " + labels(member -> sharesUrl(member, command)));
+                new MemberChangeException(Reason.URL_EXISTS, "the peer URL belongs to " + labels(command::takesUrlOf));
             case TOO_MANY_LEARNERS ->
                 new MemberChangeException(
                         Reason.TOO_MANY_LEARNERS,
@@ -246,13 +243,6 @@ public record MemberChangeExecutor(
                 throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the member is now under maintenance");
             default -> throw new IllegalStateException("rejected: " + rejection);
         };
-    }
-
-    private static boolean sharesUrl(Member member, ClusterCommand command) {
-        if (command instanceof UpdateMember update) {
-            return member.id() != update.id() && !Collections.disjoint(member.peerUrls(), update.peerUrls());
-        }
-        return command instanceof AddMember add && !Collections.disjoint(member.peerUrls(), add.peerUrls());
     }
 
     private String labels(Predicate<Member> which) {

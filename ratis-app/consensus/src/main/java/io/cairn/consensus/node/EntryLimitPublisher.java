@@ -2,7 +2,7 @@ package io.cairn.consensus.node;
 
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
-import io.cairn.store.command.Command.PublishEntryLimit;
+import io.cairn.store.cluster.PublishEntryLimit;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ExecutionException;

@@ -5,7 +5,7 @@ import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.store.ReplicatedState;
-import io.cairn.store.command.Command.PublishMember;
+import io.cairn.store.cluster.PublishMember;
 import io.cairn.store.model.Member;
 import java.time.Duration;
 import java.util.List;

@@ -39,8 +39,8 @@ import io.cairn.consensus.transport.EventLoops;
 import io.cairn.consensus.version.UpgradeFinalizer;
 import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.store.ReplicatedState;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.Outcome;
 import io.cairn.tls.endpoint.TlsEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;
@@ -213,8 +213,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        return requests.gate().propose(command, requester);
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        return requests.gate().propose(sent, requester);
     }
 
     @Override

@@ -19,7 +19,7 @@ import io.cairn.consensus.restore.RestoredBootstrap;
 import io.cairn.consensus.transfer.SnapshotFetcher;
 import io.cairn.consensus.version.InitialVersion;
 import io.cairn.protocol.PeerRequest.CallCase;
-import io.cairn.store.command.Command.PublishEntryLimit;
+import io.cairn.store.cluster.PublishEntryLimit;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;

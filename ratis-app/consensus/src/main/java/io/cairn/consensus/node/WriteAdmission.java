@@ -4,8 +4,8 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.UnavailableException.Reason;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.propose.Proposer.Admission;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
 import io.cairn.store.command.Command;
+import io.cairn.store.command.Trait;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -50,7 +50,7 @@ final class WriteAdmission implements Admission {
         // A write is acknowledged when this peer applies it, which takes too long on a lagging peer. Alarms are exempt,
         // because they need no response, and a lagging peer must be able to raise an alarm that stops writes on the
         // other peers.
-        long behind = command instanceof SetAlarm ? 0 : lag.getAsLong();
+        long behind = command.terms().has(Trait.URGENT) ? 0 : lag.getAsLong();
         if (behind == ReplicaLag.UNKNOWN) {
             return Reason.NOT_READY;
         }

@@ -3,7 +3,7 @@ package io.cairn.consensus.propose;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.WriteTrace;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;

@@ -3,8 +3,8 @@ package io.cairn.consensus.propose;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.WriteTrace;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.Outcome;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param trace null if not traced
  */
 record PendingCommand(
-        Command command,
+        Envelope command,
         Requester requester,
         int bytes,
         long deadlineNanos,

@@ -9,8 +9,8 @@ import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.ProposeResponse;
 import io.cairn.protocol.Refusal;
+import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
 import io.cairn.store.model.CrashPoint;
 import java.util.concurrent.CompletableFuture;
 

@@ -11,13 +11,14 @@ import io.cairn.consensus.WriteTrace;
 import io.cairn.consensus.apply.Applier.OwnBatches;
 import io.cairn.consensus.apply.ProposerIdentity;
 import io.cairn.consensus.metrics.SlowRequests;
+import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.DedupEntry;
+import io.cairn.store.model.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -86,17 +87,17 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        long bytes = BatchCodec.encodedSize(command);
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        long bytes = BatchCodec.size(sent);
         Reason rejection = bytes > ProposalLimits.COMMAND_BYTES_MAX
                 ? Reason.TOO_LARGE
-                : closed ? Reason.STOPPED : admission.rejection(command);
+                : closed ? Reason.STOPPED : admission.rejection(sent.command());
         if (rejection != null) {
             return CompletableFuture.failedFuture(new UnavailableException(rejection));
         }
         CompletableFuture<Outcome> outcome = new CompletableFuture<>();
         long deadline = clock.nanoTime() + TIMEOUT_NANOS;
-        queue.add(new PendingCommand(command, requester, (int) bytes, deadline, outcome, traces.begin()));
+        queue.add(new PendingCommand(sent, requester, (int) bytes, deadline, outcome, traces.begin()));
         if (closed) {
             // The command may have been queued after the final drain.
             queue.failAll(Reason.STOPPED);
@@ -205,7 +206,7 @@ public final class Proposer implements Proposals, OwnBatches, AutoCloseable {
     }
 
     private InFlight begin(List<PendingCommand> waiting) {
-        List<Command> commands = waiting.stream().map(PendingCommand::command).toList();
+        List<Envelope> commands = waiting.stream().map(PendingCommand::command).toList();
         Batch batch = new Batch(identity.id(), identity.incarnation(), identity.nonce(), ++sequence, commands);
         InFlight next = new InFlight(batch, BatchCodec.encode(batch), waiting, clock.nanoTime());
         policy.sent(commands.size(), next.bytes().length, next.sinceNanos());

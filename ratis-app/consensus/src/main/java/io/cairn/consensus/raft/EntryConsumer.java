@@ -1,6 +1,6 @@
 package io.cairn.consensus.raft;
 
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 

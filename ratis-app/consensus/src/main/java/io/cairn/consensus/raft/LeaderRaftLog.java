@@ -1,6 +1,6 @@
 package io.cairn.consensus.raft;
 
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import java.util.concurrent.CompletableFuture;
 
 /** Entry-level access to the leader's Raft log. Thread-safe; never blocks. */

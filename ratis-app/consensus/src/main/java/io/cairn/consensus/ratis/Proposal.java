@@ -1,6 +1,6 @@
 package io.cairn.consensus.ratis;
 
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import org.apache.ratis.protocol.Message;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
 import org.apache.ratis.thirdparty.com.google.protobuf.UnsafeByteOperations;

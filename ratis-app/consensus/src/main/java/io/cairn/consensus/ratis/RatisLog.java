@@ -15,7 +15,7 @@ import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import io.cairn.consensus.ratis.workaround.ElectionTimer;
 import io.cairn.consensus.ratis.workaround.OpenSegment;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;

@@ -14,11 +14,9 @@ import io.cairn.consensus.ratis.storage.TermDurability;
 import io.cairn.consensus.ratis.workaround.DivisionThreads;
 import io.cairn.consensus.ratis.workaround.GrantedVotes;
 import io.cairn.consensus.ratis.workaround.InstallRequests;
-import io.cairn.store.command.AuthCommand;
-import io.cairn.store.command.Batch;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.EntryCodec;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.batch.EntryCodec;
+import io.cairn.store.command.Trait;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import java.io.IOException;
@@ -170,14 +168,7 @@ final class RatisStateMachine extends BaseStateMachine {
      * that revoked access stays revoked after a power loss.
      */
     private static boolean changesAccess(Entry entry) {
-        for (Batch batch : entry.batches()) {
-            for (Command command : batch.commands()) {
-                if (command instanceof AuthCommand) {
-                    return true;
-                }
-            }
-        }
-        return false;
+        return entry.batches().stream().anyMatch(batch -> batch.has(Trait.CHANGES_ACCESS));
     }
 
     /** Called by the thread that writes the Raft log, before it fsyncs and acknowledges its writes. */

@@ -11,7 +11,7 @@ import io.cairn.consensus.disk.TransferSpace;
 import io.cairn.consensus.metrics.ConsensusMetrics;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.ratis.RatisLog;
-import io.cairn.store.command.Command;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
@@ -114,7 +114,7 @@ public final class SnapshotComponents implements AutoCloseable {
             implements SnapshotAdmin.Cluster {
         @Override
         public CompletableFuture<?> tick() {
-            return proposals.propose(new Command.Tick(), Requester.CLUSTER);
+            return proposals.propose(new Tick(), Requester.CLUSTER);
         }
 
         @Override

@@ -4,8 +4,8 @@ import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.Command;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -15,7 +15,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Proposes a {@link Command.Tick} when a timer is due and this peer is the leader, because timers fire only when an
+ * Proposes a {@link Tick} when a timer is due and this peer is the leader, because timers fire only when an
  * entry is applied. Thread-safe.
  */
 public final class Ticker implements Consensus.Listener, AutoCloseable {
@@ -120,7 +120,7 @@ public final class Ticker implements Consensus.Listener, AutoCloseable {
     private void tick() {
         ticking = true;
         proposals
-                .propose(new Command.Tick(), Requester.CLUSTER)
+                .propose(new Tick(), Requester.CLUSTER)
                 .whenCompleteAsync(
                         (outcome, failure) -> {
                             ticking = false;

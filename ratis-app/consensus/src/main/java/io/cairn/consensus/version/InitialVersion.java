@@ -3,9 +3,9 @@ package io.cairn.consensus.version;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.peer.MemberFeatures.Responses;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Versions;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
+import io.cairn.store.model.Versions;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -38,7 +38,7 @@ public record InitialVersion(
         }
         try {
             if (await(features.get()).allHave(member -> member.getClusterVersion() >= latest)) {
-                await(proposals.propose(new Command.Upgrade(latest, null), Requester.CLUSTER));
+                await(proposals.propose(new Upgrade(latest, null), Requester.CLUSTER));
             }
         } catch (ExecutionException | TimeoutException e) {
             LOG.info("could not raise the new cluster to version {}: {}", latest, e.toString());

@@ -6,6 +6,7 @@ import io.cairn.consensus.UpgradeControl;
 import io.cairn.consensus.peer.MemberFeatures.Responses;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.command.Command;
+import io.cairn.store.machine.Upgrade;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
@@ -35,8 +36,7 @@ public record UpgradeFinalizer(
     }
 
     private CompletableFuture<Plan> raise(Plan plan) {
-        Command upgrade =
-                new Command.Upgrade(plan.target().cluster(), plan.target().machine());
+        Command upgrade = new Upgrade(plan.target().cluster(), plan.target().machine());
         return proposals.propose(upgrade, Requester.CLUSTER).thenApply(outcome -> plan);
     }
 }

@@ -3,9 +3,8 @@ package io.cairn.consensus.version;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
@@ -20,9 +19,9 @@ import java.util.function.Supplier;
 public record VersionGate(IntSupplier version, Supplier<CompletableFuture<Long>> caughtUp, Proposals next)
         implements Proposals {
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        if (allows(command)) {
-            return next.propose(command, requester);
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        if (allows(sent)) {
+            return next.propose(sent, requester);
         }
         // This peer may not yet have applied an upgrade that the client already knows of.
         return caughtUp.get()
@@ -30,15 +29,15 @@ public record VersionGate(IntSupplier version, Supplier<CompletableFuture<Long>>
                     if (failure != null) {
                         throw new UnavailableException(UnavailableException.Reason.NOT_SENT);
                     }
-                    if (!allows(command)) {
+                    if (!allows(sent)) {
                         throw new UnavailableException(UnavailableException.Reason.NOT_FINALIZED);
                     }
-                    return command;
+                    return sent;
                 })
                 .thenCompose(allowed -> next.propose(allowed, requester));
     }
 
-    private boolean allows(Command command) {
-        return version.getAsInt() >= ClusterVersion.requiredBy(command);
+    private boolean allows(Envelope sent) {
+        return version.getAsInt() >= sent.clusterVersion();
     }
 }

@@ -5,11 +5,12 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.apply.Applier.OwnBatches;
 import io.cairn.store.Store;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.DedupEntry;
@@ -108,7 +109,17 @@ public final class AppliedEntries implements OwnBatches, Consensus.Listener, Aut
 
     public void put(String key, String value) {
         List<Command> commands = List.of(Put.of(Bytes.utf8(key), Bytes.utf8(value)));
-        applier.apply(next(), new Entry(0, List.of(new Batch(2, 1, 1, ++sequence, commands))), BATCH_BYTES);
+        applier.apply(
+                next(),
+                new Entry(
+                        0,
+                        List.of(new Batch(
+                                2,
+                                1,
+                                1,
+                                ++sequence,
+                                commands.stream().map(Envelope::of).toList()))),
+                BATCH_BYTES);
     }
 
     public void advance() {

@@ -8,9 +8,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.store.Store;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
@@ -48,7 +49,8 @@ class ApplierTest {
     }
 
     private static Batch own(long incarnation, long nonce, long sequence) {
-        return new Batch(1, incarnation, nonce, sequence, List.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v"))));
+        return new Batch(
+                1, incarnation, nonce, sequence, List.of(Envelope.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v")))));
     }
 
     private static EntryId at(long index) {

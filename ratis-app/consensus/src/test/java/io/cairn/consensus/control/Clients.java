@@ -1,7 +1,7 @@
 package io.cairn.consensus.control;
 
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.Tick;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -37,7 +37,7 @@ final class Clients {
             cluster.world.schedule(RETRY_AFTER, () -> write(host));
             return;
         }
-        CompletableFuture<Outcome> applied = peer.propose(new Command.Tick(), bytes);
+        CompletableFuture<Outcome> applied = peer.propose(new Tick(), bytes);
         applied.whenComplete((outcome, failure) -> {
             if (failure == null) {
                 succeededNanos.put(host.id, cluster.nanos());

@@ -4,8 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
-import io.cairn.store.command.ClusterCommand.SetMaintenance;
-import io.cairn.store.command.ClusterCommand.SetSpare;
+import io.cairn.store.cluster.SetMaintenance;
+import io.cairn.store.cluster.SetSpare;
 import io.cairn.store.command.Command;
 import java.time.Duration;
 import java.util.List;

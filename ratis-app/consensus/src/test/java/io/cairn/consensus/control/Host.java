@@ -1,9 +1,9 @@
 package io.cairn.consensus.control;
 
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.Configuration;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.state.StoreMetadata;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

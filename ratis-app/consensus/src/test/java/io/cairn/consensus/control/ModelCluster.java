@@ -5,10 +5,10 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.health.HealthLimits;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.DedupTable;
-import io.cairn.store.command.Command.PublishMember;
-import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.cluster.PublishMember;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class ModelCluster {
                 List.of());
         ClusterMetadata metadata = ClusterMetadata.NONE.with(members);
         for (long id : members.memberIds()) {
-            metadata = metadata.with(new PublishMember(id, "n" + id, List.of("http://h:" + id), List.of()));
+            metadata = new PublishMember(id, "n" + id, List.of("http://h:" + id), List.of()).change(metadata);
         }
         for (long id : members.memberIds()) {
             Host host = new Host(id);

@@ -20,7 +20,7 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
@@ -44,7 +44,7 @@ final class ModelPeer extends ModelRaft implements LocalSignals {
         super(host, cluster);
         HealthLimits limits = ModelCluster.LIMITS;
         Clock clock = cluster.time;
-        Proposals proposals = (command, requester) -> propose(command, 0);
+        Proposals proposals = (sent, requester) -> propose(sent.command(), 0);
         PeerCalls calls = new PeerCalls(this::call, host.id, () -> 0, Long::toString);
         service = new PeerService(host.id, () -> 0);
         monitor = new HealthMonitor(host.id, this, this, calls, limits, clock);

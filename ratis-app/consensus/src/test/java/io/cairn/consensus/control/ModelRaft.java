@@ -9,12 +9,11 @@ import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.workaround.ElectionTimer;
 import io.cairn.consensus.ratis.workaround.SimulatedElectionTimer;
 import io.cairn.store.cluster.ClusterMetadata;
-import io.cairn.store.cluster.ClusterRules;
 import io.cairn.store.cluster.DedupTable;
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.MemberCommand;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -277,10 +276,10 @@ abstract class ModelRaft implements MemberChanges {
         Outcome outcome = null;
         if (entry.configuration() != null) {
             metadata = metadata.with(entry.configuration());
-        } else if (entry.command() instanceof ClusterCommand command) {
-            ClusterRules result = ClusterRules.run(metadata, command, 1, host.applied, 0);
-            metadata = result.clusterMetadata();
-            outcome = result.outcome();
+        } else if (entry.command() instanceof MemberCommand command) {
+            Outcome.Reason rejection = command.rejection(metadata);
+            metadata = rejection == null ? command.change(metadata) : metadata;
+            outcome = rejection == null ? new Outcome.Published(1) : new Outcome.Rejected(1, rejection);
         }
         host.state = host.state.with(metadata, DedupTable.NONE);
         if (entry.origin() == host.id) {

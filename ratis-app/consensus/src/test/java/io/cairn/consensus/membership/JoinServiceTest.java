@@ -20,16 +20,17 @@ import io.cairn.protocol.JoinResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.cluster.AddMember;
+import io.cairn.store.cluster.PublishMember;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.ClusterCommand.AddMember;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.PublishMember;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -68,7 +69,20 @@ class JoinServiceTest {
         entries = new AppliedEntries(directory);
         entries.configuration(List.of(N1, N2, N3));
         List<PublishMember> names = List.of(named(1, "n1"), named(2, "n2"), named(3, "n3"));
-        entries.applier().apply(entries.next(), new Entry(0, List.of(new Batch(2, 1, 1, 1, List.copyOf(names)))), 1);
+        entries.applier()
+                .apply(
+                        entries.next(),
+                        new Entry(
+                                0,
+                                List.of(new Batch(
+                                        2,
+                                        1,
+                                        1,
+                                        1,
+                                        List.copyOf(names).stream()
+                                                .map(Envelope::of)
+                                                .toList()))),
+                        1);
         raft.ready = true;
         raft.leader = 1;
         for (long id : List.of(2L, NEW, PLACE)) {
@@ -77,13 +91,18 @@ class JoinServiceTest {
         raft.configuration = new Configuration(List.of(N1, N2, N3), List.of());
         health = new ScriptedHealth(
                 raft, ScriptedHealth.respondingMembers(), entries.store()::cluster, new SimulatedTime());
-        service = new JoinService(raft, health.check, entries.store(), this::apply, Duration.ofSeconds(1));
+        service = new JoinService(
+                raft,
+                health.check,
+                entries.store(),
+                (sent, requester) -> apply(sent.command(), requester),
+                Duration.ofSeconds(1));
     }
 
     /** Applies the command as the leader's proposer would, but immediately. */
     private CompletableFuture<Outcome> apply(Command command, Requester requester) {
         assertTrue(requester.isCluster(), "must not wait behind clients");
-        Batch batch = new Batch(2, 1, 1, ++sequence, List.of(command));
+        Batch batch = new Batch(2, 1, 1, ++sequence, List.of(Envelope.of(command)));
         BatchResult.Executed applied = (BatchResult.Executed) entries.store().apply(entries.next(), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }
@@ -279,7 +298,12 @@ class JoinServiceTest {
     void shouldChangeNoVoterForAJoinerThatLacksSpaceUnlessTheLeaderDoesToo() {
         PeerCalls fullJoiners = ScriptedHealth.respondingMembers(id -> id == NEW || id == PLACE);
         health = new ScriptedHealth(raft, fullJoiners, entries.store()::cluster, new SimulatedTime());
-        service = new JoinService(raft, health.check, entries.store(), this::apply, Duration.ofSeconds(1));
+        service = new JoinService(
+                raft,
+                health.check,
+                entries.store(),
+                (sent, requester) -> apply(sent.command(), requester),
+                Duration.ofSeconds(1));
         invite(false);
         handle(invited(7, "n4", Step.CLAIM));
         have(N1, N2, N3, joiner(false), LEARNER);

@@ -25,15 +25,16 @@ import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
 import io.cairn.protocol.RemovedResponse;
 import io.cairn.store.View;
+import io.cairn.store.cluster.PublishMember;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.PublishMember;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -92,7 +93,13 @@ class MemberChangeExecutorTest {
                 id -> raft.configuration.address(id).orElse(null));
         health = new ScriptedHealth(raft, calls, entries.store()::cluster, time);
         leader = new MemberChangeExecutor(
-                raft, health.check, entries.store()::cluster, this::apply, calls, 1, time.newScheduler());
+                raft,
+                health.check,
+                entries.store()::cluster,
+                (sent, requester) -> apply(sent.command(), requester),
+                calls,
+                1,
+                time.newScheduler());
     }
 
     private long execute(MemberChange change) {
@@ -147,7 +154,7 @@ class MemberChangeExecutorTest {
         if (fails != null) {
             return CompletableFuture.failedFuture(new UnavailableException(fails));
         }
-        Batch batch = new Batch(1, 1, 1, ++sequence, List.of(command));
+        Batch batch = new Batch(1, 1, 1, ++sequence, List.of(Envelope.of(command)));
         BatchResult.Executed applied = (BatchResult.Executed) entries.store().apply(entries.next(), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }

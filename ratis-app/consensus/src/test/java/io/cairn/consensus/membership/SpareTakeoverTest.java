@@ -9,16 +9,17 @@ import io.cairn.consensus.health.ScriptedHealth;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
+import io.cairn.store.cluster.PublishMember;
+import io.cairn.store.cluster.SetMaintenance;
+import io.cairn.store.cluster.SetSpare;
+import io.cairn.store.cluster.SetVacancy;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.ClusterCommand.SetMaintenance;
-import io.cairn.store.command.ClusterCommand.SetSpare;
-import io.cairn.store.command.ClusterCommand.SetVacancy;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.PublishMember;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Outcome;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -66,9 +67,9 @@ class SpareTakeoverTest {
         apply(new SetSpare(4, AFTER_MILLIS));
         PeerCalls calls = ScriptedHealth.respondingMembers();
         health = new ScriptedHealth(raft, calls, entries.store()::cluster, time);
-        Proposals proposals = (command, requester) -> {
+        Proposals proposals = (sent, requester) -> {
             beforeProposal.run();
-            return apply(command);
+            return apply(sent.command());
         };
         var service = new MemberService(new MemberChangeExecutor(
                 raft, health.check, entries.store()::cluster, proposals, calls, 1, time.newScheduler()));
@@ -88,7 +89,7 @@ class SpareTakeoverTest {
     }
 
     private CompletableFuture<Outcome> apply(Command command) {
-        Batch batch = new Batch(1, 1, 1, ++sequence, List.of(command));
+        Batch batch = new Batch(1, 1, 1, ++sequence, List.of(Envelope.of(command)));
         BatchResult.Executed applied = (BatchResult.Executed) entries.store().apply(entries.next(), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }

@@ -11,9 +11,10 @@ import io.cairn.consensus.peer.ScriptedTransport.Sent;
 import io.cairn.consensus.raft.ScriptedRaft;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
+import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -49,7 +50,7 @@ class ForwarderTest {
 
     /** Delivers the response and returns the time until the proposer is woken to retry. */
     private Duration pauseAfter(Consumer<Sent> answer) throws Exception {
-        Batch batch = new Batch(SELF, 7, 99, 1, List.of(PUT));
+        Batch batch = new Batch(SELF, 7, 99, 1, List.of(Envelope.of(PUT)));
         InFlight current = new InFlight(batch, BatchCodec.encode(batch), List.of(), 0);
         forwarder.send(current, 0);
         assertFalse(current.needsCopyFor(TERM), "one is on its way");
@@ -92,7 +93,7 @@ class ForwarderTest {
     }
 
     private Sent forwardMebibyte() throws InterruptedException {
-        Batch batch = new Batch(SELF, 7, 99, 1, List.of(PUT));
+        Batch batch = new Batch(SELF, 7, 99, 1, List.of(Envelope.of(PUT)));
         forwarder.send(new InFlight(batch, new byte[1 << 20], List.of(), 0), 0);
         return transport.next();
     }

@@ -14,11 +14,12 @@ import io.cairn.consensus.raft.LeaderRaftLog;
 import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.Proposed;
 import io.cairn.consensus.raft.RefusedException;
+import io.cairn.store.batch.BatchCodec;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -121,7 +122,8 @@ class GroupCommitTest {
             wakes::incrementAndGet);
 
     private static Batch batch(long origin, int valueBytes) {
-        return new Batch(origin, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
+        return new Batch(
+                origin, 1, 1, 1, List.of(Envelope.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes])))));
     }
 
     private CompletableFuture<Void> append(long term, Batch batch) {
@@ -262,7 +264,14 @@ class GroupCommitTest {
     /** Appends a batch of ten commands from each of the origins. */
     private void appendTens(long... origins) {
         for (long origin : origins) {
-            Batch ten = new Batch(origin, 1, 1, 1, Collections.nCopies(10, Put.of(Bytes.utf8("k"), Bytes.EMPTY)));
+            Batch ten = new Batch(
+                    origin,
+                    1,
+                    1,
+                    1,
+                    Collections.nCopies(10, Put.of(Bytes.utf8("k"), Bytes.EMPTY)).stream()
+                            .map(Envelope::of)
+                            .toList());
             commit.append(new Proposed(5, 0, ten, BatchCodec.encode(ten)));
         }
     }

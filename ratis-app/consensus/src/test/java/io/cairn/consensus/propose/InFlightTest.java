@@ -7,10 +7,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
+import io.cairn.store.model.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
@@ -18,8 +19,8 @@ import org.junit.jupiter.api.Test;
 class InFlightTest {
     private static final Put COMMAND = Put.of(Bytes.utf8("k"), Bytes.utf8("v"));
     private final PendingCommand client =
-            new PendingCommand(COMMAND, Requester.LOCAL, 1, 100, new CompletableFuture<>(), null);
-    private final Batch batch = new Batch(1, 1, 1, 1, List.of(COMMAND));
+            new PendingCommand(Envelope.of(COMMAND), Requester.LOCAL, 1, 100, new CompletableFuture<>(), null);
+    private final Batch batch = new Batch(1, 1, 1, 1, List.of(Envelope.of(COMMAND)));
     private final InFlight inFlight = new InFlight(batch, BatchCodec.encode(batch), List.of(client), 0);
 
     @Test

@@ -15,10 +15,11 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.ProposeRequest;
 import io.cairn.protocol.Refusal;
+import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.Put;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.BeforeEach;
@@ -45,7 +46,8 @@ class ProposeServiceTest {
     }
 
     private static byte[] good() {
-        return BatchCodec.encode(new Batch(2, 1, 1, 1, List.of(Put.of(Bytes.utf8("key"), Bytes.utf8("value")))));
+        return BatchCodec.encode(
+                new Batch(2, 1, 1, 1, List.of(Envelope.of(Put.of(Bytes.utf8("key"), Bytes.utf8("value"))))));
     }
 
     @Test
@@ -73,7 +75,7 @@ class ProposeServiceTest {
 
     @Test
     void shouldKeepCommandsOfANewerBuildOutOfTheLog() throws Exception {
-        byte[] bytes = BatchCodec.encode(new Batch(2, 1, 1, 1, List.of(new Compact(3))));
+        byte[] bytes = BatchCodec.encode(new Batch(2, 1, 1, 1, List.of(Envelope.of(new Compact(3)))));
         assertEquals(5, bytes[bytes.length - 2], "the tag of compact");
         bytes[bytes.length - 2] = 99;
         refusedAsInvalid(bytes);

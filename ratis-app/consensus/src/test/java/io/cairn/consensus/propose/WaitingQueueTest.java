@@ -9,7 +9,8 @@ import io.cairn.common.Bytes;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -29,7 +30,12 @@ class WaitingQueueTest {
 
     private static PendingCommand waiting(Requester requester, String key, int bytes, long deadline) {
         return new PendingCommand(
-                Put.of(Bytes.utf8(key), Bytes.utf8("v")), requester, bytes, deadline, new CompletableFuture<>(), null);
+                Envelope.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))),
+                requester,
+                bytes,
+                deadline,
+                new CompletableFuture<>(),
+                null);
     }
 
     private boolean offer(PendingCommand command) {
@@ -76,8 +82,8 @@ class WaitingQueueTest {
         }
         List<PendingCommand> batch = queue.takeBatch();
         assertEquals(ProposalLimits.BATCH_COMMANDS_MAX, batch.size());
-        assertEquals(Bytes.utf8("k0"), ((Put) batch.get(0).command()).key());
-        assertEquals(Bytes.utf8("k1"), ((Put) batch.get(1).command()).key());
+        assertEquals(Bytes.utf8("k0"), ((Put) batch.get(0).command().command()).key());
+        assertEquals(Bytes.utf8("k1"), ((Put) batch.get(1).command().command()).key());
         assertEquals(1, queue.takeBatch().size());
         assertEquals(List.of(), queue.takeBatch());
     }
@@ -91,7 +97,7 @@ class WaitingQueueTest {
         assertEquals(1, queue.takeBatch().size());
         assertEquals(2, queue.takeBatch().size());
         List<PendingCommand> last = queue.takeBatch();
-        assertEquals(Bytes.utf8("d"), ((Put) last.get(0).command()).key());
+        assertEquals(Bytes.utf8("d"), ((Put) last.get(0).command().command()).key());
         assertEquals(0, queue.size());
     }
 

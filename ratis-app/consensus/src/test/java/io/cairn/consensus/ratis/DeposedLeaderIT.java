@@ -5,8 +5,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.transport.RpcMethod;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.EntryCodec;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;

@@ -10,11 +10,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.raft.RefusedException;
 import io.cairn.consensus.ratis.workaround.OpenSegment;
+import io.cairn.store.batch.BatchCodec;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;
@@ -70,7 +71,7 @@ class RatisLogIT {
     }
 
     private static Batch batch(long sequence) {
-        return new Batch(1, 1, 1, sequence, List.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v"))));
+        return new Batch(1, 1, 1, sequence, List.of(Envelope.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v")))));
     }
 
     private RefusedException.Reason refusal(long term, byte[] bytes) {

@@ -11,11 +11,12 @@ import io.cairn.consensus.raft.HeartbeatPermit;
 import io.cairn.consensus.raft.Pipelining;
 import io.cairn.consensus.raft.RefusedException;
 import io.cairn.consensus.raft.ReplicationState;
+import io.cairn.store.batch.BatchCodec;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.testkit.Await;
@@ -118,7 +119,8 @@ class ReplicatorIT {
     }
 
     private void append(int valueBytes) throws RefusedException {
-        Batch batch = new Batch(1, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes]))));
+        Batch batch = new Batch(
+                1, 1, 1, 1, List.of(Envelope.of(Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[valueBytes])))));
         server.raft()
                 .append(
                         server.raft().term(),

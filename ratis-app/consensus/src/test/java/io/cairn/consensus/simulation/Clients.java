@@ -2,7 +2,7 @@ package io.cairn.consensus.simulation;
 
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.IdentityHashMap;
 import java.util.Map;

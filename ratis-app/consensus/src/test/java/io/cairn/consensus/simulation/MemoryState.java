@@ -2,21 +2,22 @@ package io.cairn.consensus.simulation;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.ReplicatedState;
+import io.cairn.store.batch.CommittedEntry;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.CommittedEntry;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
-import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
+import io.cairn.store.state.StoreMetadata;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -106,7 +107,8 @@ final class MemoryState implements ReplicatedState {
             return new BatchResult.Skipped(skip);
         }
         List<Outcome> outcomes = new ArrayList<>();
-        for (Command command : batch.commands()) {
+        for (Envelope sent : batch.commands()) {
+            Command command = sent.command();
             peer.checker.executed(peer.id, Long.parseLong(((Put) command).key().text()), ++revision);
             outcomes.add(new Outcome.Put(revision, null));
         }

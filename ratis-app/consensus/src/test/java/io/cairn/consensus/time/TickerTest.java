@@ -5,8 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -19,8 +20,12 @@ class TickerTest {
     private boolean leads = true;
     private long due = Long.MAX_VALUE;
     private int checks;
-    private final Ticker ticker =
-            new Ticker(this::leads, () -> due, time::currentTimeMillis, this::propose, time.newScheduler());
+    private final Ticker ticker = new Ticker(
+            this::leads,
+            () -> due,
+            time::currentTimeMillis,
+            (sent, requester) -> propose(sent.command(), requester),
+            time.newScheduler());
 
     private boolean leads() {
         checks++;
@@ -28,7 +33,7 @@ class TickerTest {
     }
 
     private CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        assertEquals(new Command.Tick(), command);
+        assertEquals(new Tick(), command);
         ticks.add(new CompletableFuture<>());
         return ticks.get(ticks.size() - 1);
     }

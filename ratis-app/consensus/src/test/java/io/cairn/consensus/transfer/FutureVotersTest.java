@@ -6,9 +6,10 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
+import io.cairn.store.cluster.AddMember;
+import io.cairn.store.cluster.PublishMember;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.ClusterCommand.AddMember;
-import io.cairn.store.command.Command.PublishMember;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;
@@ -57,7 +58,12 @@ class FutureVotersTest {
         entries.store()
                 .apply(
                         entries.next(),
-                        new Batch(1, 1, 1, 1, List.of(new PublishMember(JOINER, "n4", List.of(), List.of()))));
+                        new Batch(
+                                1,
+                                1,
+                                1,
+                                1,
+                                List.of(Envelope.of(new PublishMember(JOINER, "n4", List.of(), List.of())))));
         assertFalse(includes(JOINER));
     }
 
@@ -72,8 +78,8 @@ class FutureVotersTest {
                                 1,
                                 1,
                                 List.of(
-                                        new AddMember(5, "", List.of("http://h:5"), false, 9),
-                                        new AddMember(6, "", List.of("http://h:6"), true, 9))));
+                                        Envelope.of(new AddMember(5, "", List.of("http://h:5"), false, 9)),
+                                        Envelope.of(new AddMember(6, "", List.of("http://h:6"), true, 9)))));
         raft.replication.put(VOTER.id(), ReplicationState.UNREACHABLE);
         assertTrue(includes(5));
         assertFalse(includes(6));

@@ -5,10 +5,9 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.UnavailableException;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.logs.Trim;
+import io.cairn.store.model.Outcome;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -16,13 +15,13 @@ import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.Test;
 
 class VersionGateTest {
-    private static final Operation.Trim TRIM = new Operation.Trim("orders", 1);
+    private static final Trim TRIM = new Trim("orders", 1);
 
     private final List<Command> proposed = new ArrayList<>();
     private final CompletableFuture<Long> read = new CompletableFuture<>();
-    private int version = ClusterVersion.requiredBy(TRIM) - 1;
+    private int version = TRIM.terms().clusterVersion() - 1;
     private final VersionGate gate = new VersionGate(() -> version, () -> read, (command, requester) -> {
-        proposed.add(command);
+        proposed.add(command.command());
         return CompletableFuture.completedFuture(new Outcome.Published(1));
     });
 
@@ -35,7 +34,7 @@ class VersionGateTest {
 
     @Test
     void shouldPassAnAllowedCommandWithoutARead() {
-        version = ClusterVersion.requiredBy(TRIM);
+        version = TRIM.terms().clusterVersion();
 
         assertTrue(gate.propose(TRIM).isDone());
     }
@@ -50,7 +49,7 @@ class VersionGateTest {
     @Test
     void shouldAdmitItIfThisPeerOnlyLaggedBehindTheUpgrade() {
         gate.propose(TRIM);
-        version = ClusterVersion.requiredBy(TRIM);
+        version = TRIM.terms().clusterVersion();
         read.complete(1L);
         assertEquals(List.of(TRIM), proposed);
     }

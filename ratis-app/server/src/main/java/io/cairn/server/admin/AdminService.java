@@ -67,16 +67,18 @@ import io.cairn.server.rpc.Streaming;
 import io.cairn.server.rpc.Workers;
 import io.cairn.server.space.StoreSize;
 import io.cairn.store.View;
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.ClusterCommand.RecordBackup;
-import io.cairn.store.command.ClusterCommand.SetMaintenance;
-import io.cairn.store.command.ClusterCommand.SetSpare;
-import io.cairn.store.command.ClusterCommand.SpareCommand;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.MemberCommand;
+import io.cairn.store.cluster.RecordBackup;
+import io.cairn.store.cluster.ReleaseHold;
+import io.cairn.store.cluster.SetMaintenance;
+import io.cairn.store.cluster.SetSpare;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.BackupStatus;
-import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Tenant;
+import io.cairn.store.sessions.IdempotencyKeys;
+import io.cairn.store.sessions.RetainIdempotencyKeys;
 import io.cairn.store.timer.RestorePause;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
@@ -228,7 +230,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
                 SetMaintenanceResponse.getDefaultInstance());
     }
 
-    private <R> void mark(SpareCommand command, StreamObserver<R> call, R response) {
+    private <R> void mark(MemberCommand command, StreamObserver<R> call, R response) {
         Audit audit = Audit.ofCall();
         replies.write(context.proposals().propose(command, Caller.ofCall().requester()), call, outcome -> {
             audit.changed(command);
@@ -338,7 +340,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void releaseOverdue(ReleaseOverdueRequest request, StreamObserver<ReleaseOverdueResponse> call) {
         Audit audit = Audit.ofCall();
-        CompletableFuture<Outcome> released = Caller.ofCall().propose(context.proposals(), new Command.ReleaseHold());
+        CompletableFuture<Outcome> released = Caller.ofCall().propose(context.proposals(), new ReleaseHold());
         replies.write(released.thenCompose(this::confirmClockJump), call, outcome -> {
             audit.changed("the timers and retention that were paused were resumed");
             return ReleaseOverdueResponse.getDefaultInstance();
@@ -351,7 +353,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             return CompletableFuture.completedFuture(released);
         }
         peer.confirmClockJump();
-        return context.proposals().propose(new Command.Tick(), Requester.CLUSTER);
+        return context.proposals().propose(new Tick(), Requester.CLUSTER);
     }
 
     @Override
@@ -369,7 +371,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             }
             Audit audit = Audit.ofCall();
             set = Caller.ofCall()
-                    .propose(context.proposals(), new Command.RetainIdempotencyKeys(millis))
+                    .propose(context.proposals(), new RetainIdempotencyKeys(millis))
                     .thenApply(Replies::accepted)
                     .thenRun(() -> audit.changed(
                             "the retention of idempotency keys: " + GoDuration.format(Duration.ofMillis(millis))));

@@ -2,7 +2,7 @@ package io.cairn.server.budget;
 
 import io.cairn.common.WarningThrottle;
 import io.cairn.consensus.ClientId;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.netty.channel.Channel;
 import io.netty.channel.ChannelHandlerContext;
 import io.netty.util.AttributeKey;

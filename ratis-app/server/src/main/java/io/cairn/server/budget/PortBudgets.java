@@ -1,7 +1,7 @@
 package io.cairn.server.budget;
 
 import io.cairn.consensus.MemoryPlan;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.netty.channel.Channel;
 import java.util.Collections;
 import java.util.Comparator;

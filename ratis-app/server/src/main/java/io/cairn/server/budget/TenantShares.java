@@ -1,6 +1,6 @@
 package io.cairn.server.budget;
 
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import java.util.HashMap;
 import java.util.Map;
 

@@ -14,8 +14,8 @@ import io.cairn.protocol.PeerRequest.CallCase;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
-import io.cairn.store.command.MachineControl;
+import io.cairn.store.cluster.SetAlarm;
+import io.cairn.store.machine.Suspend;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;
@@ -333,8 +333,7 @@ public final class DivergenceCheck implements AutoCloseable {
         String reason = "it is not deterministic, and made the members' data differ " + where;
         LOG.error("suspending the state machine: {}", reason);
         try (View view = store.view()) {
-            proposals.propose(
-                    new MachineControl.Suspend(index, reason, view.machine().writeSet()), Requester.CLUSTER);
+            proposals.propose(new Suspend(index, reason, view.machine().writeSet()), Requester.CLUSTER);
         }
     }
 

@@ -2,10 +2,10 @@ package io.cairn.server.logs;
 
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.Caller;
+import io.cairn.store.command.Action;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
-import java.util.List;
+import io.cairn.store.command.Trait;
+import io.cairn.store.model.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -20,32 +20,17 @@ public final class LogAudit {
      * the handler's thread.
      */
     public static CompletableFuture<Outcome> of(Command command, CompletableFuture<Outcome> outcome) {
-        if (Caller.ofCall().principal() != null
-                && command instanceof Operation operation
-                && operation.contains(LogAudit::isAudited)) {
+        if (Caller.ofCall().principal() != null && command.terms().has(Trait.AUDITED)) {
             Audit audit = Audit.ofCall();
-            outcome.thenAccept(done -> log(audit, operation, done));
+            outcome.thenAccept(done -> command.visit(done, (action, result) -> log(audit, action, result)));
         }
         return outcome;
     }
 
-    private static boolean isAudited(Operation operation) {
-        return operation instanceof Operation.LogWrite && !(operation instanceof Operation.Append)
-                || operation instanceof Operation.DeleteCursor
-                || operation instanceof Operation.ClaimCursor claim
-                        && claim.step().isMaintenance()
-                || operation instanceof Operation.AcquireCursor acquire
-                        && acquire.resetAfter().isPresent();
-    }
-
-    private static void log(Audit audit, Operation operation, Outcome outcome) {
-        if (operation instanceof Operation.Txn txn && outcome instanceof Outcome.Txn done) {
-            List<Operation> branch = done.succeeded() ? txn.success() : txn.failure();
-            for (int i = 0; i < branch.size(); i++) {
-                log(audit, branch.get(i), done.outcomes().get(i));
-            }
-        } else if (isAudited(operation) && (outcome instanceof Outcome.Trimmed || outcome instanceof Outcome.Cursor)) {
-            audit.changed(operation);
+    private static void log(Audit audit, Action action, Outcome outcome) {
+        if (action.terms().has(Trait.AUDITED)
+                && (outcome instanceof Outcome.Trimmed || outcome instanceof Outcome.Cursor)) {
+            audit.changed(action);
         }
     }
 }

@@ -16,18 +16,24 @@ import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Shard;
 import io.cairn.server.rpc.EtcdError;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.ClaimCursor;
-import io.cairn.store.command.Operation.ClaimCursor.Step;
-import io.cairn.store.command.Records;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.keys.Range;
+import io.cairn.store.logs.AcquireCursor;
+import io.cairn.store.logs.Append;
+import io.cairn.store.logs.ClaimCursor;
+import io.cairn.store.logs.ClaimCursor.Step;
+import io.cairn.store.logs.DeleteLog;
+import io.cairn.store.logs.MoveCursor;
 import io.cairn.store.logs.ReadStart;
+import io.cairn.store.logs.Retain;
+import io.cairn.store.logs.Trim;
 import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Records;
 import io.cairn.store.model.Retention;
-import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.sessions.IdempotencyKeys;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.OptionalLong;
@@ -128,11 +134,11 @@ public final class LogRequests {
         return LongStream.of(numbers).anyMatch(number -> number < 0) ? EtcdError.NEGATIVE : null;
     }
 
-    public static Operation.Append operation(AppendRequest request) {
+    public static Append operation(AppendRequest request) {
         List<ByteBuffer> records = request.getRecordsList().stream()
                 .map(ByteString::asReadOnlyByteBuffer)
                 .toList();
-        return new Operation.Append(
+        return new Append(
                 request.getLog(),
                 Records.copyOf(records),
                 request.getExpected(),
@@ -140,23 +146,23 @@ public final class LogRequests {
                 request.getIdempotencyKey());
     }
 
-    public static Operation.Trim operation(TrimRequest request) {
-        return new Operation.Trim(request.getLog(), request.getBefore());
+    public static Trim operation(TrimRequest request) {
+        return new Trim(request.getLog(), request.getBefore());
     }
 
-    public static Operation.Retain operation(RetainRequest request) {
+    public static Retain operation(RetainRequest request) {
         LogRetention bounds = request.getRetention();
-        return new Operation.Retain(
+        return new Retain(
                 request.getLog(),
                 new Retention(bounds.getRecords(), bounds.getBytes(), bounds.getAgeMs(), bounds.getWaitsForCursors()));
     }
 
-    public static Operation.DeleteLog operation(DeleteLogRequest request) {
-        return new Operation.DeleteLog(request.getLog(), request.getForce());
+    public static DeleteLog operation(DeleteLogRequest request) {
+        return new DeleteLog(request.getLog(), request.getForce());
     }
 
-    public static Operation.MoveCursor operation(MoveCursorRequest request) {
-        return new Operation.MoveCursor(
+    public static MoveCursor operation(MoveCursorRequest request) {
+        return new MoveCursor(
                 cursor(request.getCursor()), request.getEpoch(), request.getAfter(), request.getDeadLetter());
     }
 
@@ -173,8 +179,8 @@ public final class LogRequests {
         };
     }
 
-    static Operation.AcquireCursor operation(AcquireCursorRequest request) {
-        return new Operation.AcquireCursor(
+    static AcquireCursor operation(AcquireCursorRequest request) {
+        return new AcquireCursor(
                 cursor(request.getCursor()).with(Shard.ALL),
                 request.hasResetAfter() ? OptionalLong.of(request.getResetAfter()) : OptionalLong.empty());
     }
@@ -207,6 +213,6 @@ public final class LogRequests {
     }
 
     static RequiredPermission toRead(LogSelector logs) {
-        return RequiredPermission.read(logs.range());
+        return Range.permissionToRead(logs.range());
     }
 }

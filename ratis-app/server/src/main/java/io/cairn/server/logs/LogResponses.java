@@ -10,12 +10,12 @@ import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
 import io.cairn.server.rpc.LogErrors;
 import io.cairn.store.View;
-import io.cairn.store.command.Outcome;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Retention;
 
 /** Converts the store's results to the responses of {@code log.proto}. */

@@ -34,14 +34,14 @@ import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Workers.Lane;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.logs.DeleteCursor;
 import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -120,8 +120,7 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     public void deleteCursor(DeleteCursorRequest request, StreamObserver<CursorResponse> call) {
         if (!context.rejectIfInvalid(call, LogRequests.check(request.getCursor()), request)) {
             write(
-                    new Operation.DeleteCursor(
-                            LogRequests.cursor(request.getCursor()).with(Shard.ALL)),
+                    new DeleteCursor(LogRequests.cursor(request.getCursor()).with(Shard.ALL)),
                     call,
                     LogResponses::cursor);
         }

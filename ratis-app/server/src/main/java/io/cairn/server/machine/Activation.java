@@ -12,8 +12,8 @@ import io.cairn.consensus.peer.MemberFeatures.Responses;
 import io.cairn.protocol.FeaturesResponse;
 import io.cairn.server.rpc.MachineStateException;
 import io.cairn.store.Store;
-import io.cairn.store.command.Command;
 import io.cairn.store.machine.MachineState;
+import io.cairn.store.machine.Upgrade;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.MachineCode;
 import java.util.Objects;
@@ -108,8 +108,7 @@ final class Activation {
         }
         return isActive()
                 ? CompletableFuture.completedFuture(null)
-                : proposals.propose(
-                        new Command.Upgrade(store.status().versions().cluster(), offer.id()), Requester.CLUSTER);
+                : proposals.propose(new Upgrade(store.status().versions().cluster(), offer.id()), Requester.CLUSTER);
     }
 
     boolean isActive() {

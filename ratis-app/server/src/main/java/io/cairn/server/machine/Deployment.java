@@ -15,12 +15,12 @@ import io.cairn.server.rpc.Replies;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
+import io.cairn.store.machine.ActivateCode;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.MachineFailure;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -281,9 +281,7 @@ final class Deployment {
         return reports.get()
                 .thenApplyAsync(up -> checkStored(code, up, force), blocking)
                 .thenCompose(unchecked -> change(
-                        code,
-                        unchecked,
-                        () -> replicated.propose(new MachineControl.ActivateCode(code, false), Requester.CLUSTER)));
+                        code, unchecked, () -> replicated.propose(new ActivateCode(code, false), Requester.CLUSTER)));
     }
 
     /**

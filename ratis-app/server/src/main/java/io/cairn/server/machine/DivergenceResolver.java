@@ -6,9 +6,10 @@ import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.protocol.MachineReport;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.WriteSet;
+import io.cairn.store.machine.Resume;
+import io.cairn.store.machine.Suspend;
 import io.cairn.store.machine.Suspension;
+import io.cairn.store.model.WriteSet;
 import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
@@ -56,7 +57,7 @@ final class DivergenceResolver {
         Predicate<MachineReport> suspended = report -> report.getSuspension() == suspension.index();
         WriteSet fence = suspension.fence().with(haveSameCounters(reports, suspended) ? written : WriteSet.ALL);
         if (!fence.equals(suspension.fence())) {
-            return proposals.propose(new MachineControl.Suspend(suspension.index(), "", fence), Requester.CLUSTER);
+            return proposals.propose(new Suspend(suspension.index(), "", fence), Requester.CLUSTER);
         }
         if (suspension.chosen().isEmpty()) {
             waitingSince = OptionalLong.empty();
@@ -68,7 +69,7 @@ final class DivergenceResolver {
         // Once a majority has the chosen copy, the copy survives the loss of any one member, and the cluster stays
         // available even if all members without that copy stop to fetch it.
         if (superseded.isEmpty() && reports.majority(chosen)) {
-            return proposals.propose(new MachineControl.Resume(suspension.index()), Requester.CLUSTER);
+            return proposals.propose(new Resume(suspension.index()), Requester.CLUSTER);
         }
         boolean isNext = !superseded.isEmpty() && superseded.first() == reports.ownId() && reports.any(chosen);
         if (!isNext) {

@@ -24,8 +24,8 @@ import io.cairn.server.rpc.Reads;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
-import io.cairn.store.command.MachineControl;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.machine.ResolveFailedTimers;
 import io.grpc.stub.StreamObserver;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -155,7 +155,7 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
                 count = view.usage().failedTimers();
             }
             return context.proposals()
-                    .propose(new MachineControl.ResolveFailedTimers(request.getDiscard()), Requester.CLUSTER)
+                    .propose(new ResolveFailedTimers(request.getDiscard()), Requester.CLUSTER)
                     .thenApply(Replies::accepted)
                     .thenApply(done -> count);
         });

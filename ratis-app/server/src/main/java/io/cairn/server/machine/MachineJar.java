@@ -2,8 +2,8 @@ package io.cairn.server.machine;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.store.command.Versions;
 import io.cairn.store.model.MachineFailure;
+import io.cairn.store.model.Versions;
 import java.io.ByteArrayInputStream;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;

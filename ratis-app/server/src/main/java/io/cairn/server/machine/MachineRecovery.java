@@ -11,11 +11,12 @@ import io.cairn.server.rpc.MachineStateException;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.machine.ChooseCopy;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
+import io.cairn.store.machine.Resume;
 import io.cairn.store.machine.Suspension;
+import io.cairn.store.model.Outcome;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.util.Optional;
@@ -182,7 +183,7 @@ final class MachineRecovery {
             throw new MachineStateException("the state machine is not suspended");
         }
         if (!suspension.diverged()) {
-            return replicated.propose(new MachineControl.Resume(suspension.index()), Requester.CLUSTER);
+            return replicated.propose(new Resume(suspension.index()), Requester.CLUSTER);
         }
         long member = member(from);
         return reports().thenCompose(reports -> {
@@ -191,8 +192,7 @@ final class MachineRecovery {
                 throw new MachineStateException(
                         from + " does not respond, or has not caught up; start it, or choose another member");
             }
-            return replicated.propose(
-                    new MachineControl.ChooseCopy(suspension.index(), report.getFingerprint()), Requester.CLUSTER);
+            return replicated.propose(new ChooseCopy(suspension.index(), report.getFingerprint()), Requester.CLUSTER);
         });
     }
 

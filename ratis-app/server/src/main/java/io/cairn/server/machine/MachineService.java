@@ -22,11 +22,12 @@ import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.View;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Submit;
-import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.keys.Range;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.SubmitAll;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.sessions.IdempotencyKeys;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -40,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements cairn.v1.Machine, which serves commands and queries for the application's state machine. Never blocks. */
 public final class MachineService implements MachineGrpc.AsyncService, BindableService {
-    private static final RequiredPermission MAY_QUERY = RequiredPermission.read(KeyRange.single(Submit.PERMISSION_KEY));
+    private static final RequiredPermission MAY_QUERY = Range.permissionToRead(KeyRange.single(Submit.PERMISSION_KEY));
 
     /** The maximum number of commands per request, which bounds the outcome that a session stores. */
     private static final int COMMANDS_MAX = 256;
@@ -107,7 +108,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
     @Override
     public void submitAll(SubmitAllRequest request, StreamObserver<SubmitAllResponse> call) {
         if (!context.rejectIfInvalid(call, check(request.getCommandsList()), request)) {
-            var all = new Operation.SubmitAll(request.getCommandsList().stream()
+            var all = new SubmitAll(request.getCommandsList().stream()
                     .map(MachineService::operation)
                     .toList());
             context.replies().write(Caller.ofCall().propose(context.proposals(), all), call, MachineService::responses);

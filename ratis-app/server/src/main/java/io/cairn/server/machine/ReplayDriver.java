@@ -2,11 +2,11 @@ package io.cairn.server.machine;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.store.command.Versions;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.Versions;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

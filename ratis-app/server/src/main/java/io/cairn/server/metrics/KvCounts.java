@@ -4,7 +4,7 @@ import com.codahale.metrics.Counter;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 
 /** etcd's counters of the client operations executed on this peer's store, wherever they originated. */
 public final class KvCounts {

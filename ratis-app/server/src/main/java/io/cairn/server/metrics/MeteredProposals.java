@@ -5,8 +5,8 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.metrics.MetricFamily;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /** Counts the proposals that wait for their outcome and those that failed, as etcd does. */
@@ -22,9 +22,9 @@ public final class MeteredProposals implements Proposals {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
         pending.inc();
-        CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
+        CompletableFuture<Outcome> outcome = proposals.propose(sent, requester);
         outcome.whenComplete((done, error) -> {
             pending.dec();
             if (error != null) {

@@ -11,7 +11,7 @@ import io.cairn.server.rpc.Streaming;
 import io.cairn.server.trace.Traces;
 import io.cairn.server.traffic.TrafficMonitor;
 import io.cairn.store.View;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;

@@ -3,7 +3,7 @@ package io.cairn.server.port;
 import io.cairn.consensus.transport.EventLoops;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
-import io.cairn.store.command.Command.RequestId;
+import io.cairn.store.command.RequestId;
 import io.grpc.Attributes;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;

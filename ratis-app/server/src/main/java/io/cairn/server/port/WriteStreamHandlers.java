@@ -4,7 +4,7 @@ import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.rpc.RequestIds;
-import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.model.ClusterVersion;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
 import io.grpc.ServerMethodDefinition;

@@ -3,10 +3,9 @@ package io.cairn.server.rpc;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.model.Principal;
+import io.cairn.store.model.Outcome;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -16,20 +15,20 @@ import java.util.concurrent.CompletableFuture;
  */
 public record AuthenticatedWrites(Proposals next, Reads reads) implements Proposals {
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
         if (!(requester.client() instanceof ClientId.Connection) || reads.tokenKey() == null) {
-            return next.propose(command, requester);
+            return next.propose(sent, requester);
         }
-        Principal principal = command instanceof Command.UserCommand sent ? sent.by() : null;
+
         return reads.linearizable().thenCompose(view -> {
             Outcome.Reason denied;
             long revision;
             try (view) {
-                denied = view.denial(principal, RequiredPermission.USER);
+                denied = view.denial(sent.by(), RequiredPermission.USER);
                 revision = view.revision();
             }
             return denied == null
-                    ? next.propose(command, requester)
+                    ? next.propose(sent, requester)
                     : CompletableFuture.completedFuture(new Outcome.Rejected(revision, denied));
         });
     }

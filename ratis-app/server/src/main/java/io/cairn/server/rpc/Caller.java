@@ -4,12 +4,12 @@ import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.store.View;
-import io.cairn.store.auth.Tenant;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.UserCommand;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Tenant;
 import io.grpc.Context;
 import java.net.InetSocketAddress;
 import java.util.List;
@@ -78,7 +78,7 @@ public record Caller(
         if (unknownToken) {
             return CompletableFuture.failedFuture(EtcdError.INVALID_TOKEN.exception());
         }
-        return proposals.propose(principal == null ? command : new UserCommand(principal, command), requester);
+        return proposals.propose(Envelope.of(command).with(principal), requester);
     }
 
     /** Throws the client-facing error if the caller lacks the permission in the view it is about to read. */

@@ -6,14 +6,14 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.View;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.Trait;
 import io.cairn.store.entry.AbortException;
-import io.cairn.store.model.Principal;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
 import io.cairn.store.row.TableOverlay;
-import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.sessions.IdempotencyKeys;
+import io.cairn.store.sessions.KeyedWrite;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -31,20 +31,20 @@ import org.jspecify.annotations.Nullable;
  */
 public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Executor> reader) implements Proposals {
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        CompletableFuture<Outcome> proposed = next.propose(command, requester);
-        if (!hasKey(unwrapped(command))) {
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        CompletableFuture<Outcome> proposed = next.propose(sent, requester);
+        if (!hasKey(sent.command())) {
             return proposed;
         }
         return proposed.handle((outcome, failure) -> failure == null ? isRejection(outcome) : isNoSpace(failure))
-                .thenCompose(rejected -> rejected ? lookUp(command, requester, proposed) : proposed);
+                .thenCompose(rejected -> rejected ? lookUp(sent, requester, proposed) : proposed);
     }
 
     /**
      * Looks up the original outcome of a rejected write. If the lookup fails, the write fails with an unknown outcome.
      */
     private CompletableFuture<Outcome> lookUp(
-            Command command, Requester requester, CompletableFuture<Outcome> rejection) {
+            Envelope sent, Requester requester, CompletableFuture<Outcome> rejection) {
         return reads.linearizable()
                 .exceptionally(failure -> {
                     throw new UnavailableException(UnavailableException.Reason.TIMED_OUT);
@@ -52,39 +52,36 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
                 .thenCompose(barrier -> {
                     barrier.close();
                     return CompletableFuture.supplyAsync(
-                            () -> withFirstOutcomes(command, rejection), reader.apply(requester.client()));
+                            () -> withFirstOutcomes(sent, rejection), reader.apply(requester.client()));
                 })
                 .thenCompose(outcome -> outcome);
     }
 
-    private CompletableFuture<Outcome> withFirstOutcomes(Command command, CompletableFuture<Outcome> rejection) {
-        Principal by = command instanceof Command.UserCommand user ? user.by() : null;
-        Command write = unwrapped(command);
+    private CompletableFuture<Outcome> withFirstOutcomes(Envelope sent, CompletableFuture<Outcome> rejection) {
+        Command write = sent.command();
         try (View view = reads.local()) {
-            if (view.denial(by, RequiredPermission.of(write)) != null) {
+            if (view.denial(sent.by(), write.terms().permission()) != null) {
                 return rejection;
             }
-            String user = by == null ? "" : by.user();
-            if (write instanceof Operation.SubmitAll all) {
+            String user = sent.user();
+            if (!(write instanceof KeyedWrite)) {
                 Outcome outcome = rejection
                         .exceptionally(noSpace -> new Outcome.Rejected(view.revision(), Reason.NO_SPACE))
                         .join();
-                return CompletableFuture.completedFuture(eachFirstOutcome(view, user, all, outcome));
+                return CompletableFuture.completedFuture(eachFirstOutcome(view, user, write.parts(), outcome));
             }
             Outcome first = firstOutcome(view, user, write);
             return first == null ? rejection : CompletableFuture.completedFuture(first);
         }
     }
 
-    private static Outcome eachFirstOutcome(View view, String user, Operation.SubmitAll all, Outcome rejection) {
+    private static Outcome eachFirstOutcome(View view, String user, List<? extends Command> parts, Outcome rejection) {
         List<Outcome> outcomes = new ArrayList<>(
                 rejection instanceof Outcome.Submitted some
                         ? some.outcomes()
-                        : Collections.nCopies(all.commands().size(), rejection));
+                        : Collections.nCopies(parts.size(), rejection));
         for (int i = 0; i < outcomes.size(); i++) {
-            Outcome first = isRejection(outcomes.get(i))
-                    ? firstOutcome(view, user, all.commands().get(i))
-                    : null;
+            Outcome first = isRejection(outcomes.get(i)) ? firstOutcome(view, user, parts.get(i)) : null;
             if (first != null) {
                 outcomes.set(i, first);
             }
@@ -101,9 +98,7 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
         IdempotencyKeys keys =
                 new IdempotencyKeys(new TableOverlay(view.machine().table()), bytes -> {});
         try {
-            Outcome first = write instanceof Operation.Append append
-                    ? keys.firstOutcome(user, append, view.revision())
-                    : keys.firstOutcome(user, (Operation.Submit) write, view.revision());
+            Outcome first = write instanceof KeyedWrite keyed ? keyed.firstOutcome(keys, user, view.revision()) : null;
             return first != null && view.machineState().isDiverged()
                     ? new Outcome.AlreadyApplied(view.revision())
                     : first;
@@ -112,18 +107,10 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
         }
     }
 
-    private static Command unwrapped(Command command) {
-        if (command instanceof Command.UserCommand user) {
-            return unwrapped(user.command());
-        }
-        return command instanceof Command.SessionWrite once ? once.write() : command;
-    }
-
+    /** A key inside a transaction does not count, because the transaction's outcome is not recorded. */
     private static boolean hasKey(Command write) {
-        return write instanceof Operation.Append append && !append.key().isEmpty()
-                || write instanceof Operation.Submit submit && !submit.key().isEmpty()
-                || write instanceof Operation.SubmitAll all
-                        && all.commands().stream().anyMatch(DuplicateWrites::hasKey);
+        return write.terms().has(Trait.HAS_IDEMPOTENCY_KEY)
+                && write.parts().stream().allMatch(KeyedWrite.class::isInstance);
     }
 
     private static boolean isRejection(Outcome outcome) {

@@ -6,8 +6,8 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.peer.PeerNetwork;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.TokenKey;
 import java.time.Duration;
 import java.util.List;
@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  */
 public record ReplicatedStore(Consensus consensus, PeerNetwork network, Store store) implements Proposals, Reads {
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        return consensus.propose(command, requester);
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        return consensus.propose(sent, requester);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.cairn.server.rpc;
 
-import io.cairn.store.command.Command.RequestId;
+import io.cairn.store.command.RequestId;
 import io.grpc.Context;
 import io.grpc.Contexts;
 import io.grpc.Metadata;

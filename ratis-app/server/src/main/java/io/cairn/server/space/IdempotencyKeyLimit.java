@@ -5,9 +5,9 @@ import io.cairn.common.concurrent.LogInterval;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.GrowthEstimate;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.Trait;
+import io.cairn.store.model.Outcome;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import org.slf4j.Logger;
@@ -39,9 +39,9 @@ final class IdempotencyKeyLimit implements Proposals {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        if (!isReached(command)) {
-            return next.propose(command, requester);
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        if (!isReached(sent)) {
+            return next.propose(sent, requester);
         }
         if (warnings.tryAcquire()) {
             LOG.warn(
@@ -52,9 +52,9 @@ final class IdempotencyKeyLimit implements Proposals {
         return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
     }
 
-    private boolean isReached(Command command) {
+    private boolean isReached(Envelope sent) {
         return keyBytes.getAsLong() >= RESERVE * quotaBytes
-                && GrowthEstimate.hasIdempotencyKey(command)
+                && sent.command().terms().has(Trait.HAS_IDEMPOTENCY_KEY)
                 && usedBytes.getAsLong() >= (1 - RESERVE) * quotaBytes;
     }
 }

@@ -7,11 +7,13 @@ import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.cluster.SetAlarm;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.GrowthEstimate;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.Terms;
+import io.cairn.store.command.Trait;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -123,18 +125,19 @@ final class Quota implements Proposals, AutoCloseable {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        long growth = GrowthEstimate.of(command);
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        Terms terms = sent.command().terms();
+        long growth = terms.growthBytes();
         boolean cursorCommit =
-                GrowthEstimate.isCursorCommit(command) && inputs.hasReserve().getAsBoolean();
-        if (growth > 0 || cursorCommit && GrowthEstimate.isUnknown(command)) {
+                terms.has(Trait.COMMITS_CURSOR) && inputs.hasReserve().getAsBoolean();
+        if (growth > 0 || cursorCommit && terms.has(Trait.CALLS_MACHINE)) {
             if (!admits(growth, cursorCommit)) {
                 return CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_SPACE));
             }
             admitted.addAndGet(growth);
             inFlight.addAndGet(growth);
         }
-        CompletableFuture<Outcome> outcome = proposals.propose(command, requester);
+        CompletableFuture<Outcome> outcome = proposals.propose(sent, requester);
         if (growth > 0) {
             outcome.whenComplete((applied, failure) -> inFlight.addAndGet(-growth));
         }

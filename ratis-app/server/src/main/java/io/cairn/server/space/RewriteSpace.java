@@ -5,7 +5,7 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
 import io.cairn.server.rpc.ReplicatedStore;
-import io.cairn.store.command.Command.Compact;
+import io.cairn.store.keys.Compact;
 import io.cairn.store.model.RewriteBudget;
 import java.time.Duration;
 import java.util.Collections;

@@ -17,17 +17,21 @@ import io.cairn.consensus.peer.PeerService;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.cluster.BeginCheck;
+import io.cairn.store.cluster.ReportCheck;
+import io.cairn.store.cluster.SetAlarm;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.machine.EntryAttempt;
+import io.cairn.store.machine.MachineCommand;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -98,7 +102,7 @@ class DivergenceCheckTest {
                             store,
                             network,
                             new IndependentMajority(copySources, network),
-                            (command, requester) -> propose(node -> command),
+                            (sent, requester) -> propose(node -> sent.command()),
                             results,
                             () -> mayRepair,
                             (what, cause) -> stopped.complete(cause),
@@ -111,18 +115,18 @@ class DivergenceCheckTest {
                 Command command = log.get((int) index - 2).apply(this);
                 if (machine.containsKey(index)) {
                     int result = machine.get(index).apply(this);
-                    int changes = command instanceof Command.MachineCommand ? result : 0;
+                    int changes = command instanceof MachineCommand ? result : 0;
                     results.record(
                             index,
                             new EntryAttempt.Effects(
                                     new EntryAttempt.Call(
                                             EntryAttempt.Call.Kind.COMMAND,
-                                            Bytes.utf8(command instanceof Command.MachineCommand ? "pay" : "say")),
+                                            Bytes.utf8(command instanceof MachineCommand ? "pay" : "say")),
                                     0,
                                     changes,
                                     result));
                 }
-                store.apply(new EntryId(1, index), new Batch(1, 1, 1, index - 1, List.of(command)));
+                store.apply(new EntryId(1, index), new Batch(1, 1, 1, index - 1, List.of(Envelope.of(command))));
             }
         }
 
@@ -170,7 +174,7 @@ class DivergenceCheckTest {
     }
 
     private static Command put(String value) {
-        return Operation.Put.of(Bytes.utf8("key"), Bytes.utf8(value));
+        return Put.of(Bytes.utf8("key"), Bytes.utf8(value));
     }
 
     /** Writes ten entries per second. */
@@ -281,7 +285,7 @@ class DivergenceCheckTest {
         time.advance(LONG);
         assertEquals(List.of(CheckStatus.DISPUTE), alarms());
 
-        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
+        propose(node -> new SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
         time.advance(LONG);
         assertEquals(List.of(CheckStatus.DISPUTE), alarms(), "disarming does not make a copy a witness");
         assertRunning(1, 2, 3);
@@ -313,10 +317,10 @@ class DivergenceCheckTest {
         diverge(1L, 2L);
         time.advance(LONG);
 
-        propose(node -> new ClusterCommand.BeginCheck());
+        propose(node -> new BeginCheck());
         long check = node(1).store.status().checks().index();
         for (Node member : nodes) {
-            propose(node -> new ClusterCommand.ReportCheck(check, new CheckStatus.Report(member.id, false, 7, "")));
+            propose(node -> new ReportCheck(check, new CheckStatus.Report(member.id, false, 7, "")));
         }
         assertEquals(List.of(), alarms());
         time.advance(PROMISED);
@@ -339,7 +343,7 @@ class DivergenceCheckTest {
         assertTrue(calls > 0, "the outvoted peer is still comparing");
         assertRunning(1, 2, 3);
 
-        propose(node -> new ClusterCommand.SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
+        propose(node -> new SetAlarm(new Alarm(0, Alarm.Type.CORRUPT, false), false));
         time.advance(PROMISED);
 
         assertEquals(Set.of(2L, 3L), node(1).divergedFrom());
@@ -382,8 +386,7 @@ class DivergenceCheckTest {
     /** Makes the state machine write a different value on each of these peers. */
     private void divergeByMachine(Long... ids) {
         runMachine(ids);
-        propose(node ->
-                new Command.MachineCommand(Bytes.utf8(List.of(ids).contains(node.id) ? "wrong " + node.id : "right")));
+        propose(node -> new MachineCommand(Bytes.utf8(List.of(ids).contains(node.id) ? "wrong " + node.id : "right")));
     }
 
     private void assertSuspended() {

@@ -8,8 +8,9 @@ import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.cluster.SetAlarm;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
@@ -54,7 +55,7 @@ class LocalCheckTest {
                     new EntryId(1, 1),
                     new Configuration(List.of(new Configuration.Participant(1, "n1:2380", true)), List.of()));
             SetAlarm full = new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true);
-            store.apply(new EntryId(1, 2), new Batch(1, 1, 1, 1, List.of(full)));
+            store.apply(new EntryId(1, 2), new Batch(1, 1, 1, 1, List.of(Envelope.of(full))));
             assertGivesUp(store, LocalCheck.PIN_WITHOUT_SPACE_MAX, "the cluster is out of space");
         }
     }

@@ -53,10 +53,12 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.TestServer;
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Records;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.logs.Append;
+import io.cairn.store.logs.Trim;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Records;
+import io.cairn.store.model.Tenant;
 import io.cairn.testkit.Await;
 import io.grpc.Metadata;
 import io.grpc.StatusException;
@@ -293,9 +295,9 @@ class LogServiceIT {
         assertEquals("id: 3-3", lines.next());
         assertEquals("data: {\"position\":\"1\",\"value\":\"Yg==\",\"sequence\":\"3\",\"log\":\"l/2\"}", lines.next());
 
-        run.apply(new Operation.Txn(
+        run.apply(new Txn(
                 List.of(),
-                List.of(new Operation.Append("l/3", Records.of(List.of(Bytes.EMPTY)), 0), new Operation.Trim("l/3", 2)),
+                List.of(new Append("l/3", Records.of(List.of(Bytes.EMPTY)), 0), new Trim("l/3", 2)),
                 List.of()));
 
         assertEquals(
@@ -372,7 +374,7 @@ class LogServiceIT {
         String third = "x".repeat(RecordPage.BYTES_MAX / 3);
         append("l", third, third, third, third);
         // A state machine can append a record this large.
-        run.apply(new Operation.Append("l", Records.of(List.of(Bytes.unsafeWrap(new byte[3 << 20]), Bytes.EMPTY)), 0));
+        run.apply(new Append("l", Records.of(List.of(Bytes.unsafeWrap(new byte[3 << 20]), Bytes.EMPTY)), 0));
 
         assertEquals(4096, logs.read(from(1).setLimit(Long.MAX_VALUE).build()).getRecordsCount());
         assertEquals(7, logs.read(from(1).setLimit(7).build()).getRecordsCount());

@@ -3,8 +3,8 @@ package io.cairn.server.logs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.consensus.MemoryPlan;
-import io.cairn.store.auth.Tenant;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Tenant;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;

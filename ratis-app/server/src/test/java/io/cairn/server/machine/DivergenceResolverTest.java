@@ -5,12 +5,13 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.FailStop;
 import io.cairn.protocol.MachineReport;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.WriteSet;
+import io.cairn.store.machine.Resume;
+import io.cairn.store.machine.Suspend;
 import io.cairn.store.machine.Suspension;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.WriteSet;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -102,13 +103,11 @@ class DivergenceResolverTest {
     void shouldResumeOnlyOnceAMajorityHasTheCopyAndNobodyElseResponds() {
         assertEquals(List.of(), step(divergenceResolver(true), 0, 10, 0));
         assertEquals(List.of(), step(divergenceResolver(true), 10, 10, 30));
-        assertEquals(List.of(new MachineControl.Resume(INDEX)), step(divergenceResolver(true), 10, 10, 0));
+        assertEquals(List.of(new Resume(INDEX)), step(divergenceResolver(true), 10, 10, 0));
     }
 
     @Test
     void shouldFenceEverythingIfTheRevisionsDiffer() {
-        assertEquals(
-                List.of(new MachineControl.Suspend(INDEX, "", WriteSet.ALL)),
-                step(divergenceResolver(true), 10, 120, 30));
+        assertEquals(List.of(new Suspend(INDEX, "", WriteSet.ALL)), step(divergenceResolver(true), 10, 120, 30));
     }
 }

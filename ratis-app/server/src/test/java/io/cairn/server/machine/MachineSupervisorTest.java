@@ -18,14 +18,15 @@ import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
+import io.cairn.store.keys.Put;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -97,7 +98,7 @@ class MachineSupervisorTest {
         supervisor = resources.push(new MachineSupervisor(
                 context, new MachineWorker.Limits(Duration.ofSeconds(2), MachineThread.STACK_BYTES), Clock.SYSTEM));
         member.store.drive(supervisor);
-        member.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
+        member.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
     }
 
     @AfterEach
@@ -120,7 +121,7 @@ class MachineSupervisorTest {
     }
 
     private Outcome submit() {
-        return member.apply(new Operation.Submit(Bytes.utf8("work")));
+        return member.apply(new Submit(Bytes.utf8("work")));
     }
 
     private CompletableFuture<Outcome> submitInBackground() {
@@ -171,7 +172,7 @@ class MachineSupervisorTest {
         };
 
         assertSkipped(submit(), "the command 'work' stalled: it did not end within 2s");
-        assertInstanceOf(Outcome.Put.class, member.apply(Operation.Put.of(Bytes.utf8("other"), Bytes.EMPTY)));
+        assertInstanceOf(Outcome.Put.class, member.apply(Put.of(Bytes.utf8("other"), Bytes.EMPTY)));
     }
 
     @Test

@@ -6,10 +6,11 @@ import io.cairn.store.Store;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -30,14 +31,15 @@ final class OneMember implements Proposals, AutoCloseable {
 
     Outcome apply(Command command) {
         long index = store.lastEntry().index() + 1;
-        return ((BatchResult.Executed)
-                        store.apply(new EntryId(1, index), new Batch(ID, 1, 1, index - 1, List.of(command))))
+        return ((BatchResult.Executed) store.apply(
+                        new EntryId(1, index), new Batch(ID, 1, 1, index - 1, List.of(Envelope.of(command)))))
                 .outcomes()
                 .get(0);
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        Command command = sent.command();
         return CompletableFuture.completedFuture(apply(command));
     }
 

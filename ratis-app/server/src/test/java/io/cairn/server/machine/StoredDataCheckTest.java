@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.server.rpc.MachineStateException;
-import io.cairn.store.command.Operation;
+import io.cairn.store.machine.Submit;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -44,7 +44,7 @@ class StoredDataCheckTest {
         MachineFile file = load("String customer");
         member.store.use(file.instance());
         new CodeUpload(member.store, member).activate(file, true).join();
-        member.apply(new Operation.Submit(Bytes.utf8("1")));
+        member.apply(new Submit(Bytes.utf8("1")));
     }
 
     @AfterEach

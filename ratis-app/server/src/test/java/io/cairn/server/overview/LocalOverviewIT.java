@@ -13,7 +13,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.consensus.metrics.MetricName;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import io.cairn.testkit.Await;
 import java.util.Map;
 import org.junit.jupiter.api.AfterEach;

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.server.rpc.TestServer;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import io.cairn.testkit.Await;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -20,13 +20,17 @@ import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.TestServer;
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.AuthCommand;
-import io.cairn.store.command.Command;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Permission;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Tenant;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.users.AddRole;
+import io.cairn.store.users.DisableAuth;
+import io.cairn.store.users.EnableAuth;
+import io.cairn.store.users.GrantPermission;
+import io.cairn.store.users.GrantRole;
 import io.cairn.testkit.Await;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
@@ -88,13 +92,13 @@ class SharedPortIT {
                             .setPassword("secret")
                             .build());
         }
-        run.apply(new AuthCommand.AddRole("e"));
-        run.apply(new AuthCommand.GrantPermission(
-                "e", new Permission(Permission.Type.READWRITE, Bytes.utf8("e"), Bytes.utf8("f"))));
-        run.apply(new AuthCommand.GrantRole("eve", "e"));
-        run.apply(new AuthCommand.GrantRole("bob", "e"));
-        run.apply(new AuthCommand.GrantRole("root", "root"));
-        run.apply(new AuthCommand.EnableAuth(new TokenKey(Bytes.utf8("key"))));
+        run.apply(new AddRole("e"));
+        run.apply(
+                new GrantPermission("e", new Permission(Permission.Type.READWRITE, Bytes.utf8("e"), Bytes.utf8("f"))));
+        run.apply(new GrantRole("eve", "e"));
+        run.apply(new GrantRole("bob", "e"));
+        run.apply(new GrantRole("root", "root"));
+        run.apply(new EnableAuth(new TokenKey(Bytes.utf8("key"))));
         run.server.peer.proposed.clear();
     }
 
@@ -228,7 +232,7 @@ class SharedPortIT {
                         .build());
         Await.until("it asks the leader", () -> run.server.peer.barriers.containsKey("linearizable"));
 
-        run.apply(new Command.UserCommand(new Principal("root", 0), new AuthCommand.DisableAuth()));
+        run.apply(Envelope.of(new DisableAuth()).with(new Principal("root", 0)));
         run.server.peer.barrier.complete(null);
 
         assertThat(Await.result(put).getHeader().getRevision()).isEqualTo(2);
@@ -279,8 +283,8 @@ class SharedPortIT {
         follow(as("eve"));
         Await.until("it follows", () -> run.server.subscriptions.count() == 1);
 
-        run.apply(new Command.UserCommand(new Principal("root", 0), new AuthCommand.DisableAuth()));
-        run.apply(new AuthCommand.EnableAuth(new TokenKey(Bytes.utf8("another key"))));
+        run.apply(Envelope.of(new DisableAuth()).with(new Principal("root", 0)));
+        run.apply(new EnableAuth(new TokenKey(Bytes.utf8("another key"))));
 
         Await.until("it ends", () -> !ended.isEmpty());
         assertThat(ended.element().getDescription()).isEqualTo(EtcdError.INVALID_TOKEN.text());

@@ -27,23 +27,19 @@ import io.cairn.server.space.PhysicalCompaction;
 import io.cairn.server.space.StoreSize;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
-import io.cairn.store.UserDataUsage;
 import io.cairn.store.View;
-import io.cairn.store.auth.AuthView;
+import io.cairn.store.cluster.BeginCheck;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.cluster.DedupTable;
-import io.cairn.store.command.ClusterCommand;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.command.Versions;
-import io.cairn.store.engine.StoreMetadata;
-import io.cairn.store.kv.HashResult;
-import io.cairn.store.kv.HistoryCursor;
-import io.cairn.store.kv.RevisionTimes;
+import io.cairn.store.keys.HashResult;
+import io.cairn.store.keys.HistoryCursor;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.RevisionTimes;
+import io.cairn.store.keys.Txn;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
@@ -60,14 +56,20 @@ import io.cairn.store.model.KeyChange;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.Lease;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.Tenant;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.model.UserDataUsage;
+import io.cairn.store.model.Versions;
 import io.cairn.store.offline.UserDataExport;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.snapshot.Snapshot;
+import io.cairn.store.state.StoreMetadata;
+import io.cairn.store.users.AuthView;
 import io.cairn.testkit.Await;
 import java.time.Duration;
 import java.util.Collections;
@@ -158,7 +160,8 @@ public final class FakePeer
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        Command command = sent.command();
         requesters.put(command, requester);
         proposed.add(command);
         return onPropose.apply(command);
@@ -398,7 +401,7 @@ public final class FakePeer
 
     @Override
     public CompletableFuture<Long> begin(Requester requester) {
-        return propose(new ClusterCommand.BeginCheck(), requester).thenApply(outcome -> checks.index());
+        return propose(new BeginCheck(), requester).thenApply(outcome -> checks.index());
     }
 
     @Override
@@ -427,6 +430,16 @@ public final class FakePeer
     }
 
     private final class FakeView implements View {
+        @Override
+        public Tenant tenant(Principal principal) {
+            if (denial(principal, RequiredPermission.ADMIN) == null) {
+                return Tenant.ADMIN;
+            }
+            return principal != null && denial(principal, RequiredPermission.USER) == null
+                    ? Tenant.user(principal.user())
+                    : Tenant.ANONYMOUS;
+        }
+
         @Override
         public boolean countAhead() {
             return false;

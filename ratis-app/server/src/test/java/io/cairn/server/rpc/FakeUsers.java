@@ -1,9 +1,9 @@
 package io.cairn.server.rpc;
 
-import io.cairn.store.auth.AuthView;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Permission;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.users.AuthView;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;

@@ -26,7 +26,7 @@ import io.cairn.common.Bytes;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
-import io.cairn.store.command.Operation;
+import io.cairn.store.keys.Put;
 import io.cairn.testkit.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -84,7 +84,7 @@ class LargeResponsesIT {
             byte[] value = new byte[VALUE_BYTES];
             new Random(i % 7).nextBytes(value);
             ByteString key = ByteString.copyFromUtf8("k%03d".formatted(i * 37 % KEYS));
-            run.apply(new Operation.Put(WireBytes.fromWire(key), Bytes.unsafeWrap(value), LEASE, false, false, false));
+            run.apply(new Put(WireBytes.fromWire(key), Bytes.unsafeWrap(value), LEASE, false, false, false));
             written.add(KeyValue.newBuilder()
                     .setKey(key)
                     .setValue(ByteString.copyFrom(value))
@@ -319,7 +319,7 @@ class LargeResponsesIT {
         int longKeys = 60;
         for (int i = 0; i < longKeys; i++) {
             Bytes key = Bytes.utf8("long%03d".formatted(i) + "x".repeat(VALUE_BYTES));
-            run.apply(new Operation.Put(key, Bytes.EMPTY, LEASE, false, false, false));
+            run.apply(new Put(key, Bytes.EMPTY, LEASE, false, false, false));
         }
         run.server.peer.left = CompletableFuture.completedFuture(OptionalLong.of(9));
         LeaseTimeToLiveRequest list =

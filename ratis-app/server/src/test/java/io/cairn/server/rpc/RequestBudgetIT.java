@@ -24,8 +24,8 @@ import io.cairn.server.budget.ConnectionMemory;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.port.PingingConnection;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.keys.Put;
+import io.cairn.store.model.Outcome;
 import io.cairn.testkit.Await;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
@@ -121,7 +121,7 @@ class RequestBudgetIT {
         Await.until(
                 "the other write is proposed",
                 () -> server.peer.proposed.stream()
-                        .anyMatch(command -> ((Operation.Put) command).value().length() > valueBytes));
+                        .anyMatch(command -> ((Put) command).value().length() > valueBytes));
 
         assertTrue(
                 server.peer.proposed.size() * valueBytes <= budgets.requests().limit());

@@ -7,14 +7,15 @@ import io.cairn.store.View;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Command.LeaseRevoke;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Range;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.leases.LeaseRevoke;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -43,7 +44,11 @@ public final class StoreServer implements AutoCloseable {
         server.peer.tokenKey = () -> store.status().tokenKey();
     }
 
-    public synchronized Outcome apply(Command command) {
+    public Outcome apply(Command command) {
+        return apply(Envelope.of(command));
+    }
+
+    public synchronized Outcome apply(Envelope command) {
         index++;
         Batch batch = new Batch(FakePeer.MEMBER, 1, 1, index, List.of(command));
         BatchResult applied = store.apply(new EntryId(1, index), batch);

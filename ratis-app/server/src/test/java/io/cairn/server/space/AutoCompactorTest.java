@@ -9,8 +9,8 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.server.space.CompactionRule.PeriodicRule;
 import io.cairn.server.space.CompactionRule.RevisionRule;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -39,7 +39,13 @@ class AutoCompactorTest {
 
     private void run(AutoCompaction settings, Duration checkInterval) {
         interval = checkInterval;
-        compactor = new AutoCompactor(settings, time, time.newScheduler(), () -> revision, () -> leads, this::propose);
+        compactor = new AutoCompactor(
+                settings,
+                time,
+                time.newScheduler(),
+                () -> revision,
+                () -> leads,
+                (sent, requester) -> propose(sent.command(), requester));
         compactor.start();
     }
 

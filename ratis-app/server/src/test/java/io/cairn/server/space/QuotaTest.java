@@ -12,17 +12,17 @@ import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.cluster.SetAlarm;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.logs.MoveCursor;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -111,7 +111,7 @@ class QuotaTest {
                     () -> voter,
                     () -> true,
                     this::defragment),
-            this::apply,
+            (sent, requester) -> apply(sent.command(), requester),
             time,
             (what, cause) -> stops.add(what),
             scheduler);
@@ -413,10 +413,8 @@ class QuotaTest {
 
     @Test
     void shouldAdmitACursorCommitWithinTheReserveOnlyIfTheQuotaIsWhatIsFull() throws InterruptedException {
-        Command commit = new Operation.Txn(
-                List.of(),
-                List.of(new Operation.MoveCursor(new CursorId(LogSelector.log("l"), "c"), 1, 2), PUT),
-                List.of());
+        Command commit = new Txn(
+                List.of(), List.of(new MoveCursor(new CursorId(LogSelector.log("l"), "c"), 1, 2), PUT), List.of());
         alarms.add(new Alarm(ME + 1, Alarm.Type.NOSPACE, false));
         Map<Long, Boolean> admitted = new TreeMap<>();
         for (long bytes : List.of(QUOTA / 2, QUOTA, QUOTA + QUOTA / 10)) {

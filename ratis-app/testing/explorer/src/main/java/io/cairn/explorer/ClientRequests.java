@@ -5,8 +5,10 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.model.Outcome;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -37,7 +39,7 @@ final class ClientRequests {
     CompletableFuture<?> submit(String peer, ReplicatedStore replicated, String keyPrefix) {
         String key = keyPrefix + ++writes;
         long before = history.latest();
-        return propose(replicated, new Operation.Submit(Bytes.utf8(key)), key)
+        return propose(replicated, new Submit(Bytes.utf8(key)), key)
                 .thenAccept(outcome -> history.written(
                         peer,
                         before,
@@ -48,7 +50,7 @@ final class ClientRequests {
     CompletableFuture<?> put(String peer, ReplicatedStore replicated, String value) {
         String key = "k" + ++writes;
         long before = history.latest();
-        return propose(replicated, Operation.Put.of(Bytes.utf8(key), Bytes.utf8(value)), key)
+        return propose(replicated, Put.of(Bytes.utf8(key), Bytes.utf8(value)), key)
                 .thenAccept(outcome -> history.written(peer, before, key + "=" + value, outcome.revision()));
     }
 
@@ -70,7 +72,7 @@ final class ClientRequests {
         long before = history.latest();
         return replicated.linearizable().thenAccept(view -> {
             try (view) {
-                Outcome.Range all = (Outcome.Range) view.range(Operation.Range.of(KeyRange.all()));
+                Outcome.Range all = (Outcome.Range) view.range(Range.of(KeyRange.all()));
                 Map<Long, String> found = new HashMap<>();
                 all.kvs()
                         .forEach(kv -> found.put(

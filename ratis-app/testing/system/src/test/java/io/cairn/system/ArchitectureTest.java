@@ -9,22 +9,35 @@ import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nam
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
+import static com.tngtech.archunit.library.Architectures.layeredArchitecture;
 import static com.tngtech.archunit.library.dependencies.SlicesRuleDefinition.slices;
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.InstanceofCheck;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
+import com.tngtech.archunit.core.domain.JavaMethodCall;
+import com.tngtech.archunit.core.domain.ReferencedClassObject;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.command.Action;
+import io.cairn.store.command.Command;
+import io.cairn.store.model.StoredFormat;
+import io.cairn.store.model.Versions;
 import java.lang.invoke.MethodHandles;
 import java.lang.reflect.AccessibleObject;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -95,11 +108,13 @@ class ArchitectureTest {
                 .should()
                 .dependOnClassesThat(resideInAPackage("io.cairn.store..")
                         .and(outside(
+                                "io.cairn.store.batch",
                                 "io.cairn.store.command",
                                 "io.cairn.store.model",
                                 "io.cairn.store.snapshot",
                                 "io.cairn.store.offline"))
-                        .and(DescribedPredicate.not(belongToAnyOf(ReplicatedState.class, ClusterState.class))))
+                        .and(DescribedPredicate.not(belongToAnyOf(ReplicatedState.class, ClusterState.class)))
+                        .and(DescribedPredicate.not(assignableTo(Command.class))))
                 .because("it orders commands and moves the files of snapshots, and reads none of the users' data")
                 .check(peer);
     }
@@ -262,6 +277,68 @@ class ArchitectureTest {
                         "java.net..")
                 .because("what is replicated must compute alike on every peer")
                 .check(peer);
+    }
+
+    @Test
+    void shouldLetNoLayerOfTheStoreDependOnAHigherOne() {
+        layeredArchitecture()
+                .consideringOnlyDependenciesInLayers()
+                .layer("rows")
+                .definedBy(store("model", "row", "rocksdb", "recordfile", "engine", "snapshot"))
+                .layer("commands")
+                .definedBy(store("entry", "timer", "command"))
+                .layer("features")
+                .definedBy(store("keys", "leases", "logs", "machine", "users", "sessions", "cluster"))
+                .layer("store")
+                .definedBy(resideInAPackage("io.cairn.store")
+                        .or(resideInAnyPackage(store("batch", "state", "offline", "backup"))))
+                .whereLayer("store")
+                .mayNotBeAccessedByAnyLayer()
+                .whereLayer("features")
+                .mayOnlyBeAccessedByLayers("store")
+                .whereLayer("commands")
+                .mayOnlyBeAccessedByLayers("features", "store")
+                .ensureAllClassesAreContainedInArchitecture()
+                .check(within("io.cairn.store"));
+    }
+
+    private static String[] store(String... packages) {
+        return Stream.of(packages).map(name -> "io.cairn.store." + name).toArray(String[]::new);
+    }
+
+    /** Such a test has a silent default for every later command. A command declares its {@code Terms} instead. */
+    @Test
+    void shouldTestTheClassOfACommandOnlyInItsPackage() {
+        List<String> found = new ArrayList<>();
+        for (JavaClass origin : product) {
+            Stream.concat(
+                            origin.getInstanceofChecks().stream().map(InstanceofCheck::getRawType),
+                            origin.getReferencedClassObjects().stream().map(ReferencedClassObject::getRawType))
+                    .filter(type -> type.isAssignableTo(Action.class))
+                    .filter(type -> !Set.of(origin.getPackageName(), Action.class.getPackageName())
+                            .contains(type.getPackageName()))
+                    .forEach(type -> found.add(origin.getName() + " tests for " + type.getSimpleName()));
+        }
+        assertEquals(List.of(), found);
+    }
+
+    @Test
+    void shouldListEachBranchOnTheClusterVersionInTheTableOfFormats() {
+        JavaClasses store = within("io.cairn.store");
+        Set<String> names = store.stream().map(JavaClass::getSimpleName).collect(Collectors.toSet());
+        for (StoredFormat format : StoredFormat.values()) {
+            Set<String> readers = format.changes().stream()
+                    .flatMap(change -> change.readers().stream())
+                    .collect(Collectors.toSet());
+            assertTrue(names.containsAll(readers), format + " names a class that does not exist: " + readers);
+            for (JavaMethodCall call : store.get(Versions.class).getMethodCallsToSelf()) {
+                JavaClass caller = call.getOriginOwner();
+                if (call.getName().equals("has" + format.name().replace("_", ""))
+                        && names.contains(caller.getSimpleName())) {
+                    assertTrue(readers.contains(caller.getSimpleName()), format + " does not name " + caller.getName());
+                }
+            }
+        }
     }
 
     @Test

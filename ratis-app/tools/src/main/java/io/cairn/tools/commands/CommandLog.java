@@ -8,12 +8,14 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.consensus.directory.SurvivingDirectory;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec.MalformedBatchException;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.Operation;
+import io.cairn.store.command.CommandText;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.MalformedBatchException;
+import io.cairn.store.command.Trait;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
@@ -144,12 +146,9 @@ public final class CommandLog {
     private void add(long index, Entry entry) {
         Instant time = Instant.ofEpochMilli(entry.timeMillis());
         for (Batch batch : entry.batches()) {
-            for (Command wrapped : batch.commands()) {
-                String user = wrapped instanceof Command.UserCommand by
-                        ? CommandText.shown(by.by().user())
-                        : "";
-                for (Command command : shown(Batch.unwrapped(wrapped))) {
-                    newest.add(new LoggedCommand(index, time, user, CommandText.of(command)));
+            for (Envelope sent : batch.commands()) {
+                for (Command command : shown(sent.command())) {
+                    newest.add(new LoggedCommand(index, time, CommandText.shown(sent.user()), command.describe()));
                     if (newest.size() > limit) {
                         newest.remove();
                     }
@@ -159,10 +158,7 @@ public final class CommandLog {
     }
 
     private static List<? extends Command> shown(Command command) {
-        if (command instanceof Operation.SubmitAll all) {
-            return all.commands();
-        }
-        return command instanceof Command.Tick || command instanceof Command.OpenSession ? List.of() : List.of(command);
+        return command.terms().has(Trait.HOUSEKEEPING) ? List.of() : command.parts();
     }
 
     private final class Collector implements EntryConsumer {

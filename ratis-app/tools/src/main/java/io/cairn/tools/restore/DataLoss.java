@@ -1,8 +1,8 @@
 package io.cairn.tools.restore;
 
 import io.cairn.consensus.raft.EntryConsumer;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
+import io.cairn.store.command.Trait;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import java.io.IOException;
@@ -75,7 +75,7 @@ final class DataLoss {
             if (entryId.index() > after) {
                 entry.batches()
                         .forEach(batch -> commands += batch.commands().stream()
-                                .filter(command -> !(command instanceof Command.Tick))
+                                .filter(sent -> !sent.command().terms().has(Trait.HOUSEKEEPING))
                                 .count());
             }
         }

@@ -5,7 +5,7 @@ import io.cairn.server.etcd.snapshotfile.ImportListener;
 import io.cairn.server.etcd.snapshotfile.SnapshotReader;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.kv.HashResult;
+import io.cairn.store.keys.HashResult;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;

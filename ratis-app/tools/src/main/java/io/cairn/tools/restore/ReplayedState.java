@@ -7,7 +7,7 @@ import io.cairn.consensus.disk.OwnerOnly;
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.server.machine.MachineFile;
 import io.cairn.store.Store;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;

@@ -9,7 +9,7 @@ import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents;
 import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
 import io.cairn.consensus.ratis.storage.RaftLogFiles;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;

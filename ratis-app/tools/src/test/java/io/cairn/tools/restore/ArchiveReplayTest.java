@@ -13,19 +13,24 @@ import io.cairn.common.Bytes;
 import io.cairn.store.ReplayTarget;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.batch.BatchCodec;
+import io.cairn.store.batch.EntryCodec;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Versions;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.Put;
+import io.cairn.store.machine.ActivateCode;
+import io.cairn.store.machine.StoreCode;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.Versions;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -77,7 +82,12 @@ class ArchiveReplayTest {
     }
 
     private void entry(long millis, Command... commands) {
-        Batch batch = new Batch(MEMBER, 1, 1, log.size(), List.of(commands));
+        Batch batch = new Batch(
+                MEMBER,
+                1,
+                1,
+                log.size(),
+                List.of(commands).stream().map(Envelope::of).toList());
         entry(ByteString.copyFrom(EntryCodec.encode(millis, List.of(BatchCodec.encode(batch)))));
         peer.apply(new EntryId(1, log.size()), millis, List.of(batch));
     }
@@ -155,7 +165,7 @@ class ArchiveReplayTest {
 
     @Test
     void shouldDeleteCompactedHistory() throws Exception {
-        entry(1000, PUT, PUT, new Command.Compact(3));
+        entry(1000, PUT, PUT, new Compact(3));
         archive(3, 1000);
 
         replay(ArchiveReplay.NO_LIMIT, ArchiveReplay.NO_LIMIT);
@@ -165,8 +175,8 @@ class ArchiveReplayTest {
 
     @Test
     void shouldRequestTheStateMachine() throws IOException {
-        entry(1000, new Command.Upgrade(ClusterVersion.latest(), new Versions.Machine("Bank", 2)));
-        undecided(new Operation.Submit(Bytes.EMPTY));
+        entry(1000, new Upgrade(ClusterVersion.latest(), new Versions.Machine("Bank", 2)));
+        undecided(new Submit(Bytes.EMPTY));
         archive(2, 2000);
         assertRefused(
                 ArchiveReplay.MissingCodeException.class,
@@ -176,7 +186,7 @@ class ArchiveReplayTest {
 
     /** Adds an entry that the peer of this test, which has no state machine, does not apply. */
     private void undecided(Command command) {
-        Batch batch = new Batch(MEMBER, 1, 1, log.size(), List.of(command));
+        Batch batch = new Batch(MEMBER, 1, 1, log.size(), List.of(Envelope.of(command)));
         entry(ByteString.copyFrom(EntryCodec.encode(2000, List.of(BatchCodec.encode(batch)))));
     }
 
@@ -184,14 +194,14 @@ class ArchiveReplayTest {
         Bytes digest = Bytes.utf8("digest");
         entry(
                 1000,
-                new MachineControl.StoreCode(digest, 0, digest),
-                new MachineControl.ActivateCode(new MachineCode("Bank", 1, "abc", digest, digest.length()), true));
+                new StoreCode(digest, 0, digest),
+                new ActivateCode(new MachineCode("Bank", 1, "abc", digest, digest.length()), true));
     }
 
     @Test
     void shouldNotRunTheCodeOfABackupUnasked() throws IOException {
         activateKeptCode();
-        undecided(new Operation.Submit(Bytes.EMPTY));
+        undecided(new Submit(Bytes.EMPTY));
         archive(1, 2000);
         assertRefused(
                 ArchiveReplay.MissingCodeException.class,
@@ -203,7 +213,7 @@ class ArchiveReplayTest {
     @Test
     void shouldSkipWhatTheClusterSkipped() throws IOException {
         activateKeptCode();
-        undecided(new Operation.Submit(Bytes.EMPTY));
+        undecided(new Submit(Bytes.EMPTY));
         log.set(2, log.get(2).toBuilder().setSkipped(true).build());
         archive(1, 2000);
 
@@ -223,7 +233,7 @@ class ArchiveReplayTest {
     /** A state machine's writes create no revision, so only the checksum reveals the difference. */
     @Test
     void shouldNoticeAnotherChecksum() throws IOException {
-        entry(1000, new Command.Tick());
+        entry(1000, new Tick());
         archive(1, 1000, 0);
         assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "the replay differs");
     }

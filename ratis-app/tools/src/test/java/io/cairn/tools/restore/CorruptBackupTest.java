@@ -11,9 +11,10 @@ import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Records;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.logs.Append;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Records;
 import io.cairn.tools.ToolException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -111,9 +112,9 @@ class CorruptBackupTest {
     void shouldNoticeRecordsThatWereCorruptBeforeTheBackup() throws Exception {
         byte[] record = new byte[100_000];
         new Random(1).nextBytes(record);
-        Command append = new Operation.Append("a", Records.of(Collections.nCopies(5, Bytes.unsafeWrap(record))), 0);
+        Command append = new Append("a", Records.of(Collections.nCopies(5, Bytes.unsafeWrap(record))), 0);
         Path damaged = SampleBackup.make(Files.createDirectory(directory.resolve("other")), 1, (store, files) -> {
-            store.apply(new EntryId(1, 9), new Batch(1, 1, 1, 1, List.of(append)));
+            store.apply(new EntryId(1, 9), new Batch(1, 1, 1, 1, List.of(Envelope.of(append))));
             store.writeCheckpoint(files);
             Path table = Collections.max(
                     DurableFiles.list(files),

@@ -17,10 +17,11 @@ import io.cairn.consensus.directory.PersistedSettings;
 import io.cairn.store.Store;
 import io.cairn.store.backup.Backup;
 import io.cairn.store.backup.BackupState;
-import io.cairn.store.engine.BatchWriter;
 import io.cairn.store.engine.Database;
-import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.RowBatch;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.row.Family;
+import io.cairn.store.state.MetaRows;
 import io.cairn.testkit.Directories;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
@@ -205,7 +206,7 @@ class RestoreBackupTest {
 
         for (Executable use : List.<Executable>of(() -> SampleBackup.verify(backup), this::restore)) {
             String message = assertThrows(IOException.class, use).getMessage();
-            assertTrue(message.matches(".*unreleased build .cluster version 5.*with Cairn 1.0.0.*"), message);
+            assertTrue(message.matches(".*has format 5, this build knows from 6.*"), message);
             assertFalse(message.contains("corrupt"), message);
         }
 
@@ -217,8 +218,9 @@ class RestoreBackupTest {
 
     private static void setClusterVersion(Path files, int version) throws IOException {
         Database database = Database.open(files, StoreOptions.DEFAULTS, false);
-        try (BatchWriter writer = new BatchWriter()) {
-            writer.writeMeta(database, MetaRows.FORMAT_ROW, new byte[] {(byte) version});
+        try (RowBatch batch = new RowBatch(database)) {
+            batch.put(Family.META, MetaRows.FORMAT_ROW, new byte[] {(byte) version});
+            batch.write();
             database.flush();
         } catch (RocksDBException e) {
             throw new IOException(e);

@@ -5,7 +5,7 @@ import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.backup.BackupState;
-import io.cairn.store.kv.HashResult;
+import io.cairn.store.keys.HashResult;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.snapshot.Snapshot;
 import io.cairn.store.snapshot.SnapshotStore;

@@ -6,7 +6,8 @@ import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.ratis.storage.WrittenRaftLog;
 import io.cairn.store.Store;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
@@ -47,7 +48,12 @@ final class SampleSurvivors {
                 } else {
                     store.apply(
                             new EntryId(1, index),
-                            new Batch(2, 1, 1, index, List.of(Put.of(Bytes.utf8("k" + index), Bytes.utf8("v")))));
+                            new Batch(
+                                    2,
+                                    1,
+                                    1,
+                                    index,
+                                    List.of(Envelope.of(Put.of(Bytes.utf8("k" + index), Bytes.utf8("v"))))));
                 }
             }
         }

@@ -8,9 +8,8 @@ import io.cairn.common.snapshot.Manifest;
 import io.cairn.common.snapshot.Verification;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.kv.HashResult;
+import io.cairn.store.keys.HashResult;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -82,7 +81,7 @@ public record Backup(Path directory, Manifest manifest, BackupState state, long 
      * Opens a copy of the backup, reads it in full, and compares it with what the source peer reported. Checksums only
      * show that the files arrived intact; this shows that they hold the right state.
      *
-     * @param copy a store that {@link StoreSeeder} has created from {@link #files}
+     * @param copy a store that {@code StoreSeeder} has created from {@link #files}
      * @throws CorruptSnapshotException if the copy fails to open or holds a different state
      */
     public void checkState(Path copy) throws IOException {

@@ -1,46 +1,35 @@
 package io.cairn.store.cluster;
 
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Command.LeaseExpire;
-import io.cairn.store.command.Command.LeaseRevoke;
-import io.cairn.store.command.Command.MachineCommand;
-import io.cairn.store.command.GrowthEstimate;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.command.OnCorruption;
+import io.cairn.store.command.Terms;
+import io.cairn.store.command.Trait;
+import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.model.Alarm;
-import org.jspecify.annotations.Nullable;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.Versions;
 
-/** Decides which commands an alarm blocks. As in etcd, both branches of a transaction are considered. */
+/** Decides what an alarm blocks. As in etcd, both branches of a transaction are considered. */
 public final class AlarmRules {
     private AlarmRules() {}
 
-    public static @Nullable Reason rejection(ClusterMetadata clusterMetadata, Command command) {
-        if (clusterMetadata.alarms().isEmpty()) {
-            return null;
-        }
-        if (clusterMetadata.alarmed(Alarm.Type.CORRUPT) && changesKeys(command)) {
-            return Reason.CORRUPT;
-        }
-        return clusterMetadata.alarmed(Alarm.Type.NOSPACE) && GrowthEstimate.of(command) > 0 ? Reason.NO_SPACE : null;
-    }
-
     /**
-     * Returns whether timers may fire and data may expire. Both can free space, so only a CORRUPT alarm suspends them.
+     * Returns whether a command may add data.
+     *
+     * @param versions from cluster version 7 on, a cursor commit always may
      */
-    public static boolean allowsTimers(ClusterMetadata clusterMetadata) {
-        return !clusterMetadata.alarmed(Alarm.Type.CORRUPT);
+    public static boolean hasSpace(ClusterMetadata cluster, Terms command, Versions versions) {
+        return !cluster.alarmed(Alarm.Type.NOSPACE) || (versions.hasV11() && command.has(Trait.COMMITS_CURSOR));
     }
 
-    private static boolean changesKeys(Command command) {
-        return GrowthEstimate.of(command) > 0
-                || command instanceof Command.LeaseGrant
-                || command instanceof MachineCommand
-                || command instanceof Compact
-                || command instanceof LeaseRevoke
-                || command instanceof LeaseExpire
-                || command instanceof Operation operation
-                        && operation.contains(inner -> !(inner instanceof Operation.Range || inner instanceof Txn));
+    /** Throws a {@link CommandRejectedException} if an alarm blocks the command. */
+    public static void check(ClusterMetadata cluster, Terms command, boolean hasSpace) {
+        CommandRejectedException.require(
+                command.onCorruption() == OnCorruption.RUNS || !cluster.alarmed(Alarm.Type.CORRUPT), Reason.CORRUPT);
+        CommandRejectedException.require(hasSpace || command.growthBytes() == 0, Reason.NO_SPACE);
+    }
+
+    /** Returns whether timers may fire and data may expire. Both can free space, so only a CORRUPT alarm suspends them. */
+    public static boolean allowsTimers(ClusterMetadata cluster) {
+        return !cluster.alarmed(Alarm.Type.CORRUPT);
     }
 }

@@ -1,6 +1,5 @@
 package io.cairn.store.cluster;
 
-import io.cairn.store.command.Command.PublishMember;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.CheckStatus;
@@ -8,13 +7,17 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome.Reason;
 import io.cairn.store.model.SpareTable;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -83,29 +86,16 @@ public record ClusterMetadata(
         return new Member(participant.id(), "", urls, List.of(), participant.voter());
     }
 
-    /**
-     * Returns the metadata with a member's published name and URLs. Changes nothing if the member is not in the
-     * configuration.
-     */
-    public ClusterMetadata with(PublishMember command) {
-        if (!configuration.includes(command.id())) {
-            return this;
-        }
-        return withMembers(members.stream()
-                .map(m -> m.id() == command.id() ? published(m, command) : m)
-                .toList());
-    }
-
-    private static Member published(Member old, PublishMember command) {
-        return new Member(old.id(), command.name(), command.peerUrls(), command.clientUrls(), old.voter());
-    }
-
-    ClusterMetadata withMembers(List<Member> rows) {
+    ClusterMetadata editMember(long id, UnaryOperator<Member> edit) {
+        List<Member> rows =
+                members.stream().map(m -> m.id() == id ? edit.apply(m) : m).toList();
         return new ClusterMetadata(configuration, rows, invitations, alarms, backups, checks, spareTable);
     }
 
-    ClusterMetadata withInvitations(List<Invitation> rows) {
-        return new ClusterMetadata(configuration, members, rows, alarms, backups, checks, spareTable);
+    ClusterMetadata editInvitations(Consumer<List<Invitation>> edit) {
+        List<Invitation> rows = new ArrayList<>(invitations);
+        edit.accept(rows);
+        return new ClusterMetadata(configuration, members, rows, alarms, backups, checks, spareTable).with(spareTable);
     }
 
     ClusterMetadata withAlarms(List<Alarm> rows) {
@@ -156,8 +146,29 @@ public record ClusterMetadata(
         return invitations.stream().filter(i -> i.id() == id).findFirst().orElse(null);
     }
 
+    /** Returns the current or invited member with this ID. */
+    Optional<Member> find(long id) {
+        return allMembers().stream().filter(m -> m.id() == id).findFirst();
+    }
+
+    /** Returns why a command for a member is rejected, if the member is unknown or the command conflicts, or else null. */
+    @Nullable
+    Reason rejection(long id, boolean conflicts, Reason conflict) {
+        if (find(id).isEmpty()) {
+            return Reason.MEMBER_NOT_FOUND;
+        }
+        return conflicts ? conflict : null;
+    }
+
+    /** Returns whether the takeover in progress may promote this member. */
+    boolean isTakeoverCandidate(long id) {
+        return spareTable.vacancy() != 0
+                && spareTable.spare(id).isPresent()
+                && !spareTable.maintenance().contains(id);
+    }
+
     /** Returns whether any member has an active alarm of this type. */
     public boolean alarmed(Alarm.Type type) {
-        return alarms.stream().anyMatch(a -> a.type() == type);
+        return !alarms.isEmpty() && alarms.stream().anyMatch(a -> a.type() == type);
     }
 }

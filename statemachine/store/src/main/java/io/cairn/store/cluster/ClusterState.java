@@ -1,8 +1,5 @@
 package io.cairn.store.cluster;
 
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.Configuration;
@@ -10,7 +7,9 @@ import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.Versions;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -21,6 +20,9 @@ public interface ClusterState {
 
     /** Returns the revision of the keys. */
     long revision();
+
+    /** Returns the oldest revision that can be read, or -1 before the first compaction. */
+    long compactedRevision();
 
     /**
      * Returns the latest time of any entry, in milliseconds since the epoch, or 0 before the first entry with commands.
@@ -41,7 +43,7 @@ public interface ClusterState {
      * Returns why a command that adds, claims, updates or removes a member would be rejected if it were applied next,
      * or null if it would succeed.
      */
-    Outcome.@Nullable Reason rejection(ClusterCommand command);
+    Outcome.@Nullable Reason rejection(MemberCommand command);
 
     List<Alarm> alarms();
 

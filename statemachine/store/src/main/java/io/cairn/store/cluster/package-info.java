@@ -1,6 +1,6 @@
 /**
  * The cluster's own replicated state, such as members, invitations, alarms, checks and the last batch of each peer.
- * Start with {@link io.cairn.store.cluster.ClusterState} for reads and {@code ClusterRules} for changes.
+ * Start with {@link io.cairn.store.cluster.ClusterState} for reads and {@code MemberCommand} for changes.
  *
  * <h2>Hazards and their guards</h2>
  *

@@ -11,29 +11,18 @@ import java.util.List;
  * @param nonce random ID of the origin's process; two processes with the same incarnation indicate a cloned directory
  * @param sequence number of the batch within the incarnation, from 1
  */
-public record Batch(long origin, long incarnation, long nonce, long sequence, List<Command> commands) {
+public record Batch(long origin, long incarnation, long nonce, long sequence, List<Envelope> commands) {
     public Batch {
         commands = List.copyOf(commands);
     }
 
-    /** Returns whether any command may call the state machine. */
-    public boolean callsMachine() {
-        for (Command wrapped : commands) {
-            Command command = unwrapped(wrapped);
-            if (command instanceof Command.MachineCommand
-                    || command instanceof Operation operation
-                            && operation.contains(Operation.Submit.class::isInstance)) {
+    /** Returns whether any command has the trait. */
+    public boolean has(Trait trait) {
+        for (Envelope sent : commands) {
+            if (sent.command().terms().has(trait)) {
                 return true;
             }
         }
         return false;
-    }
-
-    /** Returns the command without its user and session wrappers. */
-    public static Command unwrapped(Command command) {
-        if (command instanceof Command.UserCommand user) {
-            return unwrapped(user.command());
-        }
-        return command instanceof Command.SessionWrite session ? session.write() : command;
     }
 }

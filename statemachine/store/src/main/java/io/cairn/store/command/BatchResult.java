@@ -1,5 +1,6 @@
 package io.cairn.store.command;
 
+import io.cairn.store.model.Outcome;
 import java.util.List;
 
 /** The result of applying one batch. */

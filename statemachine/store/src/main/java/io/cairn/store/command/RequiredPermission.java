@@ -1,51 +1,43 @@
 package io.cairn.store.command;
 
-import io.cairn.statemachine.KeyRange;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Command.LeaseRevoke;
-import io.cairn.store.command.Command.OpenSession;
-import io.cairn.store.command.Command.SessionWrite;
-import io.cairn.store.command.Operation.Range;
-
-/** The authorization that a request requires. */
-public sealed interface RequiredPermission {
+/** The authorization that a request requires while authentication is on. */
+@FunctionalInterface
+public interface RequiredPermission {
     /** Requires any authenticated user. */
-    RequiredPermission USER = new AnyUser();
+    RequiredPermission USER = Rights::isAuthenticated;
 
     /** Requires the role root. */
-    RequiredPermission ADMIN = new Admin();
+    RequiredPermission ADMIN = Rights::isAdmin;
 
-    /** See {@link #USER}. */
-    record AnyUser() implements RequiredPermission {}
+    /**
+     * Permits a command without a user, which therefore must never be made from a request that is not yet authorized. Such
+     * commands come from a peer or the embedding application.
+     */
+    RequiredPermission PEER_OR_ADMIN = rights -> !rights.isAuthenticated() || rights.isAdmin();
 
-    /** See {@link #ADMIN}. */
-    record Admin() implements RequiredPermission {}
+    boolean isGrantedBy(Rights rights);
 
-    /** Requires access to all keys that the operation could read or write, in any branch. */
-    record Execute(Operation operation) implements RequiredPermission {}
-
-    /** Requires write access to every key attached to a lease. */
-    record WriteLease(long id) implements RequiredPermission {}
-
-    /** Requires read access to every key attached to a lease. */
-    record ReadLease(long id) implements RequiredPermission {}
-
-    /** Requires read access to a whole range, including keys that do not exist yet. */
-    static RequiredPermission read(KeyRange range) {
-        return new Execute(Range.of(range));
+    /** Requires access to everything that the operation could read or write. */
+    record Execute(Operation operation) implements RequiredPermission {
+        @Override
+        public boolean isGrantedBy(Rights rights) {
+            return operation.isAllowed(rights);
+        }
     }
 
-    /** Returns the permission that a client command requires; unlisted commands default to admin. */
-    static RequiredPermission of(Command command) {
-        if (command instanceof Operation operation) {
-            return new Execute(operation);
+    /** Requires write access to every key attached to a lease. */
+    record WriteLease(long id) implements RequiredPermission {
+        @Override
+        public boolean isGrantedBy(Rights rights) {
+            return rights.isAuthenticated() && rights.mayWriteLease(id);
         }
-        if (command instanceof LeaseRevoke revoke) {
-            return new WriteLease(revoke.id());
+    }
+
+    /** Requires read access to every key attached to a lease. */
+    record ReadLease(long id) implements RequiredPermission {
+        @Override
+        public boolean isGrantedBy(Rights rights) {
+            return rights.isAuthenticated() && rights.mayReadLease(id);
         }
-        if (command instanceof SessionWrite sessionWrite) {
-            return of(sessionWrite.write());
-        }
-        return command instanceof LeaseGrant || command instanceof OpenSession ? USER : ADMIN;
     }
 }

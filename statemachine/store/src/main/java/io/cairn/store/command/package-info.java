@@ -1,7 +1,6 @@
 /**
- * The commands that the store executes, their outcomes, and their encoding in the Raft log. Start with
- * {@link io.cairn.store.command.Command}. A {@code Batch} contains the commands of one peer, and an {@code Entry}
- * contains batches.
+ * What all commands have in common. Start with {@link io.cairn.store.command.Action}. The commands themselves are in the
+ * packages of their features.
  */
 @NullMarked
 package io.cairn.store.command;

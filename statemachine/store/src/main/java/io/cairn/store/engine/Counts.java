@@ -11,8 +11,8 @@ import java.util.Objects;
  * The known key counts at one revision, as a list of spans. A span is a key range together with its number of keys.
  * Adjacent spans are joined when the memory limit is exceeded.
  */
-record Counts(Spans spans) {
-    static final Counts NONE = new Counts(Spans.NONE);
+public record Counts(Spans spans) {
+    public static final Counts NONE = new Counts(Spans.NONE);
 
     /**
      * The maximum number of keys in a joined span, as a multiple of the mean per span. For example, with a mean of 256
@@ -25,7 +25,7 @@ record Counts(Spans spans) {
      * Adds newly found counts. Old counts that overlap the new counts are dropped. If the result exceeds the memory
      * limit even after joining spans, all old counts are dropped.
      */
-    Counts with(Counts found) {
+    public Counts with(Counts found) {
         Spans all = spans.with(found.spans);
         while (!all.fits()) {
             Spans joined = join(all.all());
@@ -60,7 +60,7 @@ record Counts(Spans spans) {
      * Returns the counts after keys were created and deleted. Both lists are ascending, and contain a key once for each
      * time it was created or deleted.
      */
-    Counts after(List<Bytes> created, List<Bytes> deleted) {
+    public Counts after(List<Bytes> created, List<Bytes> deleted) {
         return new Counts(add(add(spans, created, 1), deleted, -1));
     }
 

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
-import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyDescriptor;
@@ -52,19 +51,17 @@ public final class Database {
     private final RocksDB rocks;
     private final List<ColumnFamilyHandle> handles;
     private final ReferenceCount references = new ReferenceCount();
-    private final RangeCache ranges;
+
     private final RecordFiles recordFiles;
-    private final KeyCache keys = new KeyCache();
-    private final HistoricalCounts pastCounts = new HistoricalCounts();
-    private final AtomicReference<ScanHints> collected = new AtomicReference<>(ScanHints.UNKNOWN);
+
     private volatile @Nullable Runnable afterClose;
     private volatile boolean closed;
     private volatile boolean flushOnClose = true;
     private @Nullable Boolean compactionsPaused = false;
 
-    private Database(Path directory, RocksDB rocks, List<ColumnFamilyHandle> handles, RangeCache ranges)
+    private Database(Path directory, RocksDB rocks, List<ColumnFamilyHandle> handles)
             throws IOException, RocksDBException {
-        this.ranges = ranges;
+
         this.rocks = rocks;
         this.handles = handles;
         this.recordFiles = new RecordFileConversion(directory, rocks, handle(Family.META), handle(Family.RECORDS))
@@ -81,14 +78,13 @@ public final class Database {
         RocksVersion.loaded().requireReadable(directory);
         boolean exists = requireKnownFamilies(directory);
         try (RocksTuning tuning = new RocksTuning(options, create && !exists)) {
-            return open(directory, tuning, new RangeCache(options.rangeCacheBytes()));
+            return open(directory, tuning);
         } catch (RocksDBException e) {
             throw create ? RocksFailures.creating(directory, e) : RocksFailures.opening(directory, e);
         }
     }
 
-    private static Database open(Path directory, RocksTuning tuning, RangeCache ranges)
-            throws IOException, RocksDBException {
+    private static Database open(Path directory, RocksTuning tuning) throws IOException, RocksDBException {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
         for (Family family : Family.values()) {
             families.add(new ColumnFamilyDescriptor(family.label(), tuning.of(family)));
@@ -96,7 +92,7 @@ public final class Database {
         List<ColumnFamilyHandle> handles = new ArrayList<>();
         RocksDB rocks = RocksDB.open(tuning.database(), directory.toString(), families, handles);
         try {
-            return new Database(directory, rocks, List.copyOf(handles), ranges);
+            return new Database(directory, rocks, List.copyOf(handles));
         } catch (IOException | RocksDBException | RuntimeException e) {
             handles.forEach(ColumnFamilyHandle::close);
             rocks.close();
@@ -140,23 +136,6 @@ public final class Database {
         return handles;
     }
 
-    HistoricalCounts pastCounts() {
-        return pastCounts;
-    }
-
-    /** The scan hints that the {@link HistoryCollector} keeps between its calls. */
-    AtomicReference<ScanHints> collected() {
-        return collected;
-    }
-
-    RangeCache ranges() {
-        return ranges;
-    }
-
-    KeyCache keys() {
-        return keys;
-    }
-
     /**
      * Blocks until everything that was written before the call is in the tables. Writes may continue meanwhile. Closing also
      * flushes, but does not report failures.
@@ -181,7 +160,7 @@ public final class Database {
         throw new RocksDBException("a memtable is still unwritten after " + FLUSH_ATTEMPTS_MAX + " flushes");
     }
 
-    /** See {@link io.cairn.store.ReplicatedState#requestFlush}. */
+    /** See {@code ReplicatedState.requestFlush}. */
     public boolean flushInBackground() throws RocksDBException {
         if (hasImmutableMemtable() || hasCompactionBacklog()) {
             return false;
@@ -212,7 +191,7 @@ public final class Database {
 
     private long appliedIndex(ReadTier tier) throws RocksDBException {
         try (ReadOptions options = new ReadOptions().setReadTier(tier)) {
-            return MetaRows.state(rocks.get(handle(Family.META), options, MetaRows.APPLIED))
+            return AppliedRow.decode(rocks.get(handle(Family.META), options, AppliedRow.KEY))
                     .lastEntry()
                     .index();
         }

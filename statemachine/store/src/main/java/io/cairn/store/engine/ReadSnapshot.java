@@ -2,6 +2,7 @@ package io.cairn.store.engine;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.row.Family;
+import io.cairn.store.row.RowOverlay;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.Snapshot;
@@ -47,9 +48,9 @@ public final class ReadSnapshot {
      * apply thread.
      *
      * @param entry the changes that were written; null if only the metadata changed
+     * @param changes the rows that were added and deleted, in all families
      */
-    public ReadSnapshot next(@Nullable Overlay entry) {
-        RowChanges changes = new RowChanges(entry);
+    public ReadSnapshot next(@Nullable RowOverlay entry, RowChanges changes) {
         RecentRows written = entry == null ? RecentRows.NONE : RecentRows.of(entry);
         ReadSnapshot next = new ReadSnapshot(database, new ScanHintsCache(), chain, deletedRuns, written);
         chain.append(changes, next.hints, next);
@@ -57,7 +58,7 @@ public final class ReadSnapshot {
         return next;
     }
 
-    ScanHints hints() {
+    public ScanHints hints() {
         return hints.get();
     }
 
@@ -66,7 +67,7 @@ public final class ReadSnapshot {
     }
 
     /** Adds to the scan hints of this snapshot and of the newest snapshot. */
-    void learn(ScanHints found) {
+    public void learn(ScanHints found) {
         hints.learn(found, this);
     }
 
@@ -79,7 +80,7 @@ public final class ReadSnapshot {
      * Returns an iterator that steps over any number of tombstones. It does not fill the block cache, so it cannot
      * evict the blocks that clients read.
      */
-    RowIterator backgroundIterator(Family family, @Nullable Bytes end) {
+    public RowIterator backgroundIterator(Family family, @Nullable Bytes end) {
         byte[] bound = end == null ? null : end.unsafeArray();
         return new RowIterator(database, family, snapshot, bound, RowIterator.UNLIMITED, false);
     }
@@ -88,8 +89,8 @@ public final class ReadSnapshot {
         return database;
     }
 
-    public Rows rows(StoreMetadata metadata) {
-        return new Rows(database, options, this, metadata.revision(), metadata.compactedRevision());
+    public Rows rows() {
+        return new Rows(database, options, this);
     }
 
     long sequence() {

@@ -2,6 +2,7 @@ package io.cairn.store.engine;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.row.Family;
+import io.cairn.store.row.RowOverlay;
 import java.util.Map;
 import java.util.Optional;
 
@@ -31,12 +32,10 @@ final class RecentRows {
     }
 
     /** Returns the rows of an entry whose changes are complete and have been written. */
-    static RecentRows of(Overlay entry) {
+    static RecentRows of(RowOverlay entry) {
         Map<Bytes, Optional<byte[]>> meta = entry.meta().changes();
         Map<Bytes, Optional<byte[]>> userData = entry.userData().changes();
-        boolean discards = !entry.meta().discarded().isEmpty()
-                || !entry.userData().discarded().isEmpty();
-        return discards || bytes(meta) + bytes(userData) > BYTES_MAX ? NONE : new RecentRows(meta, userData);
+        return entry.discards() || bytes(meta) + bytes(userData) > BYTES_MAX ? NONE : new RecentRows(meta, userData);
     }
 
     private static long bytes(Map<Bytes, Optional<byte[]>> rows) {
@@ -51,6 +50,10 @@ final class RecentRows {
 
     /** Returns the changes of a family's table. An empty value marks a deleted row. */
     Map<Bytes, Optional<byte[]>> in(Family family) {
-        return family == Family.META ? meta : userData;
+        return switch (family) {
+            case META -> meta;
+            case USER_DATA, RECORDS -> userData;
+            case LATEST, HISTORY, INDEX, LEASE -> Map.of();
+        };
     }
 }

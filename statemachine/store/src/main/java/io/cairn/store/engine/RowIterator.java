@@ -14,7 +14,7 @@ import org.rocksdb.Status;
  * Wraps a RocksDB iterator over one column family, and owns its native resources. A read error causes an exception, so
  * it cannot be mistaken for the end of the data.
  */
-final class RowIterator implements AutoCloseable {
+public final class RowIterator implements AutoCloseable {
     /** The value of {@code skipsMax} that sets no limit. */
     static final long UNLIMITED = 0;
 
@@ -58,13 +58,13 @@ final class RowIterator implements AutoCloseable {
     /**
      * Moves to the first row at or after the given row. If this returns false, call {@link #gaveUp} to find out why.
      */
-    boolean seek(byte[] row) {
+    public boolean seek(byte[] row) {
         iterator.seek(row);
         return iterator.isValid();
     }
 
     /** Moves to the next row. If this returns false, call {@link #gaveUp} to find out why. */
-    boolean next() {
+    public boolean next() {
         iterator.next();
         return iterator.isValid();
     }
@@ -86,17 +86,17 @@ final class RowIterator implements AutoCloseable {
     }
 
     /** Throws if the iteration stopped because of an error. Call at the end of an iterator that has no skip limit. */
-    void throwIfFailed() {
+    public void throwIfFailed() {
         if (gaveUp()) {
             throw new IllegalStateException("the iterator is not at its end");
         }
     }
 
-    byte[] key() {
+    public byte[] key() {
         return iterator.key();
     }
 
-    byte[] value() {
+    public byte[] value() {
         return database.resolve(family, iterator.value());
     }
 

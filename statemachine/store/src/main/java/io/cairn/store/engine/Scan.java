@@ -60,7 +60,7 @@ public final class Scan implements AutoCloseable {
     }
 
     /** Like {@link #seek}, but never moves backwards, and is faster if the row is near. */
-    boolean advance(byte[] row) {
+    public boolean advance(byte[] row) {
         if (!started) {
             return seek(row);
         }

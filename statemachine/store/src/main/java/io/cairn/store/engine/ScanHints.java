@@ -13,8 +13,8 @@ import java.util.Set;
  *
  * @param counts the number of live keys in some ranges
  */
-record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
-    static final ScanHints UNKNOWN = new ScanHints(Map.of(), Counts.NONE);
+public record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
+    public static final ScanHints UNKNOWN = new ScanHints(Map.of(), Counts.NONE);
 
     /**
      * The families whose gaps are tracked; {@link RowChanges} must report each row that is added to them. The other
@@ -27,7 +27,7 @@ record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
         return new ScanHints(Map.of(family, Gaps.of(gap)), Counts.NONE);
     }
 
-    static ScanHints of(Counts counts) {
+    public static ScanHints of(Counts counts) {
         return new ScanHints(Map.of(), counts);
     }
 

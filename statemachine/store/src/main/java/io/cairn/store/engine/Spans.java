@@ -8,14 +8,14 @@ import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
 
 /** Disjoint ranges of rows in ascending order, each with its number of rows. Immutable; a change copies the list. */
-final class Spans {
+public final class Spans {
     static final Spans NONE = new Spans(List.of(), 0);
 
     /**
      * The heap limit for one instance. It allows about 2,000 spans with keys of 50 bytes. Copying a list of that size
      * takes microseconds.
      */
-    static final long BYTES_MAX = 512 << 10;
+    public static final long BYTES_MAX = 512 << 10;
 
     /** Heap for a span, without the bytes of its keys. */
     private static final int SPAN_BYTES = 160;
@@ -29,17 +29,17 @@ final class Spans {
      * @param range a non-empty range
      * @param scanned the number of rows that the range had when it was scanned
      */
-    record Span(KeyRange range, long rows, long scanned) {
-        Span(KeyRange range, long rows) {
+    public record Span(KeyRange range, long rows, long scanned) {
+        public Span(KeyRange range, long rows) {
             this(range, rows, rows);
         }
 
-        Bytes start() {
+        public Bytes start() {
             return range.start();
         }
 
         @Nullable
-        Bytes end() {
+        public Bytes end() {
             return range.end();
         }
 
@@ -55,7 +55,7 @@ final class Spans {
     }
 
     /** Creates an instance from disjoint spans in ascending order. */
-    static Spans of(List<Span> spans) {
+    public static Spans of(List<Span> spans) {
         return new Spans(List.copyOf(spans), bytes(spans));
     }
 
@@ -68,11 +68,11 @@ final class Spans {
     }
 
     /** Returns all spans. The caller must not modify the list. */
-    List<Span> all() {
+    public List<Span> all() {
         return spans;
     }
 
-    long bytes() {
+    public long bytes() {
         return bytes;
     }
 
@@ -95,7 +95,7 @@ final class Spans {
     }
 
     /** Returns the spans that overlap a range, which must not be empty. */
-    List<Span> overlapping(KeyRange range) {
+    public List<Span> overlapping(KeyRange range) {
         return spans.subList(indexFrom(range.start()), countBefore(range.end()));
     }
 

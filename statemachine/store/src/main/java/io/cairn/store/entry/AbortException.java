@@ -1,7 +1,7 @@
 package io.cairn.store.entry;
 
 import io.cairn.statemachine.Rejection;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import java.util.function.LongFunction;
 
 /**

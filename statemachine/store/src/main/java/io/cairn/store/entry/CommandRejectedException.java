@@ -1,6 +1,6 @@
 package io.cairn.store.entry;
 
-import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.model.Outcome.Reason;
 
 /** Aborts a command from any depth of transaction nesting. */
 public final class CommandRejectedException extends RuntimeException {
@@ -15,5 +15,12 @@ public final class CommandRejectedException extends RuntimeException {
 
     public Reason reason() {
         return reason;
+    }
+
+    /** Rejects the command unless the condition holds. */
+    public static void require(boolean condition, Reason otherwise) {
+        if (!condition) {
+            throw new CommandRejectedException(otherwise);
+        }
     }
 }

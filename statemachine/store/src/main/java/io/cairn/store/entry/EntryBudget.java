@@ -1,8 +1,9 @@
 package io.cairn.store.entry;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.Tenant;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -10,6 +11,9 @@ import java.util.Map;
 public final class EntryBudget {
     /** Overhead of a change, including its map and list entries for the store and for leases. */
     private static final long CHANGE_BYTES = 256;
+
+    /** Overhead of a {@link KeyValue}, excluding key and value. */
+    private static final long KEY_VALUE_BYTES = 128;
 
     /** The number of heap copies of a key: in the change, the history row and the lease row. */
     private static final long KEY_COPIES = 3;
@@ -73,6 +77,11 @@ public final class EntryBudget {
         }
         chargeUser(more);
         bytes += more;
+    }
+
+    /** Charges a key-value that an outcome retains. */
+    public void take(KeyValue kv) {
+        take(KEY_VALUE_BYTES + kv.key().length() + kv.value().length());
     }
 
     /**

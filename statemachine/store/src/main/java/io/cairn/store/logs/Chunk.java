@@ -2,11 +2,10 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.command.Records;
-import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Records;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 
@@ -69,7 +68,7 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
     }
 
     static Chunk decode(byte[] row) {
-        return MetaRows.parse(
+        return ByteReader.parseRow(
                 row,
                 in -> new Chunk(
                         in.readVarint(),

@@ -1,7 +1,7 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
@@ -79,7 +79,7 @@ record ChunkIndex(
     }
 
     private static ChunkIndex decode(long lastSequence, byte[] row) {
-        return MetaRows.parse(
+        return ByteReader.parseRow(
                 row,
                 in -> new ChunkIndex(
                         lastSequence,

@@ -1,7 +1,7 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.command.Records;
+import io.cairn.store.model.Records;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;

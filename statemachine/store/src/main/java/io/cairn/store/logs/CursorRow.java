@@ -3,7 +3,7 @@ package io.cairn.store.logs;
 import io.cairn.common.Bytes;
 import io.cairn.common.Shard;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
@@ -132,7 +132,7 @@ record CursorRow(
     }
 
     private static CursorRow decode(byte[] row) {
-        return MetaRows.parse(row, in -> {
+        return ByteReader.parseRow(row, in -> {
             CursorId id = CursorId.read(in);
             long first = in.readVarint();
             String user = first == 0 ? in.readText() : "";

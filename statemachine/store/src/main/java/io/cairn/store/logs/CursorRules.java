@@ -1,22 +1,19 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Shard;
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.Operation.AcquireCursor;
-import io.cairn.store.command.Operation.ClaimCursor;
-import io.cairn.store.command.Operation.ClaimCursor.Step;
-import io.cairn.store.command.Operation.CursorWrite;
-import io.cairn.store.command.Operation.MoveCursor;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
-import io.cairn.store.engine.Overlay;
+import io.cairn.store.command.Sender;
 import io.cairn.store.entry.AbortException;
+import io.cairn.store.leases.Leases;
+import io.cairn.store.logs.ClaimCursor.Step;
 import io.cairn.store.logs.CursorRow.Owner;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.DeadLetterRanges;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Tenant;
+import io.cairn.store.model.Versions;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -43,31 +40,19 @@ final class CursorRules {
      */
     private static final long READ_BYTES = 64;
 
-    private final Overlay state;
+    private final Leases leases;
     private final LogRows rows;
     private final Supplier<Versions> versions;
 
-    CursorRules(Overlay state, LogRows rows, Supplier<Versions> versions) {
+    CursorRules(Leases leases, LogRows rows, Supplier<Versions> versions) {
         this.versions = versions;
-        this.state = state;
+        this.leases = leases;
         this.rows = rows;
     }
 
-    /** See {@link LogRules#write(CursorWrite, Tenant, boolean)}. */
-    Outcome write(CursorWrite write, Tenant tenant, boolean isWriter) {
-        CursorRow cursor;
-        if (write instanceof MoveCursor move) {
-            cursor = save(move(move, current(move.cursor(), move.epoch())));
-        } else if (write instanceof AcquireCursor acquire) {
-            cursor = acquire(acquire, tenant, isWriter);
-        } else if (write instanceof ClaimCursor claim) {
-            cursor = claim(claim, tenant, isWriter);
-        } else {
-            cursor = delete(shards(write.cursor()));
-        }
-        return cursor == null
-                ? new Outcome.Cursor(state.revision(), 0, 0)
-                : new Outcome.Cursor(state.revision(), cursor.epoch(), cursor.after());
+    @Nullable
+    CursorRow delete(CursorId id) {
+        return delete(shards(id));
     }
 
     private List<CursorRow> shards(CursorId id) {
@@ -79,6 +64,11 @@ final class CursorRules {
     private @Nullable CursorRow delete(List<CursorRow> shards) {
         shards.forEach(shard -> rows.delete(CursorRow.key(shard.id())));
         return shards.isEmpty() ? null : shards.get(0);
+    }
+
+    /** A user who may only read the logs of a cursor must not be able to block their retention. */
+    private static boolean isWriter(Sender sender, CursorId cursor) {
+        return sender.mayWrite(cursor.logs());
     }
 
     private Owner newOwner(Tenant tenant, boolean isWriter, int added) {
@@ -101,10 +91,11 @@ final class CursorRules {
         }
     }
 
-    private CursorRow acquire(AcquireCursor acquire, Tenant tenant, boolean isWriter) {
+    CursorRow acquire(AcquireCursor acquire, Sender sender) {
+        boolean isWriter = isWriter(sender, acquire.cursor());
         List<CursorRow> shards = shards(acquire.cursor());
         if (shards.isEmpty()) {
-            Owner owner = newOwner(tenant, isWriter, 1);
+            Owner owner = newOwner(sender.tenant(), isWriter, 1);
             return start(
                     acquire.cursor(),
                     owner,
@@ -160,9 +151,11 @@ final class CursorRules {
     }
 
     /** Returns null if the step has no effect, because the cursor is missing or another consumer has it. */
-    private @Nullable CursorRow claim(ClaimCursor step, Tenant tenant, boolean isWriter) {
+    @Nullable
+    CursorRow claim(ClaimCursor step, Sender sender) {
+        boolean isWriter = isWriter(sender, step.cursor());
         if (step.step() == Step.CREATE) {
-            return create(step.cursor(), step.number(), tenant, isWriter);
+            return create(step.cursor(), step.number(), sender.tenant(), isWriter);
         }
         if (step.step() == Step.SKIP_REMOVED) {
             return skipRemoved(step.cursor(), valid(step.number()));
@@ -236,7 +229,7 @@ final class CursorRules {
     }
 
     private boolean isAlive(long lease) {
-        return state.leases().get(lease) != null;
+        return leases.get(lease) != null;
     }
 
     /**
@@ -280,15 +273,17 @@ final class CursorRules {
         return cursor;
     }
 
-    private CursorRow move(MoveCursor move, CursorRow cursor) {
+    CursorRow move(MoveCursor move) {
+        CursorRow cursor = current(move.cursor(), move.epoch());
         requireNoGap(cursor.isOrphan() ? cursor.gap() : Sequences.gapAt(rows.table(), move.after()));
         if (move.after() <= cursor.after()) {
             throw AbortException.rejecting("the cursor has already passed sequence number " + move.after());
         }
         CursorRow moved = cursor.movedTo(move.after(), move.deadLetter());
-        return move.deadLetter() && versions.get().hasV20()
-                ? moved.with(moved.deadLetters().plus(restOfWrite(move.after())))
-                : moved;
+        return save(
+                move.deadLetter() && versions.get().hasV20()
+                        ? moved.with(moved.deadLetters().plus(restOfWrite(move.after())))
+                        : moved);
     }
 
     /**

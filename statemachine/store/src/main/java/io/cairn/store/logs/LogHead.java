@@ -1,10 +1,11 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.Retention;
+import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 
@@ -34,7 +35,7 @@ public record LogHead(
     }
 
     public static LogHead decode(String name, byte[] row) {
-        return MetaRows.parse(
+        return ByteReader.parseRow(
                 row,
                 in -> new LogHead(
                         name,
@@ -98,5 +99,11 @@ public record LogHead(
 
     public LogInfo info() {
         return new LogInfo(name, first, next, nextOffset - firstOffset, retention);
+    }
+
+    /** Returns how a head row counts against the quota. It accounts for all of the log's chunks. */
+    static UserDataUsage usage(byte[] row) {
+        LogInfo log = decode("", row).info();
+        return new UserDataUsage(1, log.next() - log.first(), log.bytes(), 0, 0, 0);
     }
 }

@@ -2,32 +2,30 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
-import io.cairn.store.auth.Tenant;
-import io.cairn.store.command.Operation.Append;
-import io.cairn.store.command.Operation.CursorWrite;
-import io.cairn.store.command.Operation.DeleteLog;
-import io.cairn.store.command.Operation.LogWrite;
-import io.cairn.store.command.Operation.Retain;
-import io.cairn.store.command.Operation.Trim;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Records;
-import io.cairn.store.command.Versions;
-import io.cairn.store.engine.Overlay;
+import io.cairn.store.command.Sender;
 import io.cairn.store.entry.AbortException;
+import io.cairn.store.leases.Leases;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogGap;
-import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Records;
+import io.cairn.store.model.Retention;
+import io.cairn.store.model.Versions;
+import io.cairn.store.row.RowOverlay;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.session.IdempotencyKeys;
 import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /** Applies one entry's writes to logs and cursors, and enforces the logs' retention. */
 public final class LogRules {
@@ -43,12 +41,12 @@ public final class LogRules {
      */
     static final long WAIT_INTERVAL_MILLIS = 60_000;
 
-    private final Overlay state;
+    private final LongSupplier revision;
     private final TableOverlay table;
     private final LogRows rows;
     private final Chunks chunks;
     private final CursorRules cursors;
-    private final IdempotencyKeys keys;
+
     private final Timers expiries;
     private final long nowMillis;
     private final Supplier<Versions> versions;
@@ -59,14 +57,15 @@ public final class LogRules {
      *
      * @param budget a callback that is charged with the heap bytes that a row is about to use. It may throw to abort.
      */
-    public LogRules(Overlay state, long nowMillis, Supplier<Versions> versions, LongConsumer budget) {
+    public LogRules(
+            RowOverlay state, LongSupplier revision, long nowMillis, Supplier<Versions> versions, LongConsumer budget) {
         this.versions = versions;
-        this.state = state;
+        this.revision = revision;
         this.table = state.userData();
         this.rows = new LogRows(table, budget);
         this.chunks = new Chunks(rows);
-        this.cursors = new CursorRules(state, rows, versions);
-        this.keys = new IdempotencyKeys(table, budget);
+        this.cursors = new CursorRules(new Leases(state.leases()), rows, versions);
+
         this.expiries = new Timers(table, UserDataRows.LOG_EXPIRY, budget);
         this.nowMillis = nowMillis;
     }
@@ -94,55 +93,55 @@ public final class LogRules {
         chunks.sweep(timer);
     }
 
-    public boolean exists(String name) {
+    boolean exists(String name) {
         return table.row(LogHead.key(name)) != null;
     }
 
-    /**
-     * Applies a write to a log.
-     *
-     * @param user the owner of the write's idempotency key
-     * @param mayWrite tests whether the user may write all of the given logs
-     * @throws AbortException if the state of the log does not allow the write
-     */
-    public Outcome write(LogWrite write, String user, Predicate<LogSelector> mayWrite) {
-        LogHead log = LogHead.load(table, write.log());
-        if (write instanceof Append append) {
-            return appendOnce(log, append, user);
+    /** Applies a {@link Trim}, and returns the log's new state. */
+    LogInfo trim(String name, long before) {
+        LogHead log = LogHead.load(table, name);
+        require(before <= log.next(), log);
+        return (before > log.first() ? save(trim(log, before)) : log).info();
+    }
+
+    /** Applies a {@link Retain}, and returns the log's new state. */
+    LogInfo retain(String name, Retention retention, Sender sender) {
+        LogHead log = LogHead.load(table, name);
+        // Only the first request is consent. An application that repeats it at each startup must not thereby let
+        // the readers that have appeared since then block its retention.
+        if (versions.get().hasV20()
+                && retention.waitsForCursors()
+                && !log.retention().waitsForCursors()) {
+            cursors.protectAll(name, sender::mayWrite);
         }
-        if (write instanceof Trim trim) {
-            require(trim.before() <= log.next(), log);
-            log = trim.before() > log.first() ? save(trim(log, trim.before())) : log;
-        } else if (write instanceof Retain retain) {
-            // Only the first request is consent. An application that repeats it at each startup must not thereby let
-            // the readers that have appeared since then block its retention.
-            if (versions.get().hasV20()
-                    && retain.retention().waitsForCursors()
-                    && !log.retention().waitsForCursors()) {
-                cursors.protectAll(log.name(), mayWrite);
-            }
-            log = retain((log.exists() ? log : log.createdAt(Sequences.take(table, 1))).with(retain.retention()));
-        } else if (log.exists()) {
-            delete(log, ((DeleteLog) write).forced());
+        return retain((log.exists() ? log : log.createdAt(Sequences.take(table, 1))).with(retention))
+                .info();
+    }
+
+    /** Applies a {@link DeleteLog}, and returns the log's last state. */
+    LogInfo delete(String name, boolean forced) {
+        LogHead log = LogHead.load(table, name);
+        if (log.exists()) {
+            delete(log, forced);
         }
-        return new Outcome.Trimmed(state.revision(), log.info());
+        return log.info();
     }
 
     /**
-     * Applies a write to a cursor.
+     * Changes a cursor, and then trims its log if the retention was waiting for it.
      *
-     * @param isWriter whether the user may write all logs of the cursor. A user who may only read them must not be able
-     *     to block their retention.
-     * @throws AbortException if the state of the cursor does not allow the write
+     * @param change returns the changed cursor, or null if there is none
      */
-    public Outcome write(CursorWrite write, Tenant tenant, boolean isWriter) {
-        Outcome outcome = cursors.write(write, tenant, isWriter);
-        LogSelector logs = write.cursor().logs();
-        LogHead log = logs.isPrefix() ? null : LogHead.load(table, logs.text());
+    Outcome change(CursorId id, Function<CursorRules, @Nullable CursorRow> change) {
+        CursorRow cursor = change.apply(cursors);
+        LogHead log =
+                id.logs().isPrefix() ? null : LogHead.load(table, id.logs().text());
         if (log != null && log.retention().waitsForCursors() && !deferTrim(log)) {
             retain(log);
         }
-        return outcome;
+        return cursor == null
+                ? new Outcome.Cursor(revision.getAsLong(), 0, 0)
+                : new Outcome.Cursor(revision.getAsLong(), cursor.epoch(), cursor.after());
     }
 
     private static void require(boolean matches, LogHead log) {
@@ -164,20 +163,8 @@ public final class LogRules {
         return append(log, Records.of(List.of(record)));
     }
 
-    /**
-     * Appends unless the idempotency key was used before. The key is checked first, so that a retry gets its original
-     * position even if the append would now fail.
-     */
-    private Outcome appendOnce(LogHead log, Append append, String user) {
-        Outcome.Appended outcome = keys.firstOutcome(user, append, state.revision());
-        if (outcome == null) {
-            outcome = append(log, append);
-            keys.remember(user, append, outcome, nowMillis);
-        }
-        return outcome;
-    }
-
-    private Outcome.Appended append(LogHead log, Append append) {
+    Outcome.Appended append(Append append) {
+        LogHead log = LogHead.load(table, append.log());
         require(append.expected() == 0 || append.expected() == log.next(), log);
         require(append.expectedSequence() == 0 || append.expectedSequence() == log.lastSequence(), log);
         if (log.retention().bytes() > 0
@@ -210,7 +197,9 @@ public final class LogRules {
         changed.add(log.name());
 
         return new Outcome.Appended(
-                state.revision(), before.next(), versions.get().hasV11() ? log.lastSequence() : Outcome.NO_SEQUENCE);
+                revision.getAsLong(),
+                before.next(),
+                versions.get().hasV11() ? log.lastSequence() : Outcome.NO_SEQUENCE);
     }
 
     /**

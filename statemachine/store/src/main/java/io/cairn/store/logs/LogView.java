@@ -2,7 +2,6 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.View;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.DeadLetterRanges;
@@ -10,15 +9,21 @@ import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.RowUsage;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.RestorePause;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
-/** The logs and cursors of a {@link View}, usable until the view is closed. Thread-safe. */
+/** The logs and cursors of a {@code View}, usable until the view is closed. Thread-safe. */
 public final class LogView {
+    /** How the rows of logs count against the quota. */
+    public static final Map<UserDataRows, RowUsage> USAGE =
+            Map.of(UserDataRows.LOG_HEAD, (key, row) -> LogHead.usage(row));
+
     private final Supplier<RowTable> table;
 
     public LogView(Supplier<RowTable> table) {

@@ -1,8 +1,8 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
@@ -30,7 +30,7 @@ final class Removals {
             byte[] row = table.row(DELETIONS);
             return row == null
                     ? new Deletions(0, 0)
-                    : MetaRows.parse(row, in -> new Deletions(in.readVarint(), in.readVarint()));
+                    : ByteReader.parseRow(row, in -> new Deletions(in.readVarint(), in.readVarint()));
         }
 
         byte[] encode() {
@@ -77,7 +77,7 @@ final class Removals {
     static long lastDeletion(RowTable table, String log) {
         AtomicLong last = new AtomicLong(Deletions.load(table).forgotten);
         table.scan(LogRows.after(UserDataRows.LOG_DELETION, last.get()), (key, row) -> {
-            if (MetaRows.parse(row, LogRemoval::read).gap().log().equals(log)) {
+            if (ByteReader.parseRow(row, LogRemoval::read).gap().log().equals(log)) {
                 last.set(LogRows.suffix(key));
             }
             return true;
@@ -88,7 +88,7 @@ final class Removals {
     /** Returns the time of the log's last trimmed record, or 0 if there is none or its time is unknown. */
     static long lastTrimmedMillis(RowTable table, LogHead log) {
         byte[] row = log.lastTrim() == 0 ? null : table.row(key(UserDataRows.LOG_TRIM, log.lastTrim()));
-        return row == null ? 0 : MetaRows.parse(row, LogRemoval::read).timeMillis();
+        return row == null ? 0 : ByteReader.parseRow(row, LogRemoval::read).timeMillis();
     }
 
     /**
@@ -102,7 +102,7 @@ final class Removals {
             RowTable table, UserDataRows kind, LogSelector logs, long millis, long after, Runnable examined) {
         table.scan(LogRows.after(kind, after), (key, row) -> {
             examined.run();
-            LogRemoval removal = MetaRows.parse(row, LogRemoval::read);
+            LogRemoval removal = ByteReader.parseRow(row, LogRemoval::read);
             if (removal.timeMillis() >= millis && logs.matches(removal.gap().log())) {
                 throw new GapException(removal.gap());
             }
@@ -156,7 +156,7 @@ final class Removals {
     }
 
     private static void check(byte[] row, LogSelector logs, Bookmark reader) {
-        LogRemoval removal = MetaRows.parse(row, LogRemoval::read);
+        LogRemoval removal = ByteReader.parseRow(row, LogRemoval::read);
         if (removal.stops(logs, reader.after())) {
             throw new GapException(removal.gap());
         }

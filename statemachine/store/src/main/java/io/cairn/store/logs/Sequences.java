@@ -1,7 +1,6 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.LogGap;
@@ -52,7 +51,7 @@ public final class Sequences {
     /** Returns the last allocated number, or 0 if there is none. */
     public static long last(RowTable table) {
         byte[] row = table.row(LAST);
-        return row == null ? 0 : MetaRows.parse(row, ByteReader::readVarint);
+        return row == null ? 0 : ByteReader.parseRow(row, ByteReader::readVarint);
     }
 
     /** Allocates {@code count} consecutive numbers, and returns the first. */
@@ -87,7 +86,7 @@ public final class Sequences {
         byte[] row = table.row(JUMPS);
         return row == null
                 ? List.of()
-                : MetaRows.parse(row, in -> in.readList(() -> new Jump(in.readVarint(), in.readVarint())));
+                : ByteReader.parseRow(row, in -> in.readList(() -> new Jump(in.readVarint(), in.readVarint())));
     }
 
     /** Returns the number that the last restore skipped to, or 0 if the cluster was never restored. */

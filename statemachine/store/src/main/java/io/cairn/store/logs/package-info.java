@@ -1,5 +1,5 @@
 /**
- * The application's logs, with their records, cursors and retention. Start with {@code LogRules} for writes and
+ * The application's logs, with their records, cursors and retention. Start with {@code Append} for writes and
  * {@code LogReader} for reads. {@code docs/internals/decisions.md} explains positions and sequence numbers.
  *
  * <h2>Logs and state machine data are not etcd keys</h2>

@@ -4,18 +4,16 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.MutableKeys;
 import io.cairn.statemachine.Transaction;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
-import io.cairn.store.engine.Overlay;
-import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.keys.KeyOverlay;
 import io.cairn.store.logs.LogRules;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.timer.MachineTimers;
 import io.cairn.store.timer.Timers;
 import java.time.Instant;
 import java.util.SortedSet;
@@ -41,9 +39,15 @@ public final class CommandTransaction implements Transaction {
      * The context that all commands of an entry share.
      *
      * @param budget a callback that is charged with the heap bytes that a change is about to use. It may throw a
-     *     {@link CommandRejectedException}
+     *     {@code CommandRejectedException}
      */
-    public record Context(Overlay state, LogRules logs, MachineTimers timers, long nowMillis, LongConsumer budget) {}
+    public record Context(
+            KeyOverlay keys,
+            TableOverlay table,
+            LogRules logs,
+            MachineTimers timers,
+            long nowMillis,
+            LongConsumer budget) {}
 
     private final Context entry;
     private final Versions versions;
@@ -61,8 +65,8 @@ public final class CommandTransaction implements Transaction {
         this.versions = versions;
         this.user = user;
         this.call = call;
-        this.shared = new Shared(new Overlay(entry.state()));
-        this.keys = new Own(entry.state().userData());
+        this.shared = new Shared(entry.keys().nested());
+        this.keys = new Own(entry.table());
     }
 
     @Override
@@ -147,7 +151,7 @@ public final class CommandTransaction implements Transaction {
     }
 
     boolean putsSharedKey() {
-        for (Overlay.Change change : shared.changes.newest()) {
+        for (KeyOverlay.Change change : shared.changes.newest()) {
             if (!change.isDelete()) {
                 return true;
             }
@@ -156,7 +160,7 @@ public final class CommandTransaction implements Transaction {
     }
 
     /** Returns the last change of each shared key, in key order. */
-    Iterable<Overlay.Change> sharedChanges() {
+    Iterable<KeyOverlay.Change> sharedChanges() {
         return shared.changes.newest();
     }
 
@@ -167,8 +171,8 @@ public final class CommandTransaction implements Transaction {
 
     /** Applies the buffered changes of shared keys to the entry's overlay. */
     void commit() {
-        Overlay state = entry.state();
-        for (Overlay.Change change : shared.changes.newest()) {
+        KeyOverlay state = entry.keys();
+        for (KeyOverlay.Change change : shared.changes.newest()) {
             KeyValue before = state.withoutValue(change.key());
             KeyValue after = change.kv();
             if (after != null) {
@@ -225,9 +229,9 @@ public final class CommandTransaction implements Transaction {
 
     /** Buffers changes to shared keys until the command returns, so that the command changes each key only once. */
     private final class Shared implements MutableKeys {
-        private final Overlay changes;
+        private final KeyOverlay changes;
 
-        Shared(Overlay changes) {
+        Shared(KeyOverlay changes) {
             this.changes = changes;
         }
 

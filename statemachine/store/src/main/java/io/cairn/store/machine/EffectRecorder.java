@@ -1,8 +1,8 @@
 package io.cairn.store.machine;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.command.WriteSet;
-import io.cairn.store.engine.Overlay;
+import io.cairn.store.keys.KeyOverlay;
+import io.cairn.store.model.WriteSet;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.LocalRows;
 import io.cairn.store.row.TableOverlay;
@@ -68,7 +68,7 @@ final class EffectRecorder {
                 add(changes, row.orElse(null));
             }
         });
-        for (Overlay.Change change : transaction.sharedChanges()) {
+        for (KeyOverlay.Change change : transaction.sharedChanges()) {
             add(changes, change.key().unsafeArray());
             add(changes, change.kv() == null ? null : change.kv().value().unsafeArray());
         }

@@ -2,9 +2,9 @@ package io.cairn.store.machine;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.store.command.Versions;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.Versions;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 

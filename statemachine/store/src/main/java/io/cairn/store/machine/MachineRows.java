@@ -2,15 +2,17 @@ package io.cairn.store.machine;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Keys;
-import io.cairn.store.command.WriteSet;
-import io.cairn.store.engine.MetaRows;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.UserDataUsage;
+import io.cairn.store.model.WriteSet;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.RowUsage;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Function;
 
 /**
@@ -33,6 +35,15 @@ public record MachineRows(RowTable table) {
     private static final Bytes REASON = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("reason"));
     private static final Bytes COPY = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("copy"));
     private static final Bytes DROPPED = UserDataRows.MACHINE_NOTE.key(Bytes.utf8("dropped"));
+
+    /** How the state machine's rows count against the quota. Its code and its state do not. */
+    public static final Map<UserDataRows, RowUsage> USAGE = Map.of(
+            UserDataRows.MACHINE_KEY, (key, row) -> new UserDataUsage(0, 0, 0, 1, 0, RowUsage.bytes(key, row)),
+            UserDataRows.MACHINE_TIMER,
+                    (key, row) -> new UserDataUsage(0, 0, 0, 0, Timers.isIdKey(key) ? 1 : 0, RowUsage.bytes(key, row)),
+            UserDataRows.FAILED_TIMER,
+                    (key, row) ->
+                            new UserDataUsage(0, 0, 0, 0, 0, RowUsage.bytes(key, row), Timers.isIdKey(key) ? 1 : 0, 0));
 
     /** The total number of timers that have failed in this cluster, and the details of the last failure. */
     public record FailedTimers(long count, Bytes id, long timeMillis, String failure) {
@@ -98,7 +109,7 @@ public record MachineRows(RowTable table) {
 
     private <T> T read(Bytes key, Function<ByteReader, T> reader, T absent) {
         byte[] row = table.row(key);
-        return row == null ? absent : MetaRows.parse(row, reader);
+        return row == null ? absent : ByteReader.parseRow(row, reader);
     }
 
     public static void put(TableOverlay table, MachineState state) {

@@ -2,23 +2,14 @@ package io.cairn.store.machine;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.MachineControl.ActivateCode;
-import io.cairn.store.command.MachineControl.ChooseCopy;
-import io.cairn.store.command.MachineControl.Resume;
-import io.cairn.store.command.MachineControl.StoreCode;
-import io.cairn.store.command.MachineControl.Suspend;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.command.Versions;
-import io.cairn.store.engine.Overlay;
-import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.entry.CommandRejectedException;
-import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.MachineState.Source;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.Versions;
 import io.cairn.store.row.TableOverlay;
 import java.util.Objects;
 import java.util.OptionalLong;
@@ -30,9 +21,10 @@ import org.jspecify.annotations.Nullable;
  * state machine's code, or suspend or resume the state machine.
  */
 public final class MachineRules {
-    private final Overlay overlay;
+
     private final TableOverlay table;
-    private final StoreMetadata entry;
+    private final ClusterState entry;
+    private final int checksum;
     private final MachineDriver driver;
 
     private Versions versions;
@@ -43,10 +35,12 @@ public final class MachineRules {
      * Creates the rules for one entry.
      *
      * @param entry the metadata before the entry, but with the entry's ID and time
+     * @param checksum the store's running checksum before the entry
      */
-    public MachineRules(Overlay overlay, StoreMetadata entry, MachineState state, MachineDriver driver) {
-        this.overlay = overlay;
-        this.table = overlay.userData();
+    public MachineRules(
+            TableOverlay table, ClusterState entry, int checksum, MachineState state, MachineDriver driver) {
+        this.table = table;
+        this.checksum = checksum;
         this.entry = entry;
         this.driver = driver;
         this.versions = entry.versions();
@@ -79,36 +73,15 @@ public final class MachineRules {
      * Raises the versions. An embedded state machine does not replace stored code that is active. It can replace stored
      * code that came from a restore and has not been activated.
      */
-    public void upgrade(Command.Upgrade upgrade) {
-        Versions.Machine embedded = state.source() == Source.KEPT ? null : upgrade.machine();
-        versions = versions.raisedTo(upgrade.clusterVersion(), embedded);
+    void upgrade(int clusterVersion, Versions.@Nullable Machine machine) {
+        Versions.Machine embedded = state.source() == Source.KEPT ? null : machine;
+        versions = versions.raisedTo(clusterVersion, embedded);
         if (embedded != null && state.source() == Source.RESTORED) {
             set(state.with(Source.PEERS));
         }
     }
 
-    /**
-     * Applies a control command.
-     *
-     * @throws CommandRejectedException if the state has changed so that the command no longer applies
-     */
-    public void run(MachineControl command, EntryBudget budget) {
-        if (command instanceof StoreCode store) {
-            budget.take(store.content().length());
-            table.put(
-                    CodeRows.key(store.digest(), store.chunk()), store.content().unsafeArray());
-        } else if (command instanceof ActivateCode activate) {
-            activate(activate);
-        } else if (command instanceof Suspend suspend) {
-            suspend(suspend);
-        } else if (command instanceof ChooseCopy choose) {
-            choose(choose);
-        } else if (command instanceof Resume resume) {
-            resume(suspension(resume.suspension()));
-        }
-    }
-
-    private void activate(ActivateCode command) {
+    void activate(ActivateCode command) {
         MachineCode code = command.code();
         Versions.Machine active = versions.machine();
         require(active == null || active.name().equals(code.name()));
@@ -121,7 +94,7 @@ public final class MachineRules {
         CodeRows.retain(table, state.kept());
     }
 
-    private void suspend(Suspend command) {
+    void suspend(Suspend command, long revision) {
         require(command.index() >= state.agreedIndex());
         Suspension old = state.suspension();
         if (old != null && old.diverged()) {
@@ -132,26 +105,28 @@ public final class MachineRules {
         // The fingerprint identifies this peer's copy of the diverged data. The store's running checksum is not enough,
         // because it covers only earlier entries, and the state machine may already have run in this entry. The
         // fingerprint therefore also includes the checksum of the state machine's writes.
-        long fingerprint =
-                (long) entry.checksum() << Integer.SIZE | Integer.toUnsignedLong(new MachineRows(table).checksum());
-        MachineRows.put(table, new Suspension.Copy(fingerprint, overlay.revision(), Sequences.last(table)));
+        long fingerprint = (long) checksum << Integer.SIZE | Integer.toUnsignedLong(new MachineRows(table).checksum());
+        MachineRows.put(table, new Suspension.Copy(fingerprint, revision, Sequences.last(table)));
         MachineRows.putReason(table, command.reason());
         set(state.with(new Suspension(index(), entry.timeMillis(), true, command.fence(), OptionalLong.empty())));
     }
 
-    private void choose(ChooseCopy command) {
+    void choose(ChooseCopy command) {
         Suspension old = suspension(command.suspension());
         require(old.diverged());
         set(state.with(new Suspension(
                 old.index(), old.timeMillis(), true, old.fence(), OptionalLong.of(command.fingerprint()))));
     }
 
-    private void resume(Suspension ended) {
+    /** Ends the suspension that began at this index, and returns it. */
+    Suspension resume(long index) {
+        Suspension ended = suspension(index);
         require(!ended.diverged() || ended.chosen().isPresent());
         if (ended.discards(new MachineRows(table).copy())) {
             driver.superseded(index());
         }
         set(state.resuming(index()));
+        return ended;
     }
 
     private Suspension suspension(long index) {
@@ -161,9 +136,7 @@ public final class MachineRules {
     }
 
     private static void require(boolean condition) {
-        if (!condition) {
-            throw new CommandRejectedException(Reason.MACHINE_CHANGED);
-        }
+        CommandRejectedException.require(condition, Reason.MACHINE_CHANGED);
     }
 
     private void set(MachineState next) {

@@ -3,14 +3,13 @@ package io.cairn.store.machine;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
-import io.cairn.store.command.Operation.Submit;
-import io.cairn.store.command.Outcome;
 import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.machine.EntryAttempt.Call;
 import io.cairn.store.model.MachineFailure;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.row.TableOverlay;
-import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.sessions.IdempotencyKeys;
 import io.cairn.store.timer.Timers;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -37,16 +36,20 @@ public final class MachineRunner {
      * @param mayGrow false to reject the call if it needs more space
      * @param inTransaction whether the call is part of a transaction, whose other operations fail if the call fails
      */
-    public record Origin(String user, boolean mayGrow, boolean inTransaction) {}
+    record Origin(String user, boolean mayGrow, boolean inTransaction) {}
 
     public MachineRunner(
-            MachineRules rules, EntryAttempt<?> attempt, CommandTransaction.Context entry, EntryBudget budget) {
+            MachineRules rules,
+            EntryAttempt<?> attempt,
+            CommandTransaction.Context entry,
+            IdempotencyKeys keys,
+            EntryBudget budget) {
         this.rules = rules;
         this.attempt = attempt;
         this.entry = entry;
         this.budget = budget;
-        this.table = entry.state().userData();
-        this.keys = new IdempotencyKeys(table, budget::take);
+        this.table = entry.table();
+        this.keys = keys;
         this.effects = new EffectRecorder(table);
     }
 
@@ -63,22 +66,18 @@ public final class MachineRunner {
         effects.reportTo(attempt);
     }
 
-    public IdempotencyKeys idempotencyKeys() {
-        return keys;
-    }
-
-    public Outcome apply(Submit command, Origin origin) {
+    Outcome apply(Submit command, Origin origin) {
         Outcome.Reason obstacle = rules.obstacle();
         if (obstacle != null) {
             throw new CommandRejectedException(obstacle);
         }
-        Outcome first = keys.firstOutcome(origin.user(), command, entry.state().revision());
+        Outcome first = command.firstOutcome(keys, origin.user(), entry.keys().revision());
         return first != null
                 ? first
                 : run(
                         new Call(Call.Kind.COMMAND, command.body()),
                         origin,
-                        outcome -> keys.remember(origin.user(), command, outcome, entry.nowMillis()));
+                        outcome -> command.remember(keys, origin.user(), outcome, entry.nowMillis()));
     }
 
     public void fire(Bytes timer, boolean mayGrow) {
@@ -119,7 +118,7 @@ public final class MachineRunner {
             }
             transaction.commit();
             effects.returned(result, changes, transaction, origin.inTransaction());
-            return new Outcome.MachineResult(entry.state().revision(), result, sequence);
+            return new Outcome.MachineResult(entry.keys().revision(), result, sequence);
         }
     }
 

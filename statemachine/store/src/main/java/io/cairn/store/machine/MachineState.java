@@ -1,10 +1,10 @@
 package io.cairn.store.machine;
 
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.Outcome.Reason;
 import java.util.List;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -96,9 +96,11 @@ public record MachineState(
         return isDiverged() || index < agreedIndex;
     }
 
-    /** Returns whether the operation touches keys or logs that may differ between peers. */
-    public boolean fences(Operation operation) {
-        return suspension != null && suspension.fence().isTouchedBy(operation);
+    /** Returns whether a request with this permission uses keys or logs that may differ between peers. */
+    public boolean fences(RequiredPermission permission) {
+        return suspension != null
+                && permission instanceof RequiredPermission.Execute execute
+                && execute.operation().touches(suspension.fence()::overlaps);
     }
 
     MachineState with(@Nullable Suspension next) {

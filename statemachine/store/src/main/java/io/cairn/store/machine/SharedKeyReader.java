@@ -3,13 +3,13 @@ package io.cairn.store.machine;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
-import io.cairn.store.engine.State;
+import io.cairn.store.keys.KeyState;
 import io.cairn.store.model.KeyValue;
 import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads the keys of the key-value store, as a state machine sees them. */
-record SharedKeyReader(State state) implements Keys {
+record SharedKeyReader(KeyState state) implements Keys {
     @Override
     public @Nullable Bytes get(Bytes key) {
         KeyValue kv = state.get(key, state.revision());
@@ -18,7 +18,7 @@ record SharedKeyReader(State state) implements Keys {
 
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-        try (State.Cursor cursor = state.cursor(range, state.revision())) {
+        try (KeyState.Cursor cursor = state.cursor(range, state.revision())) {
             boolean wanted = true;
             while (wanted && cursor.next()) {
                 KeyValue kv = cursor.keyValue();

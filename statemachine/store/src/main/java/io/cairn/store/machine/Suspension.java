@@ -1,8 +1,8 @@
 package io.cairn.store.machine;
 
-import io.cairn.store.command.WriteSet;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.WriteSet;
 import java.util.OptionalLong;
 
 /**

@@ -6,13 +6,14 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
  * Reads what {@link ByteWriter} wrote. Throws {@link BufferUnderflowException} on truncated input and
  * {@link IllegalArgumentException} on a malformed number. Lengths are checked against the remaining bytes.
  */
-public final class ByteReader {
+public class ByteReader {
     private static final int LONGEST_VARINT = 10;
 
     private final ByteBuffer buffer;
@@ -24,6 +25,18 @@ public final class ByteReader {
 
     public ByteReader(byte[] array) {
         this(ByteBuffer.wrap(array));
+    }
+
+    /**
+     * Parses a stored row. This build understands every valid row in the store, so a parse failure means corruption and causes
+     * a {@link FaultException}.
+     */
+    public static <T> T parseRow(byte[] row, Function<ByteReader, T> reader) {
+        try {
+            return reader.apply(new ByteReader(row));
+        } catch (BufferUnderflowException | IllegalArgumentException e) {
+            throw new FaultException("the store has a malformed row", e);
+        }
     }
 
     /** Reads an unsigned byte, 0 to 255. */

@@ -8,7 +8,7 @@ import java.util.Arrays;
 import java.util.List;
 
 /** A growable buffer for the primitives of Cairn's formats; see {@link ByteReader}. Not thread-safe. */
-public final class ByteWriter {
+public class ByteWriter {
     /** The default capacity, which is enough for a small put and its key. */
     private static final int INITIAL_CAPACITY = 256;
 
@@ -49,6 +49,11 @@ public final class ByteWriter {
         reserve(1);
         buffer[length++] = (byte) value;
         return this;
+    }
+
+    /** Writes 1 or 0. */
+    public ByteWriter writeFlag(boolean value) {
+        return writeByte(value ? 1 : 0);
     }
 
     /** Writes a number in base 128, least significant group first. A negative number takes 10 bytes. */
@@ -109,6 +114,11 @@ public final class ByteWriter {
         System.arraycopy(array, 0, buffer, length, array.length);
         length += array.length;
         return this;
+    }
+
+    /** Returns the number of bytes that were written. */
+    public long size() {
+        return (long) length + sliceBytes;
     }
 
     /** Returns the bytes that were written. Nothing may be written afterwards. */

@@ -34,4 +34,9 @@ public record CursorId(LogSelector logs, String name) {
     public String toString() {
         return "the cursor " + name + " of " + logs;
     }
+
+    /** Returns the {@link ClusterVersion} from which a command may name this cursor. */
+    public int clusterVersion() {
+        return logs.shard().count() > 1 ? ClusterVersion.V1_2 : ClusterVersion.OLDEST;
+    }
 }

@@ -2,7 +2,7 @@ package io.cairn.store.offline;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.cluster.ClusterMetadata;
-import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.AppliedRow;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
@@ -17,6 +17,7 @@ import io.cairn.store.rocksdb.RocksTuning;
 import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.row.Family;
+import io.cairn.store.state.MetaRows;
 import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -60,7 +61,8 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         RocksVersion.loaded().requireReadable(files);
         return read(files, List.of(Family.USER_DATA.label(), Family.META.label()), (rocks, families) -> {
             ColumnFamilyHandle meta = families.get(1);
-            StoredState state = MetaRows.state(rocks.get(meta, MetaRows.APPLIED));
+            StoredState state =
+                    AppliedRow.decode(rocks.get(meta, AppliedRow.KEY)).state();
             ClusterMetadata clusterMetadata = MetaRows.clusterMetadata(rocks.get(meta, MetaRows.MEMBERSHIP));
             return new Inspection(state, clusterMetadata.configuration(), clusterMetadata.members());
         });

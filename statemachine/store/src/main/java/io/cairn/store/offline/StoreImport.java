@@ -1,20 +1,18 @@
 package io.cairn.store.offline;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.auth.AuthTable;
-import io.cairn.store.auth.RoleRow;
-import io.cairn.store.auth.UserRow;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Database;
-import io.cairn.store.engine.LeaseKeys;
-import io.cairn.store.engine.MetaRows;
+import io.cairn.store.engine.RowBatch;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.Scan;
-import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.keys.KeyValueRow;
+import io.cairn.store.keys.RowKeys;
+import io.cairn.store.keys.RowKeys.IndexValue;
+import io.cairn.store.leases.LeaseKeys;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.KeyValue;
@@ -22,15 +20,18 @@ import io.cairn.store.model.Lease;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Permission;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.model.Versions;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.Family;
-import io.cairn.store.row.KeyValueRow;
-import io.cairn.store.row.RowKeys;
-import io.cairn.store.row.RowKeys.IndexValue;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.state.MetaRows;
+import io.cairn.store.state.StoreMetadata;
+import io.cairn.store.users.AuthTable;
+import io.cairn.store.users.RoleRow;
+import io.cairn.store.users.UserRow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashSet;
@@ -40,8 +41,6 @@ import java.util.TreeSet;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
-import org.rocksdb.WriteBatch;
-import org.rocksdb.WriteOptions;
 
 /**
  * Builds a store from etcd data. Changes are copied byte for byte, preserving revisions and hashes. The store has no
@@ -63,8 +62,7 @@ public final class StoreImport implements AutoCloseable {
 
     private final Path files;
     private final Database database;
-    private final WriteOptions options = new WriteOptions().setDisableWAL(true);
-    private final WriteBatch batch = new WriteBatch();
+    private final RowBatch batch;
     private final ReadOptions lookups = new ReadOptions();
     private final Rows rows;
     private final TableOverlay auth;
@@ -77,7 +75,8 @@ public final class StoreImport implements AutoCloseable {
     private StoreImport(Path files, Database database) {
         this.files = files;
         this.database = database;
-        this.rows = new Rows(database, lookups, null, 0, 0);
+        this.batch = new RowBatch(database);
+        this.rows = new Rows(database, lookups, null);
         this.auth = new TableOverlay(rows.meta());
     }
 
@@ -112,7 +111,7 @@ public final class StoreImport implements AutoCloseable {
         put(Family.HISTORY, row, keyValue);
         put(Family.INDEX, RowKeys.index(key, main, RowKeys.historySub(row)), IndexValue.of(deleted));
         if (deleted) {
-            delete(Family.LATEST, key.unsafeArray());
+            batch.put(Family.LATEST, key.unsafeArray(), null);
         } else {
             put(Family.LATEST, key.unsafeArray(), keyValue);
         }
@@ -131,7 +130,7 @@ public final class StoreImport implements AutoCloseable {
      * Adds the next item of a {@link UserDataExport}. Propagates the exceptions of {@link ByteReader} if the item is
      * malformed.
      *
-     * @throws IOException if a newer or an unreleased build wrote the export
+     * @throws IOException if this build does not know the format of the export
      */
     public void userData(byte[] item) throws IOException {
         ByteReader in = new ByteReader(item);
@@ -187,16 +186,16 @@ public final class StoreImport implements AutoCloseable {
      * @return the store's files, which are complete once this import is closed
      */
     public Path finish(long compactedRevision) {
-        write();
+        batch.write();
         attachLeases();
         renumberMachineState();
         putAll(Family.META, auth);
         long last = Math.max(revision, compactedRevision);
         StoreMetadata all = metadata.at(POSITION).withRevisions(last, compactedRevision);
         try {
-            MetaRows.writeFormat(batch, database.handle(Family.META));
-            MetaRows.write(batch, database.handle(Family.META), StoreMetadata.EMPTY, all);
-            write();
+            MetaRows.writeFormat(batch);
+            MetaRows.write(batch, StoreMetadata.EMPTY, all);
+            batch.write();
             database.flush();
             return files;
         } catch (RocksDBException e) {
@@ -233,30 +232,9 @@ public final class StoreImport implements AutoCloseable {
     }
 
     private void put(Family family, byte[] row, byte[] value) {
-        try {
-            batch.put(database.handle(family), row, value);
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        }
-        if (batch.getDataSize() > BATCH_BYTES) {
-            write();
-        }
-    }
-
-    private void delete(Family family, byte[] row) {
-        try {
-            batch.delete(database.handle(family), row);
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        }
-    }
-
-    private void write() {
-        try {
-            database.rocks().write(options, batch);
-            batch.clear();
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
+        batch.put(family, row, value);
+        if (batch.bytes() > BATCH_BYTES) {
+            batch.write();
         }
     }
 
@@ -265,6 +243,5 @@ public final class StoreImport implements AutoCloseable {
         database.release();
         lookups.close();
         batch.close();
-        options.close();
     }
 }

@@ -3,13 +3,12 @@ package io.cairn.store.offline;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.DedupTable;
-import io.cairn.store.engine.BatchWriter;
+import io.cairn.store.cluster.LineageRow;
 import io.cairn.store.engine.Database;
-import io.cairn.store.engine.LineageRow;
-import io.cairn.store.engine.MetaRows;
-import io.cairn.store.engine.Overlay;
+import io.cairn.store.engine.RowBatch;
 import io.cairn.store.engine.Rows;
-import io.cairn.store.engine.StoreMetadata;
+import io.cairn.store.keys.KeyCaches;
+import io.cairn.store.keys.KeyRows;
 import io.cairn.store.logs.Overdue;
 import io.cairn.store.logs.Sequences;
 import io.cairn.store.machine.MachineRows;
@@ -24,7 +23,13 @@ import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.row.Family;
 import io.cairn.store.snapshot.FileCopy;
+import io.cairn.store.state.BatchWriter;
+import io.cairn.store.state.MetaRows;
+import io.cairn.store.state.Overlay;
+import io.cairn.store.state.State;
+import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -119,16 +124,16 @@ public final class StoreSeeder {
     public static MachineState restoreMachine(Path directory, boolean runsCode) throws IOException {
         Path live = Generations.open(directory).live();
         Database database = Database.open(live, StoreOptions.DEFAULTS, false);
-        try (BatchWriter writer = new BatchWriter();
+        try (BatchWriter writer = new BatchWriter(database);
                 ReadOptions lookups = new ReadOptions()) {
-            Rows rows = new Rows(database, lookups, null, 0, 0);
+            Rows rows = new Rows(database, lookups, null);
             MachineState before = new MachineRows(rows.userData()).state();
             MachineState after = before.restored(runsCode);
             if (!after.equals(before)) {
-                Overlay changes = new Overlay(rows);
-                MachineRows.put(changes.userData(), after);
+                Overlay changes = overlay(rows);
+                MachineRows.put(changes.rows().userData(), after);
                 StoreMetadata metadata = MetaRows.read(rows);
-                writer.write(database, changes, metadata, metadata);
+                writer.write(changes, metadata, metadata);
                 database.flush();
             }
             return after;
@@ -153,23 +158,31 @@ public final class StoreSeeder {
 
     /** Converts an open database for a new cluster, and flushes the changes. */
     static StoredState initialize(Database database, Path live, NewCluster cluster) throws IOException {
-        try (BatchWriter writer = new BatchWriter();
+        try (BatchWriter writer = new BatchWriter(database);
                 ReadOptions lookups = new ReadOptions()) {
-            Rows rows = new Rows(database, lookups, null, 0, 0);
+            Rows rows = new Rows(database, lookups, null);
             MetaRows.checkFormat(rows, live.toString());
             StoreMetadata before = MetaRows.read(rows);
             StoreMetadata after = after(before, cluster);
-            Overlay changes = new Overlay(rows);
+            Overlay changes = overlay(rows);
             long nowMillis = cluster.restore().millis();
-            Sequences.restore(changes.userData(), nowMillis);
-            Overdue.hold(changes.userData(), Math.max(nowMillis, before.timeMillis()));
-            writer.write(database, changes, before, after);
-            writer.writeMeta(database, LineageRow.KEY, LineageRow.encode(cluster.restore(), LineageRow.read(rows)));
+            Sequences.restore(changes.rows().userData(), nowMillis);
+            Overdue.hold(changes.rows().userData(), Math.max(nowMillis, before.timeMillis()));
+            writer.write(changes, before, after);
+            try (RowBatch lineage = new RowBatch(database)) {
+                lineage.put(Family.META, LineageRow.KEY, LineageRow.encode(cluster.restore(), LineageRow.read(rows)));
+                lineage.write();
+            }
             database.flush();
             return new StoredState(after.lastEntry(), after.revision(), after.compactedRevision());
         } catch (RocksDBException e) {
             throw new IOException("cannot write the store in " + live + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Returns an overlay for changes of the tables. The keys are neither read nor changed. */
+    private static Overlay overlay(Rows rows) {
+        return new Overlay(new State(new KeyRows(rows, new KeyCaches(StoreOptions.DEFAULTS), 0, 0)));
     }
 
     private static StoreMetadata after(StoreMetadata before, NewCluster cluster) {

@@ -2,16 +2,16 @@ package io.cairn.store.offline;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.engine.Scan;
-import io.cairn.store.engine.StoreMetadata;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Versions;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
@@ -93,11 +93,7 @@ public final class UserDataExport implements AutoCloseable {
     /** Returns the metadata of an empty store, with the versions and the time of the first item. */
     static StoreMetadata readHeader(ByteReader in) throws IOException {
         long cluster = in.readVarint();
-        if (cluster > ClusterVersion.latest()) {
-            throw new IOException("the data is of cluster version " + cluster + ", this build knows up to "
-                    + ClusterVersion.latest() + "; use the build that wrote it or a newer one");
-        }
-        ClusterVersion.requireReleased(cluster);
+        ClusterVersion.requireKnown(cluster, "the data");
         long timeMillis = in.readVarint();
         Versions versions = new Versions((int) cluster, Versions.Machine.read(in));
         return StoreMetadata.EMPTY.at(EntryId.START, timeMillis).with(versions);

@@ -1,8 +1,5 @@
 package io.cairn.store.row;
 
-import io.cairn.store.engine.LatestRow;
-import io.cairn.store.engine.LeaseKeys;
-import io.cairn.store.engine.MetaRows;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
@@ -10,15 +7,15 @@ import java.util.Arrays;
 public enum Family {
     /** See {@link UserDataRows}. It is RocksDB's default family. */
     USER_DATA("default"),
-    /** Maps each live key to its newest version; see {@link LatestRow}. */
+    /** Maps each live key to its newest version; see {@code LatestRow}. */
     LATEST("latest"),
     /** Maps a revision (main and sub, as in etcd's "key" bucket) to the change that it made. */
     HISTORY("history"),
     /** Maps a key and an inverted revision to whether that change was a delete. A key's newest change sorts first. */
     INDEX("index"),
-    /** The store's metadata, including users, roles and sessions; see {@link MetaRows}. */
+    /** The store's metadata, including users, roles and sessions; see {@code MetaRows}. */
     META("meta"),
-    /** Leases and their attached keys; see {@link LeaseKeys}. */
+    /** Leases and their attached keys; see {@code LeaseKeys}. */
     LEASE("lease"),
     /** The records of the logs; see {@link UserDataRows#family}. */
     RECORDS("records");

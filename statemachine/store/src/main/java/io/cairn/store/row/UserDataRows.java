@@ -2,10 +2,7 @@ package io.cairn.store.row;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.UserDataUsage;
-import io.cairn.store.logs.LogHead;
 import io.cairn.store.model.ByteWriter;
-import io.cairn.store.timer.Timers;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 
@@ -15,9 +12,9 @@ import java.util.Arrays;
  * determines its column {@link #family}.
  */
 public enum UserDataRows {
-    /** A single row; see {@link UserDataUsage}. */
+    /** A single row; see {@code UserDataUsage}. */
     USAGE('a'),
-    /** The head row of each log, keyed by the log's name; see {@link LogHead}. */
+    /** The head row of each log, keyed by the log's name; see {@code LogHead}. */
     LOG_HEAD('l'),
     /** The records of the logs, keyed by log and position; see {@code Chunk}. */
     LOG_CHUNK('d'),
@@ -31,15 +28,15 @@ public enum UserDataRows {
     LOG_DELETION('y'),
     /** The named cursors; see {@code CursorRow}. */
     LOG_CURSOR('u'),
-    /** The timers that fire when a log's retention is due to trim it; see {@link Timers}. */
+    /** The timers that fire when a log's retention is due to trim it; see {@code Timers}. */
     LOG_EXPIRY('e'),
-    /** The timers that delete the index rows of large trims; see {@link Timers}. */
+    /** The timers that delete the index rows of large trims; see {@code Timers}. */
     LOG_SWEEP('w'),
     /** A single row; see {@code RestorePause}. */
     HOLD('z'),
     /** The state machine's own keys, with their plain values. */
     MACHINE_KEY('k'),
-    /** The state machine's timers; see {@link Timers}. */
+    /** The state machine's timers; see {@code Timers}. */
     MACHINE_TIMER('t'),
     /** The state machine's timers that have failed; see {@code MachineTimers}. */
     FAILED_TIMER('f'),
@@ -55,7 +52,7 @@ public enum UserDataRows {
     IDEMPOTENT_RESULT('o'),
     /** The results and sequence numbers for the idempotency keys that were used from cluster version 7 on. */
     IDEMPOTENT_OUTCOME('p'),
-    /** The timers that remove idempotency keys; see {@link Timers}. */
+    /** The timers that remove idempotency keys; see {@code Timers}. */
     IDEMPOTENCY_EXPIRY('x');
 
     private static final UserDataRows[] BY_PREFIX = new UserDataRows[Byte.MAX_VALUE];

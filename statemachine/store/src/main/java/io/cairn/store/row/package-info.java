@@ -1,6 +1,6 @@
 /**
- * The store's column families, and the encoding of their keys and values. This package does not call RocksDB. Start
- * with {@link io.cairn.store.row.Family} and {@code RowKeys}.
+ * The store's column families and kinds of rows, and the overlays that hold an entry's changes to them. This package
+ * does not call RocksDB. Start with {@link io.cairn.store.row.Family} and {@code TableOverlay}.
  */
 @NullMarked
 package io.cairn.store.row;

@@ -1,7 +1,7 @@
 package io.cairn.store.timer;
 
 import io.cairn.common.Bytes;
-import io.cairn.store.engine.MetaRows;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
@@ -22,7 +22,9 @@ public record RestorePause(boolean expiry, boolean timers) {
 
     public static RestorePause of(RowTable table) {
         byte[] row = table.row(KEY);
-        return row == null ? NONE : MetaRows.parse(row, in -> new RestorePause(in.readByte() != 0, in.readByte() != 0));
+        return row == null
+                ? NONE
+                : ByteReader.parseRow(row, in -> new RestorePause(in.readByte() != 0, in.readByte() != 0));
     }
 
     public void save(TableOverlay table) {

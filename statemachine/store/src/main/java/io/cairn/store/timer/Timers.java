@@ -2,7 +2,6 @@ package io.cairn.store.timer;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.engine.MetaRows;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.row.RowTable;
@@ -10,9 +9,7 @@ import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
-import java.util.EnumSet;
 import java.util.List;
-import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -34,15 +31,6 @@ public final class Timers {
     private static final Bytes NEXT = Bytes.utf8("n");
     private static final Bytes WAITING = Bytes.utf8("w");
     private static final int QUEUE_PREFIX_BYTES = 2 + Long.BYTES;
-
-    /** The kinds of rows that decide when the next timer is due. */
-    private static final Set<UserDataRows> SCHEDULING = EnumSet.of(
-            UserDataRows.MACHINE_TIMER,
-            UserDataRows.FAILED_TIMER,
-            UserDataRows.LOG_EXPIRY,
-            UserDataRows.LOG_SWEEP,
-            UserDataRows.IDEMPOTENCY_EXPIRY,
-            UserDataRows.HOLD);
 
     private final TableOverlay table;
     private final UserDataRows kind;
@@ -86,18 +74,8 @@ public final class Timers {
                 (key, row) -> visitor.test(ofQueueKey(key)));
     }
 
-    /** Returns whether the entry may have changed when the next timer of any kind is due. */
-    public static boolean isNextDueChangedBy(TableOverlay entry) {
-        for (Bytes key : entry.changes().keySet()) {
-            if (SCHEDULING.contains(UserDataRows.of(key))) {
-                return true;
-            }
-        }
-        return false;
-    }
-
     private static long time(byte @Nullable [] row) {
-        return row == null ? NEVER : MetaRows.parse(row, ByteReader::readFixed64);
+        return row == null ? NEVER : ByteReader.parseRow(row, ByteReader::readFixed64);
     }
 
     /** Schedules a timer, and replaces any timer with the same ID. The time must not be negative. */

@@ -5,9 +5,6 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.store.Fixture;
-import io.cairn.store.command.ClusterCommand.BeginCheck;
-import io.cairn.store.command.ClusterCommand.ReportCheck;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.CheckStatus.Report;

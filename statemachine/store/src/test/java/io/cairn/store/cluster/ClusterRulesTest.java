@@ -6,16 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.ClusterCommand.AddMember;
-import io.cairn.store.command.ClusterCommand.ClaimMember;
-import io.cairn.store.command.ClusterCommand.RecordBackup;
-import io.cairn.store.command.ClusterCommand.RemoveMember;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
-import io.cairn.store.command.ClusterCommand.UpdateMember;
-import io.cairn.store.command.Command.PublishMember;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
+import io.cairn.store.command.Command;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.ByteReader;
@@ -23,6 +14,8 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -51,11 +44,11 @@ class ClusterRulesTest {
         fixture.close();
     }
 
-    private void accept(ClusterCommand command) {
+    private void accept(Command command) {
         assertInstanceOf(Outcome.Published.class, fixture.applyOne(command));
     }
 
-    private void reject(Reason reason, ClusterCommand command) {
+    private void reject(Reason reason, MemberCommand command) {
         try (View before = fixture.store.view()) {
             Outcome outcome = fixture.applyOne(command);
             assertEquals(new Outcome.Rejected(before.revision(), reason), outcome);

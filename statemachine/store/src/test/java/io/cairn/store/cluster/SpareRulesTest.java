@@ -2,15 +2,10 @@ package io.cairn.store.cluster;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.ClusterCommand.SetMaintenance;
-import io.cairn.store.command.ClusterCommand.SetSpare;
-import io.cairn.store.command.ClusterCommand.SetVacancy;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Outcome.Reason;
 import io.cairn.store.model.SpareTable;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
@@ -35,17 +30,15 @@ class SpareRulesTest {
         metadata = metadata.with(new Configuration(List.of(participants), List.of()));
     }
 
-    private void accept(ClusterCommand command) {
-        ClusterRules result = ClusterRules.run(metadata, command, 1, 1, 1);
-        assertEquals(new Outcome.Published(1), result.outcome());
-        metadata = ClusterMetadataCodec.decode(new ByteReader(ClusterMetadataCodec.encode(result.clusterMetadata())));
-        assertEquals(result.clusterMetadata(), metadata);
+    private void accept(MemberCommand command) {
+        assertEquals(null, command.rejection(metadata));
+        ClusterMetadata changed = command.change(metadata);
+        metadata = ClusterMetadataCodec.decode(new ByteReader(ClusterMetadataCodec.encode(changed)));
+        assertEquals(changed, metadata);
     }
 
-    private void assertRejected(Reason reason, ClusterCommand command) {
-        assertEquals(
-                new ClusterRules(metadata, new Outcome.Rejected(1, reason)),
-                ClusterRules.run(metadata, command, 1, 1, 1));
+    private void assertRejected(Reason reason, MemberCommand command) {
+        assertEquals(reason, command.rejection(metadata));
     }
 
     @Test
@@ -94,10 +87,10 @@ class SpareRulesTest {
 
     @Test
     void shouldDropTheMarksOfMembersThatLeave() {
-        accept(new ClusterCommand.AddMember(5, "n5", List.of("http://h:5"), true, 2));
+        accept(new AddMember(5, "n5", List.of("http://h:5"), true, 2));
         accept(new SetSpare(5, 1000));
         accept(new SetMaintenance(3, true));
-        accept(new ClusterCommand.RemoveMember(5));
+        accept(new RemoveMember(5));
         configure(N1, N2);
         assertEquals(SpareTable.NONE, metadata.spareTable());
     }

@@ -11,13 +11,21 @@ import io.cairn.statemachine.Transaction;
 import io.cairn.store.Fixture;
 import io.cairn.store.PinnedView;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.KeyPrecounter;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.RecentCursor;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.leases.LeaseRevoke;
+import io.cairn.store.logs.Trim;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
 import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -77,7 +85,7 @@ class AgedStoreTest {
     void open() throws IOException {
         fixture = new Fixture(directory);
         fixture.store.use(QUEUE);
-        fixture.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(QUEUE)));
+        fixture.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(QUEUE)));
     }
 
     @AfterEach
@@ -218,14 +226,14 @@ class AgedStoreTest {
 
     @Test
     void shouldReadATrimmedLog() {
-        each(2 * ROWS, i -> i % 2 == 0 ? Fixture.append("log", 0, "record") : new Operation.Trim("log", i / 2 + 1));
+        each(2 * ROWS, i -> i % 2 == 0 ? Fixture.append("log", 0, "record") : new Trim("log", i / 2 + 1));
         assertCheap(() -> assertEquals(1, fixture.read("log", ROWS).size()));
     }
 
     @Test
     void shouldListLeasesAfterManyWereRevoked() {
-        each(ROWS + 1, i -> new Command.LeaseGrant(i + 1, 60));
-        each(ROWS, i -> new Command.LeaseRevoke(i + 1));
+        each(ROWS + 1, i -> new LeaseGrant(i + 1, 60));
+        each(ROWS, i -> new LeaseRevoke(i + 1));
         assertCheap(() -> {
             List<Long> ids = new ArrayList<>();
             try (View view = fixture.store.view()) {
@@ -338,7 +346,7 @@ class AgedStoreTest {
     }
 
     private void compactAndCollect() {
-        fixture.apply(new Command.Compact(fixture.store.status().revision()));
+        fixture.apply(new Compact(fixture.store.status().revision()));
         while (fixture.store.tables().collectGarbage(100) > 0) {
             Thread.onSpinWait();
         }
@@ -355,7 +363,7 @@ class AgedStoreTest {
     }
 
     private static Command firstInTxn() {
-        return new Operation.Txn(List.of(), List.of(first(0)), List.of());
+        return new Txn(List.of(), List.of(first(0)), List.of());
     }
 
     private void putJobs(int count) {
@@ -371,7 +379,7 @@ class AgedStoreTest {
     }
 
     private static Command submit(String verb, int number) {
-        return new Operation.Submit(Bytes.utf8(verb + " " + number));
+        return new Submit(Bytes.utf8(verb + " " + number));
     }
 
     private static String job(int number) {

@@ -7,6 +7,8 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.Family;
+import io.cairn.store.state.MetaRows;
+import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Random;
@@ -23,7 +25,6 @@ import org.rocksdb.FlushOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.Status;
-import org.rocksdb.WriteBatch;
 import org.rocksdb.WriteOptions;
 
 class FlushTest {
@@ -158,17 +159,10 @@ class FlushTest {
     private static void applyEntry(Database database, long index, int bytes) {
         byte[] value = new byte[bytes];
         new Random(index).nextBytes(value);
-        try (WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
-                WriteBatch batch = new WriteBatch()) {
-            batch.put(database.handle(Family.META), new byte[] {1}, value);
-            MetaRows.write(
-                    batch,
-                    database.handle(Family.META),
-                    StoreMetadata.EMPTY,
-                    StoreMetadata.EMPTY.at(new EntryId(1, index)));
-            database.rocks().write(unlogged, batch);
-        } catch (RocksDBException e) {
-            throw new AssertionError(e);
+        try (RowBatch batch = new RowBatch(database)) {
+            batch.put(Family.META, new byte[] {1}, value);
+            MetaRows.write(batch, StoreMetadata.EMPTY, StoreMetadata.EMPTY.at(new EntryId(1, index)));
+            batch.write();
         }
     }
 

@@ -7,7 +7,11 @@ import com.sun.management.ThreadMXBean;
 import io.cairn.common.Bytes;
 import io.cairn.store.Fixture;
 import io.cairn.store.PinnedView;
+import io.cairn.store.keys.KeyOverlay;
+import io.cairn.store.keys.KeyWrites;
 import io.cairn.store.row.Family;
+import io.cairn.store.state.Overlay;
+import io.cairn.store.state.State;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -23,13 +27,14 @@ class RowChangesTest {
     void shouldNotCopyTheKeysOfAnEntry(@TempDir Path directory) throws IOException {
         try (Fixture fixture = new Fixture(directory);
                 PinnedView view = (PinnedView) fixture.store.view()) {
-            Overlay entry = new Overlay(view.rows());
+            KeyOverlay entry = new Overlay(new State(view.keys())).keys();
             for (int i = 0; i < KEYS; i++) {
                 entry.delete(Bytes.unsafeWrap(new byte[KEY_BYTES + i]), 0);
             }
             ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
             long before = threads.getCurrentThreadAllocatedBytes();
-            RowChanges changes = new RowChanges(entry);
+            RowChanges changes = new RowChanges(null);
+            KeyWrites.track(entry, changes);
             long allocated = threads.getCurrentThreadAllocatedBytes() - before;
 
             assertTrue(allocated < KEY_BYTES, allocated + " bytes");

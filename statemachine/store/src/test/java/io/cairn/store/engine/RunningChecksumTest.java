@@ -5,8 +5,10 @@ import static org.junit.jupiter.api.Assertions.assertNotEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.store.Fixture;
-import io.cairn.store.command.AuthCommand;
 import io.cairn.store.command.Command;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.users.AddRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -35,8 +37,8 @@ class RunningChecksumTest {
                 Arguments.of(Fixture.put("k", "a"), Fixture.put("k", "b")),
                 Arguments.of(Fixture.put("ab", "c"), Fixture.put("a", "bc")),
                 Arguments.of(Fixture.append("log", 0, "a"), Fixture.append("log", 0, "b")),
-                Arguments.of(new Command.LeaseGrant(1, 10), new Command.LeaseGrant(1, 20)),
-                Arguments.of(new AuthCommand.AddRole("a"), new AuthCommand.AddRole("b")));
+                Arguments.of(new LeaseGrant(1, 10), new LeaseGrant(1, 20)),
+                Arguments.of(new AddRole("a"), new AddRole("b")));
     }
 
     @ParameterizedTest
@@ -65,7 +67,7 @@ class RunningChecksumTest {
                     peer.apply(Fixture.put("k", "1"), Fixture.put("k", "2"), Fixture.delete("k"));
                 }
                 steady.compactedAndCollected(4);
-                before.apply(new Command.Compact(4));
+                before.apply(new Compact(4));
             }
             steady.store.writeCheckpoint(directory.resolve("snapshot"));
             installed.store.install(directory.resolve("snapshot"));

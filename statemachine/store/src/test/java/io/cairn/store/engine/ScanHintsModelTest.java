@@ -10,17 +10,21 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Fixture;
 import io.cairn.store.PinnedView;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
 import io.cairn.store.engine.Spans.Span;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.row.Family;
 import java.io.IOException;
@@ -89,9 +93,7 @@ class ScanHintsModelTest {
     void shouldReadWhatTheModelHas() throws IOException {
         System.out.println("ScanHintsModelTest: -Dcairn.seed=" + seed);
         open(directory.resolve("first"));
-        fixture.apply(
-                new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)),
-                new Command.LeaseGrant(LEASE, 60));
+        fixture.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)), new LeaseGrant(LEASE, 60));
         change(0, NUMBERS, 1);
         for (int step = 0; step < STEPS; step++) {
             pin();
@@ -115,9 +117,7 @@ class ScanHintsModelTest {
     @Test
     void shouldReadALogThatBeginsInAGap() throws IOException {
         open(directory);
-        fixture.apply(
-                new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)),
-                new Command.LeaseGrant(LEASE, 60));
+        fixture.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(MACHINE)), new LeaseGrant(LEASE, 60));
         change(0, RUN_MAX, 1);
         change(0, RUN_MAX, 0);
         fixture.apply(Fixture.append("log", 0, "record"));
@@ -160,8 +160,8 @@ class ScanHintsModelTest {
             boolean wanted = random.nextDouble() < share;
             if (wanted || live.get(number)) {
                 commands.add(wanted ? put(number) : Fixture.delete(key(number).text()));
-                commands.add(new Operation.Submit(
-                        Bytes.utf8((wanted ? "+" : "-") + key(number).text())));
+                commands.add(
+                        new Submit(Bytes.utf8((wanted ? "+" : "-") + key(number).text())));
             }
             live.set(number, wanted);
         }
@@ -179,7 +179,7 @@ class ScanHintsModelTest {
         if (choice < 8) {
             long revision = past.lastKey();
             past.headMap(revision).clear();
-            fixture.apply(new Command.Compact(revision));
+            fixture.apply(new Compact(revision));
         } else if (choice < 40) {
             fixture.store.tables().collectGarbage(2000);
         } else if (choice == 40) {

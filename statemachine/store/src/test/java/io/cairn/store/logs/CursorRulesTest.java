@@ -5,21 +5,16 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation.AcquireCursor;
-import io.cairn.store.command.Operation.DeleteCursor;
-import io.cairn.store.command.Operation.DeleteLog;
-import io.cairn.store.command.Operation.MoveCursor;
-import io.cairn.store.command.Operation.Retain;
-import io.cairn.store.command.Operation.Trim;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.SetAlarm;
+import io.cairn.store.cluster.Tick;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.machine.Upgrade;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Retention;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -171,7 +166,7 @@ class CursorRulesTest {
         bill(PREFIX, prefix, last);
         assertEquals(fixture.timeMillis + LogRules.WAIT_INTERVAL_MILLIS, fixture.store.nextDueMillis());
         fixture.timeMillis += LogRules.WAIT_INTERVAL_MILLIS;
-        fixture.apply(new Command.Tick());
+        fixture.apply(new Tick());
         assertEquals(4, fixture.log("o/1").first());
         assertEquals(1000 + 10 * LogRules.WAIT_INTERVAL_MILLIS, fixture.store.nextDueMillis());
     }
@@ -204,14 +199,12 @@ class CursorRulesTest {
 
     @Test
     void shouldCommitWithWritesDuringANoSpaceAlarmOnceTheUpgradeIsFinalized() {
-        fixture.apply(
-                Fixture.append("o/1", 0, "a"),
-                new ClusterCommand.SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true));
+        fixture.apply(Fixture.append("o/1", 0, "a"), new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true));
         long epoch = acquire(SINGLE);
         Outcome noSpace = new Outcome.Rejected(1, Outcome.Reason.NO_SPACE);
         assertEquals(noSpace, bill(SINGLE, epoch, sequence("o/1", 1)));
 
-        fixture.apply(new Command.Upgrade(ClusterVersion.V1_1, null));
+        fixture.apply(new Upgrade(ClusterVersion.V1_1, null));
 
         assertInstanceOf(Outcome.Txn.class, bill(SINGLE, epoch, sequence("o/1", 1)));
         assertEquals(noSpace, fixture.applyOne(Fixture.append("invoices", 0, "i")));

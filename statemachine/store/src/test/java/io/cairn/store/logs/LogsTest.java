@@ -7,28 +7,25 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.Fixture;
-import io.cairn.store.UserDataUsage;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
+import io.cairn.store.cluster.PublishEntryLimit;
+import io.cairn.store.cluster.SetAlarm;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.OpenSession;
-import io.cairn.store.command.Command.RequestId;
-import io.cairn.store.command.Command.SessionWrite;
-import io.cairn.store.command.Command.Tick;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Append;
-import io.cairn.store.command.Operation.DeleteLog;
-import io.cairn.store.command.Operation.Retain;
-import io.cairn.store.command.Operation.Trim;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.command.Records;
+import io.cairn.store.command.RequestId;
 import io.cairn.store.entry.EntryLimit;
+import io.cairn.store.keys.Txn;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.Records;
 import io.cairn.store.model.Retention;
+import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.sessions.IdempotencyKeys;
+import io.cairn.store.sessions.OpenSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -86,7 +83,7 @@ class LogsTest {
                 txn(new Retain("a", new Retention(9, 8_000, 7)), new Trim("a", 2)));
         long sequence = 0;
         for (Command write : writes) {
-            SessionWrite once = new SessionWrite(new RequestId(0, 7, ++sequence), write);
+            Envelope once = Envelope.of(write).with(new RequestId(0, 7, ++sequence));
             Outcome first = fixture.applyOne(once);
             fixture.apply(Fixture.append("a", 0, "other"));
 
@@ -114,7 +111,7 @@ class LogsTest {
 
     @Test
     void shouldTrimALongLogWithinTheSmallestBudget() {
-        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 1 << 20));
+        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 1 << 20));
         for (int entry = 0; entry < 40; entry++) {
             fixture.apply(Collections.nCopies(500, Fixture.append("a", 0, "x")).toArray(Command[]::new));
         }
@@ -169,7 +166,7 @@ class LogsTest {
         fixture.timeMillis = 1000;
         fixture.apply(new Retain("a", new Retention(0, 0, 5000)), Fixture.append("a", 0, "1", "2"), new Trim("a", 2));
 
-        fixture.apply(new Operation.DeleteLog("a", false));
+        fixture.apply(new DeleteLog("a", false));
 
         assertEquals(UserDataUsage.NONE, fixture.store.usage());
         Stream.of(UserDataRows.LOG_HEAD, UserDataRows.LOG_CHUNK, UserDataRows.LOG_INDEX, UserDataRows.LOG_TRIM)
@@ -186,7 +183,7 @@ class LogsTest {
                 0,
                 fixture.read("a", 1).get(0).sequence(),
                 "");
-        fixture.apply(new Operation.DeleteLog("a", false), Fixture.append("a", 1, "new"));
+        fixture.apply(new DeleteLog("a", false), Fixture.append("a", 1, "new"));
 
         assertEquals(new Outcome.WrongPosition(1, "a", 2), fixture.applyOne(stale));
         assertEquals(
@@ -250,7 +247,7 @@ class LogsTest {
             List<Command> commands = new ArrayList<>();
             logs.forEach(log -> log.retain(fixture.timeMillis));
             for (int left = random.nextInt(5); left > 0; left--) {
-                Operation.LogWrite write = logs.get(random.nextInt(logs.size())).write(random, fixture.timeMillis);
+                LogWrite write = logs.get(random.nextInt(logs.size())).write(random, fixture.timeMillis);
                 commands.add(txn(write, Fixture.append("b", Long.MAX_VALUE, "undoes the write")));
                 commands.add(write);
             }
@@ -300,7 +297,7 @@ class LogsTest {
             return new LogInfo(name, next - entries.size(), next, bytes, retention);
         }
 
-        Operation.LogWrite write(Random random, long now) {
+        LogWrite write(Random random, long now) {
             int kind = random.nextInt(10);
             if (kind == 0) {
                 long before = random.nextLong(next + 1);

@@ -7,16 +7,14 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation.AcquireCursor;
-import io.cairn.store.command.Operation.MoveCursor;
-import io.cairn.store.command.Operation.Retain;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.ReleaseHold;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Member;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.Retention;
 import io.cairn.store.offline.StoreSeeder;
@@ -147,7 +145,7 @@ class RestoredLogsTest {
     void shouldKeepOverdueRecordsUntilTheyAreReleasedAlsoThroughASecondRestore() throws IOException {
         fixture.apply(new Retain("a", new Retention(3, 0, DAY_MILLIS)), Fixture.append("a", 0, "1", "2", "3"));
         restore(backUp(), BACKUP_MILLIS + 2 * DAY_MILLIS);
-        fixture.apply(new Command.Tick());
+        fixture.apply(new Tick());
         restore(backUp(), BACKUP_MILLIS + 3 * DAY_MILLIS);
 
         assertEquals(Long.MAX_VALUE, fixture.store.nextDueMillis());
@@ -158,9 +156,9 @@ class RestoredLogsTest {
             assertEquals(new Overdue(1, 2, 0, List.of("a")), view.logs().overdue(fixture.timeMillis + 1000));
         }
 
-        fixture.apply(new Command.ReleaseHold());
+        fixture.apply(new ReleaseHold());
         fixture.timeMillis += 1000;
-        fixture.apply(new Command.Tick());
+        fixture.apply(new Tick());
         assertEquals(4, fixture.log("a").first());
     }
 

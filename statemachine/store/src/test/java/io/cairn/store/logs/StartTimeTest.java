@@ -4,9 +4,8 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.LogSelector;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -26,7 +25,7 @@ class StartTimeTest {
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         fixture = new Fixture(directory);
-        fixture.apply(new Command.Upgrade(ClusterVersion.V1_1, null));
+        fixture.apply(new Upgrade(ClusterVersion.V1_1, null));
         for (int second = 1; second <= 3; second++) {
             fixture.timeMillis = 1000L * second;
             fixture.apply(second == 2 ? Fixture.append("o/1", 0, "a", "b") : Fixture.append("o/1", 0, "a"));
@@ -61,22 +60,22 @@ class StartTimeTest {
 
     @Test
     void shouldFailOnlyIfARecordFromThatTimeOnWasTrimmed() {
-        fixture.apply(new Operation.Trim("o/1", 2));
+        fixture.apply(new Trim("o/1", 2));
         assertEquals("TRIMMED", since(1000, false));
         assertEquals("[2, 3, 4]", since(1001, false));
 
-        fixture.apply(new Operation.Trim("o/1", 3));
+        fixture.apply(new Trim("o/1", 3));
         assertEquals("TRIMMED", since(2000, false));
         assertEquals("[3, 4]", since(2000, true));
 
-        fixture.apply(new Operation.Trim("o/1", 5));
+        fixture.apply(new Trim("o/1", 5));
         assertEquals("TRIMMED", since(3000, false));
         assertEquals("[]", since(3001, false));
     }
 
     @Test
     void shouldFailIfSuchARecordWasDeletedWithItsLog() {
-        fixture.apply(new Operation.Trim("o/1", 5), new Operation.DeleteLog("o/1", false));
+        fixture.apply(new Trim("o/1", 5), new DeleteLog("o/1", false));
         fixture.timeMillis = 4000;
         fixture.apply(Fixture.append("o/1", 0, "new"));
 

@@ -6,20 +6,23 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Fixture;
-import io.cairn.store.UserDataUsage;
 import io.cairn.store.View;
-import io.cairn.store.command.AuthCommand;
-import io.cairn.store.command.ClusterCommand;
-import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.cluster.SetAlarm;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation.Submit;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Versions;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.ClusterVersion;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.UserDataUsage;
+import io.cairn.store.model.Versions;
 import io.cairn.store.row.UserDataRows;
-import io.cairn.store.session.IdempotencyKeys;
+import io.cairn.store.sessions.IdempotencyKeys;
+import io.cairn.store.sessions.RetainIdempotencyKeys;
+import io.cairn.store.users.AddUser;
+import io.cairn.store.users.DeleteUser;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
@@ -49,7 +52,7 @@ class IdempotencyKeysTest {
             return Bytes.utf8("call " + ++calls);
         };
         fixture.store.use(machine);
-        fixture.apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
+        fixture.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
     }
 
     @AfterEach
@@ -58,7 +61,11 @@ class IdempotencyKeysTest {
     }
 
     private String result(Command command) {
-        Outcome outcome = fixture.applyOne(command);
+        return result(Envelope.of(command));
+    }
+
+    private String result(Envelope sent) {
+        Outcome outcome = fixture.applyOne(sent);
         return outcome instanceof Outcome.Failed failed
                 ? failed.cause().getMessage()
                 : ((Outcome.MachineResult) outcome).result().text();
@@ -71,7 +78,7 @@ class IdempotencyKeysTest {
         assertEquals("call 1", result(PAY));
 
         fixture.timeMillis += Duration.ofMinutes(1).toMillis();
-        fixture.apply(new Command.Tick());
+        fixture.apply(new Tick());
 
         assertEquals(0, fixture.rows(UserDataRows.IDEMPOTENCY_KEY) + fixture.rows(UserDataRows.IDEMPOTENT_OUTCOME));
         assertEquals("call 2", result(PAY));
@@ -88,7 +95,7 @@ class IdempotencyKeysTest {
     @Test
     void shouldKeepTheKeysOfUsersApart() {
         result(PAY);
-        assertEquals("call 2", result(new Command.UserCommand(new Principal("ana", 0), PAY)));
+        assertEquals("call 2", result(Envelope.of(PAY).with(new Principal("ana", 0))));
     }
 
     @Test
@@ -119,12 +126,12 @@ class IdempotencyKeysTest {
 
     @Test
     void shouldNotGiveANewUserTheResultsOfADeletedOneWithTheSameName() {
-        Command pay = new Command.UserCommand(new Principal("ana", 0), PAY);
+        Envelope pay = Envelope.of(PAY).with(new Principal("ana", 0));
         for (int user = 1; user <= 3; user++) {
-            fixture.apply(new AuthCommand.AddUser("ana", true, PasswordHash.NONE));
+            fixture.apply(new AddUser("ana", true, PasswordHash.NONE));
             assertEquals("call " + user, result(pay));
             assertEquals("call " + user, result(pay));
-            assertEquals(new Outcome.AuthChanged(1), fixture.applyOne(new AuthCommand.DeleteUser("ana")));
+            assertEquals(new Outcome.AuthChanged(1), fixture.applyOne(new DeleteUser("ana")));
         }
     }
 
@@ -134,8 +141,8 @@ class IdempotencyKeysTest {
         UserDataUsage usage = fixture.store.usage();
         assertEquals(usage.machineBytes(), usage.idempotencyBytes(), 20);
         fixture.apply(
-                new ClusterCommand.SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true),
-                new Command.RetainIdempotencyKeys(Duration.ofMinutes(10).toMillis()));
+                new SetAlarm(new Alarm(1, Alarm.Type.NOSPACE, true), true),
+                new RetainIdempotencyKeys(Duration.ofMinutes(10).toMillis()));
 
         fixture.timeMillis += Duration.ofMinutes(10).toMillis();
         assertEquals("call 1", result(PAY));
@@ -145,7 +152,7 @@ class IdempotencyKeysTest {
                     IdempotencyKeys.oldestAgeMillis(view.machine().table(), fixture.timeMillis));
         }
         fixture.timeMillis = fixture.store.nextDueMillis();
-        fixture.apply(new Command.Tick());
+        fixture.apply(new Tick());
 
         assertEquals(Duration.ofMinutes(11).toMillis(), fixture.timeMillis);
         assertEquals(0, fixture.store.usage().idempotencyBytes());
@@ -153,9 +160,9 @@ class IdempotencyKeysTest {
 
     @Test
     void shouldKeepTheKeysOfAUserWhoseDeletionIsRejected() {
-        Command pay = new Command.UserCommand(new Principal("unknown", 0), PAY);
+        Envelope pay = Envelope.of(PAY).with(new Principal("unknown", 0));
         result(pay);
-        fixture.apply(new AuthCommand.DeleteUser("unknown"));
+        fixture.apply(new DeleteUser("unknown"));
         assertEquals("call 1", result(pay));
     }
 }

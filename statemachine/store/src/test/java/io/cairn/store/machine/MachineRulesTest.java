@@ -11,23 +11,17 @@ import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
+import io.cairn.store.batch.BatchCodec;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.MachineControl.ActivateCode;
-import io.cairn.store.command.MachineControl.ChooseCopy;
-import io.cairn.store.command.MachineControl.Resume;
-import io.cairn.store.command.MachineControl.StoreCode;
-import io.cairn.store.command.MachineControl.Suspend;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Submit;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.command.WriteSet;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineCode;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
+import io.cairn.store.model.WriteSet;
 import io.cairn.store.offline.StoreImport;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.offline.UserDataExport;
@@ -146,8 +140,8 @@ class MachineRulesTest {
         try (View view = fixture.store.view()) {
             assertEquals(
                     Reason.MACHINE_SUSPENDED,
-                    view.denial(null, RequiredPermission.read(KeyRange.prefix(Bytes.utf8("shop/")))));
-            assertNull(view.denial(null, RequiredPermission.read(KeyRange.single(Bytes.utf8("lock")))));
+                    view.denial(null, Range.permissionToRead(KeyRange.prefix(Bytes.utf8("shop/")))));
+            assertNull(view.denial(null, Range.permissionToRead(KeyRange.single(Bytes.utf8("lock")))));
         }
     }
 
@@ -234,9 +228,9 @@ class MachineRulesTest {
         }
 
         for (Bytes key : keys) {
-            assertTrue(writeSet.isTouchedBy(Operation.Put.of(key, key)));
+            assertTrue(Put.of(key, key).touches(writeSet::overlaps));
         }
-        assertFalse(writeSet.isTouchedBy(Fixture.put("payment/1", "")));
+        assertFalse(Fixture.put("payment/1", "").touches(writeSet::overlaps));
         assertTrue(writeSet.ranges().size() <= 32);
     }
 
@@ -250,7 +244,7 @@ class MachineRulesTest {
                 new ChooseCopy(7, -1),
                 new Resume(7),
                 new Submit(Bytes.utf8("pay"), "key"),
-                new Operation.SubmitAll(List.of(WRITE, new Submit(Bytes.EMPTY, "key"))));
+                new SubmitAll(List.of(WRITE, new Submit(Bytes.EMPTY, "key"))));
 
         assertEquals(
                 List.of(batch),

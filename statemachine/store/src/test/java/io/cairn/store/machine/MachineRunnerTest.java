@@ -13,27 +13,25 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
-import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.cluster.PublishEntryLimit;
+import io.cairn.store.cluster.SetAlarm;
+import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.OpenSession;
-import io.cairn.store.command.Command.RequestId;
-import io.cairn.store.command.Command.SessionWrite;
-import io.cairn.store.command.Command.Tick;
-import io.cairn.store.command.Command.Upgrade;
-import io.cairn.store.command.Command.UserCommand;
-import io.cairn.store.command.MachineControl;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Submit;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.Outcome.Reason;
-import io.cairn.store.command.Versions;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.RequestId;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.logs.Trim;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineFailure;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Outcome.Reason;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Versions;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.sessions.OpenSession;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -129,7 +127,7 @@ class MachineRunnerTest {
         command = transaction -> {
             throw new Rejection(reason);
         };
-        fixture.apply(new SessionWrite(new RequestId(0, 7, 1), new Submit(A)));
+        fixture.apply(Envelope.of(new Submit(A)).with(new RequestId(0, 7, 1)));
         try (View view = fixture.store.view()) {
             return view.checksum();
         }
@@ -152,7 +150,7 @@ class MachineRunnerTest {
         });
         assertEquals(List.of(B), fixture.all().stream().map(kv -> kv.key()).toList());
 
-        fixture.apply(Fixture.put("a", "theirs"), new Operation.DeleteRange(KeyRange.all(), false));
+        fixture.apply(Fixture.put("a", "theirs"), new DeleteRange(KeyRange.all(), false));
 
         assertEquals(A, stored(A));
     }
@@ -183,7 +181,7 @@ class MachineRunnerTest {
         };
         Txn txn = new Txn(List.of(), List.of(Fixture.put("k", "v"), new Submit(A)), List.of());
         for (int copy = 0; copy < 2; copy++) {
-            Outcome outcome = fixture.applyOne(new SessionWrite(new RequestId(0, 7, 1), txn));
+            Outcome outcome = fixture.applyOne(Envelope.of(txn).with(new RequestId(0, 7, 1)));
             assertEquals("not today", ((Rejection) ((Outcome.Failed) outcome).cause()).reason());
             command = transaction -> {};
         }
@@ -248,7 +246,7 @@ class MachineRunnerTest {
     @Test
     void shouldChargeNothingForDeletingAKeyThatDoesNotExist() {
         activate();
-        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 100_000));
+        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 100_000));
 
         Outcome outcome = submit(transaction -> IntStream.range(0, 1000).forEach(again -> transaction.delete(A)));
 
@@ -275,7 +273,7 @@ class MachineRunnerTest {
                 transaction -> seen.add(transaction.user() + transaction.time().toEpochMilli());
         fixture.timeMillis = 999;
 
-        fixture.apply(new UserCommand(new Principal("ana", 0), new Submit(A)), new Submit(A));
+        fixture.apply(Envelope.of(new Submit(A)).with(new Principal("ana", 0)), Envelope.of(new Submit(A)));
 
         assertEquals(List.of("ana1000", "1000"), seen);
     }
@@ -327,7 +325,7 @@ class MachineRunnerTest {
                 IntStream.range(0, 1500).forEach(id -> transaction.schedule(Bytes.utf8("t" + id), Instant.EPOCH)));
         assertEquals(1000, firedBy(1000).size());
 
-        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 100_000));
+        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 100_000));
         submit(transaction -> List.of(A, B).forEach(id -> transaction.schedule(id, Instant.EPOCH)));
         timer = (id, transaction) -> transaction.put(id, Bytes.unsafeWrap(new byte[id.equals(A) ? 40_000 : 90_000]));
 
@@ -424,11 +422,11 @@ class MachineRunnerTest {
     @Test
     void shouldEndABatchBeforeTheFirstCommandThatDoesNotFit() {
         activate();
-        fixture.apply(new Command.PublishEntryLimit(Fixture.ORIGIN, 100_000));
+        fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 100_000));
         command = transaction -> transaction.put(A, Bytes.unsafeWrap(new byte[40_000]));
 
-        var submitted = (Outcome.Submitted) fixture.applyOne(
-                new Operation.SubmitAll(List.of(new Submit(A), new Submit(B), new Submit(A), new Submit(B))));
+        var submitted = (Outcome.Submitted)
+                fixture.applyOne(new SubmitAll(List.of(new Submit(A), new Submit(B), new Submit(A), new Submit(B))));
 
         assertEquals(
                 List.of(new Outcome.MachineResult(1, A, 0), new Outcome.MachineResult(1, B, 0)), submitted.outcomes());
@@ -463,8 +461,8 @@ class MachineRunnerTest {
         activate();
         fixture.apply(new OpenSession(7));
         Submit large = new Submit(Bytes.unsafeWrap(new byte[20_000]));
-        SessionWrite batch =
-                new SessionWrite(new RequestId(0, 7, 1), new Operation.SubmitAll(List.of(large, new Submit(A))));
+        Envelope batch =
+                Envelope.of(new SubmitAll(List.of(large, new Submit(A)))).with(new RequestId(0, 7, 1));
         fixture.apply(batch);
 
         assertEquals(
@@ -498,7 +496,7 @@ class MachineRunnerTest {
         failTimers(1500);
         assertEquals(List.of(), firedWhenIdle());
 
-        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        fixture.apply(new ResolveFailedTimers(false));
 
         assertEquals(IntStream.range(0, 1500).mapToObj(i -> "t" + i).toList(), firedWhenIdle());
         assertEquals(
@@ -513,7 +511,7 @@ class MachineRunnerTest {
             tried.add(id);
             throw new IllegalStateException("still a bug");
         };
-        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        fixture.apply(new ResolveFailedTimers(false));
         firedWhenIdle();
         assertEquals(300, tried.size());
         assertEquals(300, fixture.store.usage().failedTimers());
@@ -526,14 +524,14 @@ class MachineRunnerTest {
             transaction.cancel(Bytes.utf8("t0"));
             transaction.schedule(Bytes.utf8("t1"), Instant.ofEpochMilli(200_000));
         });
-        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        fixture.apply(new ResolveFailedTimers(false));
         assertEquals(List.of("t2"), firedWhenIdle());
     }
 
     @Test
     void shouldDiscardFailedTimersOnRequest() {
         failTimers(300);
-        fixture.apply(new MachineControl.ResolveFailedTimers(true));
+        fixture.apply(new ResolveFailedTimers(true));
         assertEquals(List.of(), firedWhenIdle());
         assertEquals(0, fixture.store.usage().failedTimers());
     }
@@ -545,14 +543,14 @@ class MachineRunnerTest {
         timer = (id, transaction) -> {
             throw new IllegalStateException("still a bug");
         };
-        fixture.apply(new MachineControl.ResolveFailedTimers(true));
+        fixture.apply(new ResolveFailedTimers(true));
         submit(transaction -> transaction.schedule(Bytes.utf8("later"), Instant.ofEpochMilli(3000)));
-        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        fixture.apply(new ResolveFailedTimers(false));
         firedWhenIdle();
         assertEquals(1, fixture.store.usage().failedTimers());
 
         timer = working;
-        fixture.apply(new MachineControl.ResolveFailedTimers(false));
+        fixture.apply(new ResolveFailedTimers(false));
         assertEquals(List.of("later"), firedWhenIdle());
     }
 
@@ -569,11 +567,13 @@ class MachineRunnerTest {
     @Test
     void shouldRejectARequestIdThatWasUsedForAnotherKindOfWrite() {
         activate();
-        fixture.apply(new OpenSession(7), new SessionWrite(new RequestId(0, 7, 1), Fixture.append("a", 0, "r")));
-        for (Command other : List.of(new Submit(A), Fixture.put("k", "v"), new Operation.Trim("a", 2))) {
+        fixture.apply(
+                Envelope.of(new OpenSession(7)),
+                Envelope.of(Fixture.append("a", 0, "r")).with(new RequestId(0, 7, 1)));
+        for (Command other : List.of(new Submit(A), Fixture.put("k", "v"), new Trim("a", 2))) {
             assertEquals(
                     "the request id was already used for another kind of write",
-                    Fixture.rejection(fixture.applyOne(new SessionWrite(new RequestId(0, 7, 1), other))));
+                    Fixture.rejection(fixture.applyOne(Envelope.of(other).with(new RequestId(0, 7, 1)))));
         }
     }
 }

@@ -7,16 +7,23 @@ import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.AuthCommand;
-import io.cairn.store.command.ClusterVersion;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Records;
-import io.cairn.store.command.Versions;
+import io.cairn.store.cluster.Tick;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.RequestId;
+import io.cairn.store.logs.AcquireCursor;
+import io.cairn.store.logs.Append;
+import io.cairn.store.logs.DeleteLog;
+import io.cairn.store.logs.Trim;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Records;
+import io.cairn.store.model.Versions;
+import io.cairn.store.sessions.OpenSession;
+import io.cairn.store.users.AddUser;
+import io.cairn.store.users.DeleteUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -49,22 +56,18 @@ class OldestVersionTest {
         try (Fixture fixture = new Fixture(directory)) {
             fixture.timeMillis = 1000;
             fixture.store.use(new Failing());
+            fixture.apply(new Upgrade(ClusterVersion.OLDEST, Versions.Machine.of(new Failing())), new OpenSession(7));
+            Append keyed = new Append("orders", Records.of(List.of(Bytes.utf8("a"), Bytes.utf8("b"))), 0, 0, "key");
+            Envelope pay = Envelope.of(new Submit(Bytes.utf8("pay"), "key")).with(new Principal("ana", 0));
+            fixture.apply(Envelope.of(keyed).with(new RequestId(0, 7, 1)), Envelope.of(keyed), pay);
             fixture.apply(
-                    new Command.Upgrade(ClusterVersion.OLDEST, Versions.Machine.of(new Failing())),
-                    new Command.OpenSession(7));
-            Operation.Append keyed =
-                    new Operation.Append("orders", Records.of(List.of(Bytes.utf8("a"), Bytes.utf8("b"))), 0, 0, "key");
-            Command pay =
-                    new Command.UserCommand(new Principal("ana", 0), new Operation.Submit(Bytes.utf8("pay"), "key"));
-            fixture.apply(new Command.SessionWrite(new Command.RequestId(0, 7, 1), keyed), keyed, pay);
+                    Envelope.of(new AddUser("ana", true, PasswordHash.NONE)), Envelope.of(new DeleteUser("ana")), pay);
             fixture.apply(
-                    new AuthCommand.AddUser("ana", true, PasswordHash.NONE), new AuthCommand.DeleteUser("ana"), pay);
-            fixture.apply(
-                    new Operation.AcquireCursor(new CursorId(LogSelector.log("orders"), "c"), OptionalLong.empty()),
-                    new Operation.Trim("orders", 2),
-                    new Operation.DeleteLog("events", true));
+                    new AcquireCursor(new CursorId(LogSelector.log("orders"), "c"), OptionalLong.empty()),
+                    new Trim("orders", 2),
+                    new DeleteLog("events", true));
             fixture.timeMillis += Duration.ofDays(2).toMillis();
-            fixture.apply(new Command.Tick(), keyed);
+            fixture.apply(new Tick(), keyed);
 
             try (View view = fixture.store.view()) {
                 assertEquals(CHECKSUM, view.checksum());

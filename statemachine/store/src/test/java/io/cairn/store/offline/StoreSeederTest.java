@@ -8,7 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import io.cairn.store.Fixture;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.command.ClusterCommand;
+import io.cairn.store.cluster.SetMaintenance;
 import io.cairn.store.engine.Database;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Restore;
@@ -56,7 +56,7 @@ class StoreSeederTest {
     void shouldDropTheMarksOfSparesAndMaintenance() throws Exception {
         Path store = directory.resolve("store");
         try (Fixture fixture = new Fixture(store)) {
-            fixture.apply(new ClusterCommand.SetMaintenance(Fixture.ORIGIN, true));
+            fixture.apply(new SetMaintenance(Fixture.ORIGIN, true));
             assertNotEquals(SpareTable.NONE, fixture.store.cluster().spareTable());
         }
 

@@ -15,6 +15,6 @@ class UserDataExportTest {
         String message = assertThrows(IOException.class, () -> UserDataExport.readHeader(header))
                 .getMessage();
 
-        assertTrue(message.contains("unreleased build (cluster version 5)"), message);
+        assertTrue(message.contains("has format 5, this build knows from 6"), message);
     }
 }

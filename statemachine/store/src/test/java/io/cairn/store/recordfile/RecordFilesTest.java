@@ -9,11 +9,11 @@ import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Append;
-import io.cairn.store.command.Records;
+import io.cairn.store.logs.Append;
+import io.cairn.store.logs.DeleteLog;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Records;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.row.Family;
 import java.io.ByteArrayOutputStream;
@@ -181,7 +181,7 @@ class RecordFilesTest {
         peer.store.writeCheckpoint(directory.resolve("checkpoint"));
         assertEquals(1, files(directory.resolve("checkpoint")).size());
 
-        peer.apply(new Operation.DeleteLog("first", true));
+        peer.apply(new DeleteLog("first", true));
         peer.close();
         open();
 

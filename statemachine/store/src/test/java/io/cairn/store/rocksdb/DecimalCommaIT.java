@@ -6,9 +6,9 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.Fixture;
-import io.cairn.store.command.Operation.Append;
-import io.cairn.store.command.Operation.Trim;
-import io.cairn.store.command.Records;
+import io.cairn.store.logs.Append;
+import io.cairn.store.logs.Trim;
+import io.cairn.store.model.Records;
 import io.cairn.store.model.RewriteBudget;
 import java.io.IOException;
 import java.nio.file.Files;

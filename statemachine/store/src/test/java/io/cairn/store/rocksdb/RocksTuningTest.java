@@ -3,8 +3,8 @@ package io.cairn.store.rocksdb;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.store.engine.Database;
+import io.cairn.store.keys.RowKeys;
 import io.cairn.store.row.Family;
-import io.cairn.store.row.RowKeys;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.List;

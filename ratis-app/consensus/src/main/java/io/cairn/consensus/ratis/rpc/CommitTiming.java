@@ -1,7 +1,7 @@
 package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicLong;

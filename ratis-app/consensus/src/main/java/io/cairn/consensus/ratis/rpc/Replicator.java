@@ -6,7 +6,7 @@ import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.workaround.AppendSuspension;
 import io.cairn.consensus.ratis.workaround.MemberStaging;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import java.io.IOException;
 import java.net.SocketTimeoutException;
 import java.time.Duration;

@@ -7,7 +7,7 @@ import io.cairn.consensus.raft.HeartbeatPermit;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.ratis.convert.RaftIds;
 import io.cairn.consensus.ratis.workaround.AppendSuspension;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import java.time.Duration;

@@ -5,11 +5,12 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Entry;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Records;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.logs.Append;
+import io.cairn.store.model.Records;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -19,8 +20,8 @@ class CommitTimingTest {
     private final CommitTiming timing = new CommitTiming(time);
 
     private static Entry appendTo(String log) {
-        Command append = new Operation.Append(log, Records.of(List.of(Bytes.EMPTY)), 0, 0, "");
-        return new Entry(0, List.of(new Batch(1, 1, 1, 1, List.of(append))));
+        Command append = new Append(log, Records.of(List.of(Bytes.EMPTY)), 0, 0, "");
+        return new Entry(0, List.of(new Batch(1, 1, 1, 1, List.of(Envelope.of(append)))));
     }
 
     @Test

@@ -9,7 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.raft.EntryConsumer;
 import io.cairn.consensus.ratis.storage.RaftLogContents.RaftLogCorruption;
-import io.cairn.store.command.Entry;
+import io.cairn.store.batch.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;

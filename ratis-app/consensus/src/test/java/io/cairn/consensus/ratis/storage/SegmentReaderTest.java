@@ -7,7 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.AppliedRaftLog.Page;
 import io.cairn.consensus.AppliedRaftLog.StoredEntry;
-import io.cairn.store.command.EntryCodec;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -3,10 +3,11 @@ package io.cairn.consensus.ratis.storage;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.consensus.ratis.convert.RaftIds;
+import io.cairn.store.batch.BatchCodec;
+import io.cairn.store.batch.EntryCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.EntryCodec;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration.Participant;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
@@ -87,7 +88,7 @@ public final class WrittenRaftLog {
 
     /** Adds a put from peer 2. Sequence numbers must be in order. */
     public WrittenRaftLog put(long term, long sequence, String key) {
-        Batch batch = new Batch(2, 1, 1, sequence, List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))));
+        Batch batch = new Batch(2, 1, 1, sequence, List.of(Envelope.of(Put.of(Bytes.utf8(key), Bytes.utf8("v")))));
         return entry(entry(term, next)
                 .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
                         .setLogData(ByteString.copyFrom(EntryCodec.encode(0, List.of(BatchCodec.encode(batch)))))));
@@ -151,7 +152,7 @@ public final class WrittenRaftLog {
 
     /** Returns the on-disk encoding of a put entry without adding it. */
     public static byte[] putBytes(long term, long index, String key) {
-        Batch batch = new Batch(2, 1, 1, index, List.of(Put.of(Bytes.utf8(key), Bytes.utf8("v"))));
+        Batch batch = new Batch(2, 1, 1, index, List.of(Envelope.of(Put.of(Bytes.utf8(key), Bytes.utf8("v")))));
         return frame(entry(term, index)
                 .setStateMachineLogEntry(StateMachineLogEntryProto.newBuilder()
                         .setLogData(ByteString.copyFrom(EntryCodec.encode(0, List.of(BatchCodec.encode(batch))))))

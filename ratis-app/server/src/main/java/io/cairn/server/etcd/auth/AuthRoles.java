@@ -7,7 +7,7 @@ import com.google.protobuf.ByteString;
 import io.cairn.api.etcd.AuthRoleGetResponse;
 import io.cairn.api.etcd.Permission;
 import io.cairn.server.rpc.EtcdError;
-import io.cairn.store.auth.AuthView;
+import io.cairn.store.users.AuthView;
 import java.util.List;
 
 /** Converts permissions between their wire form and the store's form. */

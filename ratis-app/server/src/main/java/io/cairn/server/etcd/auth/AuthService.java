@@ -45,22 +45,22 @@ import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
-import io.cairn.store.command.AuthCommand;
-import io.cairn.store.command.AuthCommand.AddRole;
-import io.cairn.store.command.AuthCommand.AddUser;
-import io.cairn.store.command.AuthCommand.ChangePassword;
-import io.cairn.store.command.AuthCommand.DeleteRole;
-import io.cairn.store.command.AuthCommand.DeleteUser;
-import io.cairn.store.command.AuthCommand.DisableAuth;
-import io.cairn.store.command.AuthCommand.EnableAuth;
-import io.cairn.store.command.AuthCommand.GrantPermission;
-import io.cairn.store.command.AuthCommand.GrantRole;
-import io.cairn.store.command.AuthCommand.RevokePermission;
-import io.cairn.store.command.AuthCommand.RevokeRole;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Command;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.users.AddRole;
+import io.cairn.store.users.AddUser;
+import io.cairn.store.users.ChangePassword;
+import io.cairn.store.users.DeleteRole;
+import io.cairn.store.users.DeleteUser;
+import io.cairn.store.users.DisableAuth;
+import io.cairn.store.users.EnableAuth;
+import io.cairn.store.users.GrantPermission;
+import io.cairn.store.users.GrantRole;
+import io.cairn.store.users.RevokePermission;
+import io.cairn.store.users.RevokeRole;
 import io.grpc.stub.StreamObserver;
 import java.security.SecureRandom;
 import java.util.List;
@@ -261,23 +261,22 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
                         .build());
     }
 
-    private <R extends Message> void writeIfFits(
-            Message request, AuthCommand command, StreamObserver<R> call, R response) {
+    private <R extends Message> void writeIfFits(Message request, Command command, StreamObserver<R> call, R response) {
         if (!context.rejectIfInvalid(call, null, request)) {
             write(command, call, response);
         }
     }
 
-    private <R extends Message> void write(AuthCommand command, StreamObserver<R> call, R response) {
+    private <R extends Message> void write(Command command, StreamObserver<R> call, R response) {
         write(CompletableFuture.completedFuture(command), call, response);
     }
 
     private <R extends Message> void hashed(
-            String password, Function<PasswordHash, AuthCommand> command, StreamObserver<R> call, R response) {
+            String password, Function<PasswordHash, Command> command, StreamObserver<R> call, R response) {
         write(passwords.hash(Caller.ofCall().requester(), password).thenApply(command), call, response);
     }
 
-    private <R extends Message> void write(CompletableFuture<AuthCommand> pending, StreamObserver<R> call, R response) {
+    private <R extends Message> void write(CompletableFuture<Command> pending, StreamObserver<R> call, R response) {
         Caller caller = Caller.ofCall();
         Audit audit = Audit.ofCall();
         CompletableFuture<Outcome> outcome =

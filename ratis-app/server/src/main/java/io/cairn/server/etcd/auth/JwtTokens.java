@@ -1,10 +1,10 @@
 package io.cairn.server.etcd.auth;
 
 import io.cairn.common.concurrent.Clock;
-import io.cairn.store.auth.AuthView;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.users.AuthView;
 import io.cairn.tls.Pem;
 import io.grpc.Status;
 import java.io.IOException;

@@ -2,11 +2,11 @@ package io.cairn.server.etcd.auth;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.server.budget.TenantShares;
-import io.cairn.store.auth.AuthView;
-import io.cairn.store.auth.Tenant;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Tenant;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.users.AuthView;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.security.GeneralSecurityException;

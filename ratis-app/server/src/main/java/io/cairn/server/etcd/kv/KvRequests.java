@@ -12,11 +12,11 @@ import io.cairn.server.logs.LogRequests;
 import io.cairn.server.machine.MachineService;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Compare;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.keys.Compare;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.Txn;
 import java.util.ArrayList;
 import java.util.List;
 

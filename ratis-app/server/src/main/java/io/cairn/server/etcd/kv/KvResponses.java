@@ -13,7 +13,7 @@ import io.cairn.api.etcd.TxnResponse;
 import io.cairn.server.logs.LogResponses;
 import io.cairn.server.machine.MachineService;
 import io.cairn.server.rpc.ServiceContext;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import java.util.List;
 
 /** Converts outcomes to KV responses. */

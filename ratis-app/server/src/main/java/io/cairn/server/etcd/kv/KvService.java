@@ -22,11 +22,11 @@ import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.space.PhysicalCompaction;
 import io.cairn.store.View;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.Range;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.model.Outcome;
 import io.grpc.Status;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
@@ -227,7 +227,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         if (failure instanceof UnavailableException unavailable
                 && unavailable.reason() == UnavailableException.Reason.NO_SPACE) {
             try (View view = context.reads().local()) {
-                caller.check(view, RequiredPermission.of(command));
+                caller.check(view, command.terms().permission());
             }
         }
         return failure instanceof RuntimeException known ? known : new CompletionException(failure);

@@ -18,12 +18,9 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.space.PhysicalCompaction;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.OpenSession;
-import io.cairn.store.command.Command.RequestId;
-import io.cairn.store.command.Command.SessionWrite;
-import io.cairn.store.command.Command.UserCommand;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.sessions.OpenSession;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
@@ -93,17 +90,15 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
      * once, like the writes of this service.
      */
     public ServiceContext optionalSessions() {
-        return context.withProposals((command, requester) -> RequestIds.isPresent()
-                ? proposeOnce(command, requester)
-                : context.proposals().propose(command, requester));
+        return context.withProposals((sent, requester) -> RequestIds.isPresent()
+                ? proposeOnce(sent, requester)
+                : context.proposals().propose(sent, requester));
     }
 
-    private CompletableFuture<Outcome> proposeOnce(Command command, Requester requester) {
-        RequestId id = RequestIds.ofCall();
-        Command once = command instanceof UserCommand user
-                ? new UserCommand(user.by(), new SessionWrite(id, user.command()))
-                : new SessionWrite(id, command);
-        return context.proposals().propose(once, requester).thenApply(SessionService::orThrow);
+    private CompletableFuture<Outcome> proposeOnce(Envelope sent, Requester requester) {
+        return context.proposals()
+                .propose(sent.with(RequestIds.ofCall()), requester)
+                .thenApply(SessionService::orThrow);
     }
 
     private static Outcome orThrow(Outcome outcome) {

@@ -5,7 +5,7 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.server.logs.LogRequests;
 import io.cairn.server.rpc.EtcdError;
-import io.cairn.store.command.BatchCodec;
+import io.cairn.store.command.CommandWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
@@ -73,7 +73,7 @@ final class TxnValidation {
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
         // Check the depth separately, because a raised max-txn-ops would allow deeper nesting than a Raft log entry can
         // hold.
-        if (longest > budget || depth > BatchCodec.MAX_TXN_DEPTH) {
+        if (longest > budget || depth > CommandWriter.MAX_TXN_DEPTH) {
             return EtcdError.TOO_MANY_OPERATIONS;
         }
         for (Compare compare : request.getCompareList()) {

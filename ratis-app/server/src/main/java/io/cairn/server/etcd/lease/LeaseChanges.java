@@ -1,8 +1,8 @@
 package io.cairn.server.etcd.lease;
 
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.Outcome;
 import io.cairn.store.model.Lease;
+import io.cairn.store.model.Outcome;
 import java.util.List;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicInteger;

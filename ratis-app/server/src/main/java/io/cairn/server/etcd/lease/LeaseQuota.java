@@ -5,9 +5,9 @@ import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.View;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.command.Trait;
+import io.cairn.store.model.Outcome;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -42,8 +42,8 @@ final class LeaseQuota implements Proposals {
     }
 
     @Override
-    public CompletableFuture<Outcome> propose(Command command, Requester requester) {
-        if (isOverQuota(command)) {
+    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+        if (isOverQuota(sent)) {
             if (warned.compareAndSet(false, true)) {
                 LOG.warn(
                         "rejecting new leases from {}: the cluster has {} leases, and --memory-limit allows {},"
@@ -55,17 +55,20 @@ final class LeaseQuota implements Proposals {
             return CompletableFuture.failedFuture(
                     new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
         }
-        return proposals.propose(command, requester);
+        return proposals.propose(sent, requester);
     }
 
-    private boolean isOverQuota(Command command) {
-        if (command instanceof Command.UserCommand sent && sent.command() instanceof LeaseGrant) {
-            try (View view = views.get()) {
-                long own = view.leasesOf(sent.by().user());
-                return !view.tenant(sent.by()).mayHold(own + 1, leases.get() - own, leasesMax);
-            }
+    private boolean isOverQuota(Envelope sent) {
+        if (!sent.command().terms().has(Trait.CREATES_LEASE)) {
+            return false;
         }
-        return command instanceof LeaseGrant && leases.get() >= leasesMax;
+        if (sent.by() == null) {
+            return leases.get() >= leasesMax;
+        }
+        try (View view = views.get()) {
+            long own = view.leasesOf(sent.user());
+            return !view.tenant(sent.by()).mayHold(own + 1, leases.get() - own, leasesMax);
+        }
     }
 
     /**

@@ -33,7 +33,7 @@ import io.cairn.server.rpc.Workers.Lane;
 import io.cairn.server.space.Defragmentation;
 import io.cairn.server.space.StoreSize;
 import io.cairn.store.View;
-import io.cairn.store.kv.HashResult;
+import io.cairn.store.keys.HashResult;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.Executor;
 import java.util.function.Function;

@@ -19,7 +19,7 @@ import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.traffic.TrafficLimits;
 import io.cairn.server.traffic.TrafficMonitor;
 import io.cairn.store.View;
-import io.cairn.store.kv.RevisionTimes.Lookup;
+import io.cairn.store.keys.RevisionTimes.Lookup;
 import io.cairn.store.model.KeyChange;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;

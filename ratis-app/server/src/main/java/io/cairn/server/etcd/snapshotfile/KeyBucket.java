@@ -2,7 +2,7 @@ package io.cairn.server.etcd.snapshotfile;
 
 import io.cairn.server.etcd.snapshotfile.bolt.BoltStream;
 import io.cairn.store.View;
-import io.cairn.store.kv.HistoryCursor;
+import io.cairn.store.keys.HistoryCursor;
 
 /**
  * The "key" bucket, which holds all changes, byte for byte as stored. etcd derives the store's revision from the last

@@ -6,7 +6,7 @@ import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.etcd.snapshotfile.BackupSource.PinnedFiles;
 import io.cairn.store.View;
-import io.cairn.store.kv.HashResult;
+import io.cairn.store.keys.HashResult;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.StoredState;
 import io.cairn.store.offline.Inspection;

@@ -4,8 +4,8 @@ import io.cairn.consensus.MemoryPlan;
 import io.cairn.server.etcd.watch.WatchCursor.State;
 import io.cairn.server.etcd.watch.WatchListener.Rejection;
 import io.cairn.store.View;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.keys.Range;
+import io.cairn.store.model.Outcome;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -92,7 +92,7 @@ final class WatchDispatcher {
     }
 
     private static @Nullable Rejection check(WatchStream stream, WatchSpec spec, View view) {
-        Outcome.Reason reason = view.denial(stream.user(), RequiredPermission.read(spec.range()));
+        Outcome.Reason reason = view.denial(stream.user(), Range.permissionToRead(spec.range()));
         if (reason == null) {
             return null;
         }

@@ -1,8 +1,8 @@
 package io.cairn.server.etcd.watch;
 
 import io.cairn.server.etcd.watch.WatchListener.Rejection;
-import io.cairn.store.auth.Tenant;
 import io.cairn.store.model.Principal;
+import io.cairn.store.model.Tenant;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

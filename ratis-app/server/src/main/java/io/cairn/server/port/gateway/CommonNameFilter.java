@@ -3,7 +3,7 @@ package io.cairn.server.port.gateway;
 import io.cairn.server.port.http.Exchange;
 import io.cairn.server.port.http.HttpHandler;
 import io.cairn.server.rpc.Reads;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.nio.charset.StandardCharsets;
 

@@ -6,7 +6,7 @@ import io.cairn.server.budget.FairPool;
 import io.cairn.server.budget.TenantShares;
 import io.cairn.server.port.http.Exchange;
 import io.cairn.server.port.http.HttpHandler;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;
 import io.grpc.Status;

@@ -8,7 +8,7 @@ import io.cairn.server.budget.SpoolException;
 import io.cairn.server.port.http.Exchange;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Origin;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.grpc.CallOptions;
 import io.grpc.Channel;
 import io.grpc.ClientCall;

@@ -4,7 +4,7 @@ import io.cairn.server.budget.ClientAddress;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.SpoolException;
 import io.cairn.server.budget.Spools;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.cairn.tls.endpoint.CommonName;
 import io.netty.channel.ChannelFuture;
 import io.netty.channel.ChannelFutureListener;

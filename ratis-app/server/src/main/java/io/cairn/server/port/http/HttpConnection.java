@@ -3,7 +3,7 @@ package io.cairn.server.port.http;
 import io.cairn.common.WarningThrottle;
 import io.cairn.server.budget.ConnectionMemory;
 import io.cairn.server.port.http.Exchange.Request;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.netty.buffer.ByteBuf;
 import io.netty.buffer.Unpooled;
 import io.netty.channel.ChannelFutureListener;

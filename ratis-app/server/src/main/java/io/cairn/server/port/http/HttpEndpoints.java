@@ -10,7 +10,7 @@ import io.cairn.server.metrics.PrometheusText;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Reads;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.netty.channel.ChannelPipeline;
 import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;

@@ -1,6 +1,6 @@
 package io.cairn.server.port.http;
 
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.netty.handler.codec.http.HttpHeaders;
 
 /** Handles requests. Called on an event loop, so it must not block: slow work belongs on other threads. */

@@ -36,15 +36,16 @@ import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.Store;
-import io.cairn.store.command.AuthCommand.AddUser;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.users.AddUser;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -286,7 +287,7 @@ class AuthServiceIT {
     }
 
     private CompletableFuture<Outcome> apply(Command command) {
-        Batch batch = new Batch(FakePeer.MEMBER, 1, 7, index, List.of(command));
+        Batch batch = new Batch(FakePeer.MEMBER, 1, 7, index, List.of(Envelope.of(command)));
         BatchResult.Executed applied = (BatchResult.Executed) store.apply(new EntryId(1, ++index), batch);
         return CompletableFuture.completedFuture(applied.outcomes().get(0));
     }

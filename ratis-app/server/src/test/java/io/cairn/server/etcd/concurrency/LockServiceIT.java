@@ -11,7 +11,7 @@ import io.cairn.api.etcd.lock.LockResponse;
 import io.cairn.api.etcd.lock.UnlockRequest;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.rpc.StoreServer;
-import io.cairn.store.command.Operation.DeleteRange;
+import io.cairn.store.keys.DeleteRange;
 import io.cairn.testkit.Await;
 import io.grpc.StatusRuntimeException;
 import java.nio.file.Path;

@@ -14,7 +14,8 @@ import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.Store;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
@@ -104,7 +105,8 @@ class FutureRevisionIT {
         Await.until("the peer asks the leader", () -> askedLeader() || response.isDone());
 
         store.apply(
-                new EntryId(1, 2), new Batch(FakePeer.MEMBER, 1, 1, 2, List.of(Put.of(Bytes.utf8("k"), Bytes.EMPTY))));
+                new EntryId(1, 2),
+                new Batch(FakePeer.MEMBER, 1, 1, 2, List.of(Envelope.of(Put.of(Bytes.utf8("k"), Bytes.EMPTY)))));
         peer.barrier.complete(null);
         Await.result(response);
     }

@@ -24,10 +24,11 @@ import io.cairn.store.Store;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -172,7 +173,7 @@ class KvOverStoreIT {
 
     private synchronized CompletableFuture<Outcome> apply(Command command) {
         index++;
-        Batch batch = new Batch(FakePeer.MEMBER, 1, 1, index, List.of(command));
+        Batch batch = new Batch(FakePeer.MEMBER, 1, 1, index, List.of(Envelope.of(command)));
         BatchResult applied = store.apply(new EntryId(1, index), batch);
         List<Outcome> outcomes = ((BatchResult.Executed) applied).outcomes();
         return CompletableFuture.completedFuture(outcomes.get(0));

@@ -12,9 +12,9 @@ import io.cairn.api.etcd.TxnRequest;
 import io.cairn.common.Bytes;
 import io.cairn.server.rpc.WireBytes;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.command.Operation.Compare;
-import io.cairn.store.command.Operation.Compare.Result;
-import io.cairn.store.command.Operation.Compare.Target;
+import io.cairn.store.keys.Compare;
+import io.cairn.store.keys.Compare.Result;
+import io.cairn.store.keys.Compare.Target;
 import org.junit.jupiter.api.Test;
 
 class KvRequestsTest {

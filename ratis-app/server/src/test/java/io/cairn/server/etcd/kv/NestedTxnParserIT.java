@@ -8,7 +8,7 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.TestServer;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.model.Outcome;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;

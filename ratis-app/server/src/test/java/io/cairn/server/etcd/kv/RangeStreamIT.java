@@ -18,8 +18,9 @@ import io.cairn.server.rpc.TestServer;
 import io.cairn.store.Store;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
@@ -194,6 +195,6 @@ class RangeStreamIT {
     }
 
     private void apply(Command command) {
-        store.apply(new EntryId(1, ++index), new Batch(FakePeer.MEMBER, 1, 7, index, List.of(command)));
+        store.apply(new EntryId(1, ++index), new Batch(FakePeer.MEMBER, 1, 7, index, List.of(Envelope.of(command))));
     }
 }

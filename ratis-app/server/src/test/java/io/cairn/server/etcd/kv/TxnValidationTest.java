@@ -13,7 +13,7 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.server.rpc.EtcdError;
-import io.cairn.store.command.BatchCodec;
+import io.cairn.store.command.CommandWriter;
 import java.util.Arrays;
 import java.util.List;
 import java.util.stream.IntStream;
@@ -229,7 +229,7 @@ class TxnValidationTest {
     @Test
     void shouldRejectNestingThatTheLogCannotHoldWhateverMaxTxnOpsIs() {
         TxnRequest deepest = TxnRequest.getDefaultInstance();
-        for (int depth = 1; depth < BatchCodec.MAX_TXN_DEPTH; depth++) {
+        for (int depth = 1; depth < CommandWriter.MAX_TXN_DEPTH; depth++) {
             deepest = around(deepest);
         }
 

@@ -5,16 +5,22 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.consensus.Requester;
 import io.cairn.server.etcd.watch.LiveStore;
-import io.cairn.store.command.AuthCommand;
 import io.cairn.store.command.BatchResult;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Command.LeaseRevoke;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.leases.LeaseRevoke;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.users.AddUser;
+import io.cairn.store.users.EnableAuth;
+import io.cairn.store.users.GrantRole;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -73,22 +79,22 @@ class LeaseQuotaTest {
         quota = new LeaseQuota(16, live::view, (command, requester) -> new CompletableFuture<>());
         PasswordHash hash = new PasswordHash(Bytes.utf8("hash"));
         List<String> users = List.of("ana", "bob", "root");
-        users.forEach(user -> apply(new AuthCommand.AddUser(user, false, hash)));
+        users.forEach(user -> apply(new AddUser(user, false, hash)));
         apply(
-                new Command.Upgrade(ClusterVersion.V1_1, null),
-                new AuthCommand.GrantRole("root", "root"),
-                new AuthCommand.EnableAuth(new TokenKey(Bytes.utf8("key"))));
+                new Upgrade(ClusterVersion.V1_1, null),
+                new GrantRole("root", "root"),
+                new EnableAuth(new TokenKey(Bytes.utf8("key"))));
         List<Integer> granted = new ArrayList<>();
 
         for (String user : users) {
             int count = 0;
-            for (Command grant;
+            for (Envelope grant;
                     count < 20
                             && admits(
-                                    grant = new Command.UserCommand(
-                                            new Principal(user, hash.id()), grant(100L * granted.size() + count + 1)));
+                                    grant = Envelope.of(grant(100L * granted.size() + count + 1))
+                                            .with(new Principal(user, hash.id())));
                     count++) {
-                apply(grant);
+                applied(live.apply(grant));
             }
             granted.add(count);
         }
@@ -101,11 +107,19 @@ class LeaseQuotaTest {
     }
 
     private void apply(Command... commands) {
-        BatchResult executed = new BatchResult.Executed(live.apply(commands));
+        applied(live.apply(commands));
+    }
+
+    private void applied(List<Outcome> outcomes) {
+        BatchResult executed = new BatchResult.Executed(outcomes);
         quota.applied(live.store.lastEntry().index(), List.of(executed));
     }
 
     private boolean admits(Command command) {
-        return !quota.propose(command).isCompletedExceptionally();
+        return admits(Envelope.of(command));
+    }
+
+    private boolean admits(Envelope sent) {
+        return !quota.propose(sent, Requester.LOCAL).isCompletedExceptionally();
     }
 }

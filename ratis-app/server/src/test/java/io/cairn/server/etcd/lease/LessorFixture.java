@@ -12,13 +12,14 @@ import io.cairn.store.View;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.LeaseExpire;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.leases.LeaseExpire;
+import io.cairn.store.leases.LeaseGrant;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Lease;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -71,7 +72,7 @@ final class LessorFixture implements AutoCloseable {
                         term -> termBefore,
                         (term, leases, results) -> handovers.add(new HandoverRequest(term, leases, results))),
                 this::view,
-                (command, requester) -> propose((LeaseExpire) command, requester),
+                (sent, requester) -> propose((LeaseExpire) sent.command(), requester),
                 Duration.ofSeconds(EXTENSION_SECONDS),
                 time,
                 (what, cause) -> stops.add(what),
@@ -111,7 +112,15 @@ final class LessorFixture implements AutoCloseable {
 
     List<Outcome> apply(Command... commands) {
         EntryId entryId = new EntryId(raft.term, ++index);
-        List<BatchResult> applied = store.apply(entryId, 0, List.of(new Batch(1, 1, 1, ++sequence, List.of(commands))));
+        List<BatchResult> applied = store.apply(
+                entryId,
+                0,
+                List.of(new Batch(
+                        1,
+                        1,
+                        1,
+                        ++sequence,
+                        List.of(commands).stream().map(Envelope::of).toList())));
         lessor.applied(index, applied);
         return ((BatchResult.Executed) applied.get(0)).outcomes();
     }

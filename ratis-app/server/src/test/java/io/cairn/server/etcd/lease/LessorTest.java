@@ -7,12 +7,12 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.UnavailableException;
-import io.cairn.store.command.ClusterCommand.SetAlarm;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Command.LeaseRevoke;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.cluster.SetAlarm;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.leases.LeaseRevoke;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Lease;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.offline.StoreImport;
 import java.io.IOException;
 import java.nio.file.Path;

@@ -13,32 +13,36 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import io.cairn.store.auth.AuthView;
-import io.cairn.store.command.AuthCommand.AddRole;
-import io.cairn.store.command.AuthCommand.AddUser;
-import io.cairn.store.command.AuthCommand.EnableAuth;
-import io.cairn.store.command.AuthCommand.GrantPermission;
-import io.cairn.store.command.AuthCommand.GrantRole;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.ClusterVersion;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Command.LeaseGrant;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Range;
-import io.cairn.store.command.Records;
-import io.cairn.store.command.Versions;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
+import io.cairn.store.leases.LeaseGrant;
+import io.cairn.store.logs.Append;
+import io.cairn.store.logs.Trim;
+import io.cairn.store.machine.Submit;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Lease;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Permission;
+import io.cairn.store.model.Records;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.model.Versions;
 import io.cairn.store.offline.UserDataExport;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.users.AddRole;
+import io.cairn.store.users.AddUser;
+import io.cairn.store.users.AuthView;
+import io.cairn.store.users.EnableAuth;
+import io.cairn.store.users.GrantPermission;
+import io.cairn.store.users.GrantRole;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -83,7 +87,14 @@ class SnapshotFileTest {
 
     private void apply(Command... commands) {
         last++;
-        store.apply(new EntryId(1, last), new Batch(1, 1, 1, last, List.of(commands)));
+        store.apply(
+                new EntryId(1, last),
+                new Batch(
+                        1,
+                        1,
+                        1,
+                        last,
+                        List.of(commands).stream().map(Envelope::of).toList()));
     }
 
     private void fill() {
@@ -164,17 +175,17 @@ class SnapshotFileTest {
             return command;
         };
         store.use(machine);
-        apply(new Command.Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
+        apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(machine)));
         store.apply(new EntryId(1, ++last), 5000, List.of());
         try (View restored = read(save(), "without data")) {
             assertEquals(store.status().versions(), restored.versions());
         }
 
-        apply(new Operation.Submit(Bytes.utf8("v")));
+        apply(new Submit(Bytes.utf8("v")));
         for (int i = 0; i < KEYS; i++) {
-            apply(new Operation.Append("orders", Records.of(List.of(Bytes.utf8("order " + i))), 0));
+            apply(new Append("orders", Records.of(List.of(Bytes.utf8("order " + i))), 0));
         }
-        apply(new Operation.Trim("orders", 7));
+        apply(new Trim("orders", 7));
         try (View saved = store.view();
                 View restored = read(save(), "restored")) {
             assertEquals(saved.logs().info("orders"), restored.logs().info("orders"));

@@ -8,13 +8,14 @@ import io.cairn.store.View;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation.DeleteRange;
-import io.cairn.store.command.Operation.Put;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.DeleteRange;
+import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Txn;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.rocksdb.StoreOptions;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,9 +34,17 @@ public final class LiveStore implements AutoCloseable {
     }
 
     /** Applies one entry with these commands. */
-    public synchronized List<Outcome> apply(List<Command> commands) {
+    public List<Outcome> apply(Envelope sent) {
+        return applyAll(List.of(sent));
+    }
+
+    public List<Outcome> apply(List<Command> commands) {
+        return applyAll(commands.stream().map(Envelope::of).toList());
+    }
+
+    private synchronized List<Outcome> applyAll(List<Envelope> sent) {
         index = store.lastEntry().index();
-        Batch batch = new Batch(FakePeer.MEMBER, 1, 1, sequenceNow() + 1, commands);
+        Batch batch = new Batch(FakePeer.MEMBER, 1, 1, sequenceNow() + 1, sent);
         return ((BatchResult.Executed) store.apply(new EntryId(1, ++index), batch)).outcomes();
     }
 

@@ -12,13 +12,17 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.statemachine.KeyRange;
-import io.cairn.store.command.AuthCommand;
-import io.cairn.store.command.Command.Compact;
-import io.cairn.store.command.Operation.Txn;
+import io.cairn.store.keys.Compact;
+import io.cairn.store.keys.Txn;
 import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Permission;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.users.AddRole;
+import io.cairn.store.users.AddUser;
+import io.cairn.store.users.EnableAuth;
+import io.cairn.store.users.GrantPermission;
+import io.cairn.store.users.GrantRole;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -148,13 +152,13 @@ class WatchDispatcherTest {
         PasswordHash hash = new PasswordHash(Bytes.utf8("hash"));
         Bytes zero = Bytes.EMPTY.next();
         live.apply(
-                new AuthCommand.AddUser("root", false, hash),
-                new AuthCommand.GrantRole("root", "root"),
-                new AuthCommand.AddUser("eve", false, hash),
-                new AuthCommand.AddRole("all"),
-                new AuthCommand.GrantPermission("all", new Permission(Permission.Type.READ, zero, zero)),
-                new AuthCommand.GrantRole("eve", "all"),
-                new AuthCommand.EnableAuth(new TokenKey(zero)));
+                new AddUser("root", false, hash),
+                new GrantRole("root", "root"),
+                new AddUser("eve", false, hash),
+                new AddRole("all"),
+                new GrantPermission("all", new Permission(Permission.Type.READ, zero, zero)),
+                new GrantRole("eve", "all"),
+                new EnableAuth(new TokenKey(zero)));
         WatchStream eve = new WatchStream(NO_PUMP, 2, new Principal("eve", 0), new RecordingWatchListener());
         WatchStream root = new WatchStream(NO_PUMP, 3, new Principal("root", 0), listener);
         long limit = MemoryPlan.DEFAULT.watches();

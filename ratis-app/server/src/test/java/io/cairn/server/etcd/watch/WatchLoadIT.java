@@ -11,7 +11,7 @@ import io.cairn.api.etcd.WatchResponse;
 import io.cairn.common.Bytes;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.server.rpc.WatchClient;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.keys.Put;
 import io.cairn.testkit.Await;
 import io.grpc.ManagedChannel;
 import io.grpc.Metadata;

@@ -30,7 +30,7 @@ import io.cairn.server.port.gateway.Gateway.OpenCalls;
 import io.cairn.server.port.http.ClientPort;
 import io.cairn.server.port.http.HttpEndpoints;
 import io.cairn.server.rpc.FakePeer;
-import io.cairn.store.auth.Tenant;
+import io.cairn.store.model.Tenant;
 import io.cairn.testkit.Await;
 import io.grpc.Context;
 import io.grpc.Server;

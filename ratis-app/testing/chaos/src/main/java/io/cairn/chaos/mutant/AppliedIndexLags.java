@@ -22,8 +22,8 @@ public final class AppliedIndexLags {
             "data is saved with each entry, but the applied index only occasionally",
             true,
             List.of(
-                    MethodChange.around("io.cairn.store.engine.MetaRows", "applied", AppliedIndexLags.class),
-                    MethodChange.around("io.cairn.store.engine.MetaRows", "writeOrigins", Seen.class)));
+                    MethodChange.around("io.cairn.store.engine.AppliedRow", "encode", AppliedIndexLags.class),
+                    MethodChange.around("io.cairn.store.state.MetaRows", "writeOrigins", Seen.class)));
 
     private static byte[] saved = new byte[POSITION_BYTES];
     private static int entries;

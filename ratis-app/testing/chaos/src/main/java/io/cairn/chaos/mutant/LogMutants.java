@@ -1,12 +1,14 @@
 package io.cairn.chaos.mutant;
 
 import io.cairn.chaos.mutant.Mutant.MethodChange;
-import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
+import io.cairn.store.command.RequestId;
+import io.cairn.store.keys.Txn;
+import io.cairn.store.logs.Append;
 import java.util.List;
 import java.util.OptionalLong;
 import net.bytebuddy.asm.Advice;
 import net.bytebuddy.implementation.FixedValue;
+import org.jspecify.annotations.Nullable;
 
 /** Bugs in logs and in running a state machine. */
 final class LogMutants {
@@ -28,10 +30,9 @@ final class LogMutants {
         private AppendOutsideSession() {}
 
         @Advice.OnMethodEnter
-        static void enter(@Advice.Argument(value = 0, readOnly = false) Command command) {
-            if (command instanceof Command.SessionWrite once) {
-                command = once.write();
-            }
+        @SuppressWarnings("UnusedVariable") // Assigning the parameter replaces the argument.
+        static void enter(@Advice.Argument(value = 1, readOnly = false) @Nullable RequestId id) {
+            id = null;
         }
     }
 
@@ -41,18 +42,18 @@ final class LogMutants {
                 "guard-ignored",
                 "a transaction that appends succeeds whatever its comparisons say",
                 true,
-                List.of(MethodChange.around(STORE + "kv.TxnPlan", "of", GuardIgnored.class)));
+                List.of(MethodChange.around(STORE + "keys.TxnPlan", "of", GuardIgnored.class)));
 
         private GuardIgnored() {}
 
         @Advice.OnMethodEnter
-        static void enter(@Advice.Argument(value = 1, readOnly = false) Operation.Txn txn) {
+        static void enter(@Advice.Argument(value = 1, readOnly = false) Txn txn) {
             // The guard must work occasionally, or the run would time out waiting for a fenced append.
             if (!txn.compares().isEmpty()
                     && txn.compares().get(0).number() % 2 == 0
                     && !txn.success().isEmpty()
-                    && txn.success().get(0) instanceof Operation.Append) {
-                txn = new Operation.Txn(List.of(), txn.success(), txn.failure());
+                    && txn.success().get(0) instanceof Append) {
+                txn = new Txn(List.of(), txn.success(), txn.failure());
             }
         }
     }
@@ -83,8 +84,7 @@ final class LogMutants {
                 "a cursor takes the moves of any consumer that has ever acquired it",
                 true,
                 List.of(
-                        MethodChange.instead(
-                                STORE + "command.Operation$MoveCursor", "epoch", types -> FixedValue.value(0L)),
+                        MethodChange.instead(STORE + "logs.MoveCursor", "epoch", types -> FixedValue.value(0L)),
                         MethodChange.instead(STORE + "logs.CursorRow", "epoch", types -> FixedValue.value(0L))));
 
         private CursorNotFenced() {}

@@ -14,7 +14,7 @@ final class TombstoneDropped {
             "compaction drops the delete at the compacted revision, at which watches may still start",
             true,
             List.of(
-                    MethodChange.around("io.cairn.store.engine.HistoryCollector", "isPast", TombstoneDropped.class),
+                    MethodChange.around("io.cairn.store.keys.HistoryCollector", "isPast", TombstoneDropped.class),
                     MethodChange.around("io.cairn.server.etcd.watch.EventWindow", "covers", Empty.class),
                     MethodChange.around("io.cairn.server.etcd.watch.EventWindow$EventPage", "covers", Empty.class)));
 

@@ -16,7 +16,7 @@ public final class WatchNotResynced {
             true,
             List.of(
                     MethodChange.around("io.cairn.store.Store", "installed", WatchNotResynced.class),
-                    MethodChange.around("io.cairn.store.engine.EventScan", "read", Skip.class)));
+                    MethodChange.around("io.cairn.store.keys.EventScan", "read", Skip.class)));
 
     private static final AtomicBoolean INSTALLED = new AtomicBoolean();
 

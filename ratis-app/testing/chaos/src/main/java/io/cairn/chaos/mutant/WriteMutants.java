@@ -44,7 +44,7 @@ final class WriteMutants {
                 "after a snapshot was installed or a store opened, no batch is recognized as a duplicate",
                 true,
                 List.of(MethodChange.instead(
-                        "io.cairn.store.engine.MetaRows", "readOrigin", DedupeTableNotSaved::unseen)));
+                        "io.cairn.store.state.MetaRows", "readOrigin", DedupeTableNotSaved::unseen)));
 
         private DedupeTableNotSaved() {}
 

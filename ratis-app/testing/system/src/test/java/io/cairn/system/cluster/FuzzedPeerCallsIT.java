@@ -28,9 +28,10 @@ import io.cairn.protocol.SnapshotRequest;
 import io.cairn.protocol.TermRequest;
 import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
+import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.command.Batch;
-import io.cairn.store.command.BatchCodec;
-import io.cairn.store.command.Operation.Put;
+import io.cairn.store.command.Envelope;
+import io.cairn.store.keys.Put;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Ports;
 import java.nio.file.Path;
@@ -62,8 +63,8 @@ class FuzzedPeerCallsIT {
             PeerRequest.getDescriptor().getOneofs().get(0);
 
     /** A batch from a peer that is not a member, so it is skipped when it is applied. */
-    private static final byte[] BATCH =
-            BatchCodec.encode(new Batch(OTHER, 1, 1, 1, List.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v")))));
+    private static final byte[] BATCH = BatchCodec.encode(
+            new Batch(OTHER, 1, 1, 1, List.of(Envelope.of(Put.of(Bytes.utf8("k"), Bytes.utf8("v"))))));
 
     @TempDir
     Path directory;

@@ -21,7 +21,7 @@ import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.server.rpc.WatchClient;
-import io.cairn.store.command.ClusterVersion;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;

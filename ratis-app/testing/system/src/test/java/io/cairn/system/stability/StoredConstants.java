@@ -1,11 +1,12 @@
 package io.cairn.system.stability;
 
 import io.cairn.consensus.directory.Identity;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Outcome;
+import io.cairn.store.keys.Compare;
+import io.cairn.store.keys.Range;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.LogGap;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Permission;
 import io.cairn.store.row.Family;
 import io.cairn.testkit.Checkout;
@@ -29,10 +30,10 @@ final class StoredConstants {
             Family.class,
             LogGap.Kind.class,
             MachineState.Source.class,
-            Operation.Compare.Result.class,
-            Operation.Compare.Target.class,
-            Operation.Range.Order.class,
-            Operation.Range.Target.class,
+            Compare.Result.class,
+            Compare.Target.class,
+            Range.Order.class,
+            Range.Target.class,
             Permission.Type.class);
 
     private static final Path STORE_SOURCES = Checkout.ROOT.resolve("statemachine/store/src/main/java");

@@ -1,0 +1,71 @@
+package io.cairn.store;
+
+import io.cairn.store.command.Command;
+import io.cairn.store.command.Scope;
+import io.cairn.store.command.Sender;
+import io.cairn.store.entry.EntryBudget;
+import io.cairn.store.model.EntryId;
+import io.cairn.store.model.FaultException;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.row.RowOverlay;
+import java.util.List;
+
+/** The {@link Scope} of one command. */
+record CommandScope(
+        Execution.Context entry,
+        EntryRules rules,
+        List<Object> features,
+        AtomicSteps steps,
+        Sender sender,
+        boolean inTransaction)
+        implements Scope {
+    @Override
+    public <T> T get(Class<T> feature) {
+        for (Object candidate : features) {
+            if (feature.isInstance(candidate)) {
+                return feature.cast(candidate);
+            }
+        }
+        throw new FaultException("an entry has no " + feature.getSimpleName());
+    }
+
+    @Override
+    public RowOverlay rows() {
+        return rules.state().rows();
+    }
+
+    @Override
+    public EntryBudget budget() {
+        return rules.budget();
+    }
+
+    @Override
+    public EntryId entryId() {
+        return entry.metadata().lastEntry();
+    }
+
+    @Override
+    public long timeMillis() {
+        return entry.metadata().timeMillis();
+    }
+
+    @Override
+    public long revision() {
+        return rules.state().keys().revision();
+    }
+
+    @Override
+    public Scope ofTransaction() {
+        return new CommandScope(entry, rules, features, steps, sender, true);
+    }
+
+    @Override
+    public Outcome applyPart(Command part) {
+        return steps.run(part, sender.tenant(), () -> part.apply(this));
+    }
+
+    @Override
+    public boolean hasReachedTarget() {
+        return entry.isLast().test(rules.state().state());
+    }
+}

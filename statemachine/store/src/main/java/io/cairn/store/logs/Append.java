@@ -1,0 +1,119 @@
+package io.cairn.store.logs;
+
+import static io.cairn.store.command.CommandText.shown;
+import static io.cairn.store.command.OnCorruption.STOPS;
+import static io.cairn.store.model.ClusterVersion.OLDEST;
+
+import io.cairn.store.command.Command;
+import io.cairn.store.command.CommandReader;
+import io.cairn.store.command.CommandWriter;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.command.Rights;
+import io.cairn.store.command.Scope;
+import io.cairn.store.command.Terms;
+import io.cairn.store.command.Trait;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Records;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.sessions.IdempotencyKeys;
+import io.cairn.store.sessions.KeyedWrite;
+import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Appends records at consecutive positions. If an expectation is not met, the whole command fails with
+ * {@link Outcome.WrongPosition}.
+ *
+ * @param records at least one
+ * @param expected the position that the first record must get, or 0 for any
+ * @param expectedSequence the sequence number that the log's last record must have, or 0 for any
+ * @param key the idempotency key, or empty for none
+ */
+public record Append(String log, Records records, long expected, long expectedSequence, String key)
+        implements LogWrite, KeyedWrite {
+    public Append {
+        LogInfo.checkName(log);
+        if (records.count() == 0) {
+            // A log's ID is the sequence number at which it was created. An empty append would create a log without
+            // allocating that number, so the next new log would get the same ID.
+            throw new IllegalArgumentException("an append needs at least one record");
+        }
+    }
+
+    public Append(String log, Records records, long expected) {
+        this(log, records, expected, 0, "");
+    }
+
+    static Append read(CommandReader in) {
+        String log = in.readText();
+        long expected = in.readVarint();
+        long expectedSequence = in.readVarint();
+        String key = in.readText();
+        return new Append(log, Records.unpack(in.readSlice()), expected, expectedSequence, key);
+    }
+
+    @Override
+    public void write(CommandWriter out) {
+        out.tag(LogTags.APPEND).writeText(log).writeVarint(expected).writeVarint(expectedSequence);
+        out.writeText(key).writeVarint(records.size()).writeRaw(records.packed());
+    }
+
+    @Override
+    public Terms terms() {
+        return new Terms(OLDEST, new RequiredPermission.Execute(this), Terms.WRITE_BYTES + records.size(), STOPS)
+                .withIf(!key.isEmpty(), Trait.HAS_IDEMPOTENCY_KEY);
+    }
+
+    @Override
+    public String describe() {
+        return "append " + shown(log) + " (" + records.count() + " records)";
+    }
+
+    @Override
+    public Outcome apply(Scope scope) {
+        IdempotencyKeys keys = scope.get(IdempotencyKeys.class);
+        String user = scope.sender().user();
+        // The key is checked first, so that a retry gets its original position even if the append would now fail.
+        Outcome first = firstOutcome(keys, user, scope.revision());
+        if (first != null) {
+            return first;
+        }
+        Outcome.Appended outcome = scope.get(LogRules.class).append(this);
+        if (!key.isEmpty()) {
+            keys.remember(
+                    use(user),
+                    new IdempotencyKeys.First(UserDataRows.sortable(outcome.first()), outcome.sequence()),
+                    scope.timeMillis());
+        }
+        return outcome;
+    }
+
+    @Override
+    public @Nullable Outcome firstOutcome(IdempotencyKeys keys, String user, long revision) {
+        IdempotencyKeys.First first = key.isEmpty() ? null : keys.first(use(user));
+        return first == null
+                ? null
+                : new Outcome.Appended(
+                        revision, first.result().asReadOnlyBuffer().getLong(), first.sequence());
+    }
+
+    private IdempotencyKeys.Use use(String user) {
+        return IdempotencyKeys.Use.ofAppend(user, key, log, records);
+    }
+
+    @Override
+    public boolean isAllowed(Rights rights) {
+        return touches(rights::mayWrite);
+    }
+
+    @Override
+    public Class<? extends Outcome> result() {
+        return Outcome.Appended.class;
+    }
+
+    /** Returns whether a command contains an append to one of these logs. */
+    public static boolean isIn(Command command, Predicate<String> logs) {
+        return command.contains(action -> action instanceof Append append && logs.test(append.log));
+    }
+}

@@ -1,0 +1,25 @@
+package io.cairn.store.logs;
+
+import io.cairn.store.command.Tag;
+import io.cairn.store.command.Tags;
+import io.cairn.store.model.CursorId;
+import java.util.OptionalLong;
+
+/** The tags of the commands for logs and cursors. Never reuse a number. */
+public final class LogTags {
+    public static final Tags ALL = new Tags();
+
+    static final Tag APPEND = ALL.add(62, Append::read);
+    static final Tag TRIM = ALL.add(63, Trim::read);
+    static final Tag RETAIN = ALL.add(64, Retain::read);
+    static final Tag DELETE_LOG = ALL.add(80, DeleteLog::read);
+    static final Tag ACQUIRE_CURSOR = ALL.add(81, in -> new AcquireCursor(CursorId.read(in), OptionalLong.empty()));
+    static final Tag RESET_CURSOR =
+            ALL.add(82, in -> new AcquireCursor(CursorId.read(in), OptionalLong.of(in.readVarint())));
+    static final Tag MOVE_CURSOR = ALL.add(83, in -> MoveCursor.read(in, false));
+    static final Tag DELETE_CURSOR = ALL.add(84, DeleteCursor::read);
+    static final Tag CLAIM_CURSOR = ALL.add(85, ClaimCursor::read);
+    static final Tag MOVE_CURSOR_PAST_DEAD_LETTER = ALL.add(86, in -> MoveCursor.read(in, true));
+
+    private LogTags() {}
+}

@@ -1,0 +1,229 @@
+package io.cairn.store.model;
+
+import io.cairn.common.Bytes;
+import java.util.List;
+import org.jspecify.annotations.Nullable;
+
+/** The result of a command, computed identically on every peer. */
+public sealed interface Outcome {
+    /**
+     * The value that an outcome has instead of a sequence number before {@link ClusterVersion#V1_1}. At older versions,
+     * sessions and idempotency keys cannot store sequence numbers.
+     */
+    long NO_SEQUENCE = -1;
+
+    /** Returns the store's revision after the command (inside a transaction: after the operation). */
+    long revision();
+
+    /**
+     * The result of a put.
+     *
+     * @param previous the previous key-value, if requested and the key existed
+     */
+    record Put(long revision, @Nullable KeyValue previous) implements Outcome {}
+
+    /**
+     * The result of a delete.
+     *
+     * @param previous the deleted keys as they were, in key order, if requested
+     */
+    record Deleted(long revision, long deleted, List<KeyValue> previous) implements Outcome {}
+
+    /**
+     * The result of a range read.
+     *
+     * @param more whether the limit truncated the result
+     * @param count number of live keys in the range at that revision, ignoring limit and filters
+     */
+    record Range(long revision, List<KeyValue> kvs, boolean more, long count) implements Outcome {}
+
+    /**
+     * The result of a transaction.
+     *
+     * @param outcomes the outcomes of the operations of the branch taken, in order
+     */
+    record Txn(long revision, boolean succeeded, List<Outcome> outcomes) implements Outcome {}
+
+    record Compacted(long revision) implements Outcome {}
+
+    /**
+     * The result of an append.
+     *
+     * @param first the position of the first appended record
+     * @param sequence the sequence number of the last appended record, or {@link #NO_SEQUENCE}
+     */
+    record Appended(long revision, long first, long sequence) implements Outcome {
+        public Appended(long revision, long first) {
+            this(revision, first, NO_SEQUENCE);
+        }
+    }
+
+    /**
+     * The result of a trim, a change of retention, or the deletion of a log.
+     *
+     * @param log the state of the log after a trim or a change of its retention, or before its deletion
+     */
+    record Trimmed(long revision, LogInfo log) implements Outcome {}
+
+    /**
+     * An append expected its log to end elsewhere, or a trim went beyond the end of its log. The command changed
+     * nothing.
+     *
+     * @param next the log's next position at the time of the append or trim
+     */
+    record WrongPosition(long revision, String log, long next) implements Outcome {}
+
+    /**
+     * The state of a cursor after a write, or before its deletion. The epoch and the sequence number are 0 if there was
+     * no cursor to delete.
+     *
+     * @param epoch the sequence number at which the cursor was acquired
+     * @param after the sequence number of the last consumed record
+     */
+    record Cursor(long revision, long epoch, long after) implements Outcome {}
+
+    /**
+     * Another consumer has acquired the cursor, the cursor was deleted, or the cluster was restored. The command
+     * changed nothing.
+     */
+    record Fenced(long revision) implements Outcome {}
+
+    /**
+     * The cursor cannot continue, because it would miss records, for example records that were trimmed before it
+     * consumed them. The command changed nothing.
+     */
+    record Gap(long revision, LogGap gap) implements Outcome {}
+
+    /**
+     * The result from the application's state machine.
+     *
+     * @param sequence the sequence number of the last record that the command appended, 0 if it appended none, or {@link #NO_SEQUENCE}
+     */
+    record MachineResult(long revision, Bytes result, long sequence) implements Outcome {
+        public MachineResult(long revision, Bytes result) {
+            this(revision, result, NO_SEQUENCE);
+        }
+    }
+
+    /**
+     * A write to a log or a cursor was rejected, or the state machine threw a {@link io.cairn.statemachine.Rejection} or another throwable. The command changed
+     * nothing.
+     */
+    record Failed(long revision, Throwable cause) implements Outcome {}
+
+    /**
+     * The results of an {@code SubmitAll}.
+     *
+     * @param outcomes a {@link MachineResult}, {@link Failed}, {@link Rejected} or {@link AlreadyApplied} for each
+     *     command, in order. Commands that did not fit into the entry have not run, and are left out at the end
+     */
+    record Submitted(long revision, List<Outcome> outcomes) implements Outcome {}
+
+    record SessionOpened(long revision, long slot) implements Outcome {}
+
+    /**
+     * The session no longer exists, belongs to another user, or has already applied a later write. This attempt changed
+     * nothing, but an earlier attempt of the same write may have been applied.
+     */
+    record SessionExpired(long revision) implements Outcome {}
+
+    /** An earlier attempt of this write was applied, and its outcome was too large to keep. */
+    record AlreadyApplied(long revision) implements Outcome {}
+
+    /** A command that has no result of its own succeeded, such as an update of the cluster metadata. */
+    record Published(long revision) implements Outcome {}
+
+    /**
+     * The result of raising or clearing an alarm.
+     *
+     * @param alarms the alarms that the command raised (or found raised already), or cleared
+     */
+    record Alarms(long revision, List<Alarm> alarms) implements Outcome {}
+
+    record Granted(long revision, Lease lease) implements Outcome {}
+
+    /**
+     * The lease was revoked or has expired.
+     *
+     * @param revision the revision at which the lease's keys were deleted, if it had any
+     */
+    record Revoked(long revision, long id) implements Outcome {}
+
+    /**
+     * The lease has more keys than one entry may delete. The first keys are deleted; the lease and the rest remain, so
+     * the revoke must be repeated.
+     *
+     * @param revision the revision at which those keys were deleted, or the current revision if the entry had no room
+     *     to delete any key
+     */
+    record Revoking(long revision, long id) implements Outcome {}
+
+    /** The auth command succeeded; the store's revision is unchanged. */
+    record AuthChanged(long revision) implements Outcome {}
+
+    /** The command was rejected as a whole and changed nothing. */
+    record Rejected(long revision, Reason reason) implements Outcome {}
+
+    /** Why a well-formed command was rejected. */
+    enum Reason {
+        KEY_NOT_FOUND,
+        LEASE_NOT_FOUND,
+        LEASE_EXISTS,
+        /** The leader issued the command in an earlier term. */
+        OLD_TERM,
+        COMPACTED,
+        FUTURE_REVISION,
+        /** The corresponding alarm is active. */
+        NO_SPACE,
+        CORRUPT,
+        MEMBER_ID_EXISTS,
+        PEER_URL_EXISTS,
+        TOO_MANY_LEARNERS,
+        /** No member or invitation has that ID. */
+        MEMBER_NOT_FOUND,
+        /** The member is already in the Raft configuration. */
+        MEMBER_JOINED,
+        USER_EXISTS,
+        USER_NOT_FOUND,
+        ROLE_EXISTS,
+        ROLE_NOT_FOUND,
+        ROLE_NOT_GRANTED,
+        PERMISSION_NOT_GRANTED,
+        /** Authentication cannot be enabled, because there is no user root. */
+        ROOT_NOT_FOUND,
+        /** Authentication cannot be enabled, because the user root does not have the role root. */
+        ROOT_WITHOUT_ROLE,
+        /** The root user and role are required for administration while authentication is on. */
+        ROOT_NEEDED,
+        /** Authentication is on, but the request has no user. */
+        NO_USER,
+        /** The user was deleted, or the password changed, after login. */
+        LOGGED_OUT,
+        PERMISSION_DENIED,
+        /** The command's changes and response alone would exceed the per-entry budget. */
+        TOO_LARGE,
+        /** Other commands in the same entry left too little of the budget for changes and responses. */
+        ENTRY_FULL,
+        /** A client submitted a command, and the cluster has no active state machine. */
+        NO_STATE_MACHINE,
+        /**
+         * The state machine is suspended, and the request either needs it or accesses keys or logs that may differ
+         * between peers.
+         */
+        MACHINE_SUSPENDED,
+        /** The state machine's code or suspension has changed since the {@code Command} was created. */
+        MACHINE_CHANGED,
+        /**
+         * The command failed because of a bug that affects every peer identically. It was rolled back, and later
+         * commands still run.
+         */
+        INTERNAL,
+        /** Only a learner can be a spare. */
+        MEMBER_VOTES,
+        /**
+         * The command conflicts with a takeover or a maintenance mark. A member cannot be both under maintenance and
+         * part of a takeover, and only one takeover may run at a time.
+         */
+        TAKEOVER_CONFLICT
+    }
+}

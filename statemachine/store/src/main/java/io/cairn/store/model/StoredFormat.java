@@ -1,0 +1,93 @@
+package io.cairn.store.model;
+
+import java.util.List;
+
+/**
+ * What each {@link ClusterVersion} changed, other than adding commands, whose {@code Terms} name their version. Data and
+ * Raft logs of every version must stay readable, so the classes that a change names must keep the behavior from before it.
+ */
+public enum StoredFormat {
+    V1_0(
+            ClusterVersion.OLDEST,
+            "1.0",
+            new Change(
+                    "A restore from an unreleased build can leave outcomes with three unused tags.", "OutcomeCodec")),
+    V1_1(
+            ClusterVersion.V1_1,
+            "1.1",
+            new Change(
+                    "Large appends can be in record files, which later releases convert.",
+                    "RecordFiles",
+                    "RecordFileConversion"),
+            new Change(
+                    "The membership row can end with spares, and backup schedules have names.",
+                    "ClusterMetadataCodec",
+                    "BackupStatus"),
+            new Change("Outcomes have sequence numbers.", "OutcomeCodec", "LogRules", "MachineRunner"),
+            new Change(
+                    "Idempotency keys have a SHA-256 instead of a CRC, and end with their user.",
+                    "IdempotencyKeys",
+                    "DeleteUser"),
+            new Change(
+                    "Failed timers are kept. They and the idempotency keys are counted.", "TimerExecution", "UsageRow"),
+            new Change("Removals record their time, and a timer trims a log with many cursors.", "LogRules"),
+            new Change("A cursor can be committed during a NOSPACE alarm.", "AlarmRules"),
+            new Change("Each user has a share of the cursors, leases, sessions and entry limit.", "Execution"),
+            new Change("A permission for all keys covers the empty prefix.", "UserRights"),
+            new Change("The state machine is told its memory limit.", "CommandTransaction")),
+    V1_2(
+            ClusterVersion.V1_2,
+            "1.2",
+            new Change("A session keeps the outcomes of several appends in flight.", "Sessions"),
+            new Change("A cursor can have shards, and a lease that holds it.", "CursorRow", "LogSelector")),
+    V2_0(
+            ClusterVersion.V2_0,
+            "2.0",
+            new Change(
+                    "A cursor remembers its dead letters, and cannot be taken from a running consumer.",
+                    "CursorRow",
+                    "CursorRules"),
+            new Change("Retention that begins to wait for cursors also waits for those of readers.", "LogRules"));
+
+    /**
+     * One change of the rows or of a command's effect.
+     *
+     * @param readers the classes that handle both the old and the new form
+     */
+    public record Change(String description, List<String> readers) {
+        Change(String description, String... readers) {
+            this(description, List.of(readers));
+        }
+    }
+
+    private final int version;
+    private final String release;
+
+    @SuppressWarnings("ImmutableEnumChecker") // The lists are unmodifiable.
+    private final List<Change> changes;
+
+    StoredFormat(int version, String release, Change... changes) {
+        this.version = version;
+        this.release = release;
+        this.changes = List.of(changes);
+    }
+
+    /** Returns the newest format that this build can read and write. */
+    public static StoredFormat latest() {
+        return values()[values().length - 1];
+    }
+
+    /** Returns the {@link ClusterVersion}. */
+    public int version() {
+        return version;
+    }
+
+    /** Returns the first release that has this format, such as "1.2". */
+    public String release() {
+        return release;
+    }
+
+    public List<Change> changes() {
+        return changes;
+    }
+}

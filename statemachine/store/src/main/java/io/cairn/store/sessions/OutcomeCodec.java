@@ -1,0 +1,223 @@
+package io.cairn.store.sessions;
+
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.Rejection;
+import io.cairn.store.keys.KeyValueRow;
+import io.cairn.store.model.ByteReader;
+import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.KeyValue;
+import io.cairn.store.model.LogGap;
+import io.cairn.store.model.LogInfo;
+import io.cairn.store.model.MachineFailure;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Retention;
+import java.util.List;
+import java.util.function.Function;
+
+/** Encodes the outcome cached in a session: a tag, the revision, then the other fields in order. */
+final class OutcomeCodec {
+    private static final int PUT = 1;
+    private static final int DELETED = 2;
+    private static final int RANGE = 3;
+    private static final int TXN = 4;
+    private static final int APPENDED = 5;
+
+    private static final int WRONG_POSITION = 7;
+    private static final int RESULT = 8;
+    private static final int REJECTED = 11;
+    private static final int FAILED = 12;
+    private static final int REFUSED = 13;
+    private static final int SUBMITTED = 14;
+    private static final int ALREADY_APPLIED = 15;
+    private static final int TRIMMED = 16;
+    private static final int CURSOR = 17;
+    private static final int FENCED = 18;
+    private static final int GAP = 19;
+    private static final int APPENDED_WITH_SEQUENCE = 20;
+    private static final int RESULT_WITH_SEQUENCE = 21;
+
+    // The first of three tags that only unreleased builds wrote. Cairn 1.0.0 restores the backups of those builds
+    // without rewriting the sessions, and a session stays until its slot is reused. A cluster that was restored from
+    // such a backup can therefore still contain these tags.
+    private static final int OLD_TRIMMED = 6;
+    private static final int OLD_REJECTED = 9;
+    private static final int OLD_FAILED = 10;
+
+    /** Upper bound on the tag, numbers and lengths of one outcome or key. */
+    private static final int OVERHEAD = 64;
+
+    private OutcomeCodec() {}
+
+    /** Returns an upper bound on an outcome's encoded size, without encoding it. */
+    static long size(Outcome outcome) {
+        long size = OVERHEAD + payload(outcome);
+        for (Outcome inner : parts(outcome)) {
+            size += size(inner);
+        }
+        for (KeyValue kv : keys(outcome)) {
+            size += OVERHEAD + kv.key().length() + kv.value().length();
+        }
+        return size;
+    }
+
+    private static List<Outcome> parts(Outcome outcome) {
+        if (outcome instanceof Outcome.Submitted submitted) {
+            return submitted.outcomes();
+        }
+        return outcome instanceof Outcome.Txn txn ? txn.outcomes() : List.of();
+    }
+
+    private static long payload(Outcome outcome) {
+        if (outcome instanceof Outcome.Failed) {
+            return 3L * Rejection.REASON_LENGTH_MAX;
+        }
+        if (outcome instanceof Outcome.MachineResult applied) {
+            return applied.result().length();
+        }
+        boolean namesLog = outcome instanceof Outcome.Trimmed
+                || outcome instanceof Outcome.WrongPosition
+                || outcome instanceof Outcome.Gap;
+        return namesLog ? OVERHEAD + LogInfo.NAME_BYTES_MAX : 0;
+    }
+
+    private static List<KeyValue> keys(Outcome outcome) {
+        if (outcome instanceof Outcome.Put put && put.previous() != null) {
+            return List.of(put.previous());
+        }
+        if (outcome instanceof Outcome.Deleted deleted) {
+            return deleted.previous();
+        }
+        return outcome instanceof Outcome.Range range ? range.kvs() : List.of();
+    }
+
+    static void write(ByteWriter out, Outcome outcome) {
+        if (outcome instanceof Outcome.Put put) {
+            out.writeByte(PUT).writeVarint(put.revision());
+            write(out, keys(put));
+        } else if (outcome instanceof Outcome.Deleted deleted) {
+            out.writeByte(DELETED).writeVarint(deleted.revision()).writeVarint(deleted.deleted());
+            write(out, deleted.previous());
+        } else if (outcome instanceof Outcome.Range range) {
+            out.writeByte(RANGE).writeVarint(range.revision());
+            write(out, range.kvs());
+            out.writeByte(range.more() ? 1 : 0).writeVarint(range.count());
+        } else if (outcome instanceof Outcome.Txn txn) {
+            out.writeByte(TXN).writeVarint(txn.revision()).writeByte(txn.succeeded() ? 1 : 0);
+            out.writeVarint(txn.outcomes().size());
+            txn.outcomes().forEach(inner -> write(out, inner));
+        } else if (outcome instanceof Outcome.Appended appended) {
+            write(out, appended);
+        } else if (outcome instanceof Outcome.Trimmed trimmed) {
+            write(out.writeByte(TRIMMED).writeVarint(trimmed.revision()), trimmed.log());
+        } else if (outcome instanceof Outcome.WrongPosition wrong) {
+            out.writeByte(WRONG_POSITION).writeVarint(wrong.revision());
+            out.writeText(wrong.log()).writeVarint(wrong.next());
+        } else if (outcome instanceof Outcome.Cursor cursor) {
+            out.writeByte(CURSOR)
+                    .writeVarint(cursor.revision())
+                    .writeVarint(cursor.epoch())
+                    .writeVarint(cursor.after());
+        } else if (outcome instanceof Outcome.Fenced fenced) {
+            out.writeByte(FENCED).writeVarint(fenced.revision());
+        } else if (outcome instanceof Outcome.Gap gap) {
+            gap.gap().write(out.writeByte(GAP).writeVarint(gap.revision()));
+        } else if (outcome instanceof Outcome.MachineResult applied) {
+            write(out, applied);
+        } else if (outcome instanceof Outcome.Failed failed) {
+            write(out, failed);
+        } else if (outcome instanceof Outcome.Rejected rejected) {
+            out.writeByte(REFUSED)
+                    .writeVarint(rejected.revision())
+                    .writeText(rejected.reason().name());
+        } else if (outcome instanceof Outcome.Submitted submitted) {
+            out.writeByte(SUBMITTED)
+                    .writeVarint(submitted.revision())
+                    .writeVarint(submitted.outcomes().size());
+            submitted.outcomes().forEach(inner -> write(out, inner));
+        } else if (outcome instanceof Outcome.AlreadyApplied applied) {
+            out.writeByte(ALREADY_APPLIED).writeVarint(applied.revision());
+        } else {
+            throw new IllegalArgumentException("no operation has the outcome " + outcome.getClass());
+        }
+    }
+
+    private static void write(ByteWriter out, Outcome.Appended appended) {
+        boolean sequenced = appended.sequence() != Outcome.NO_SEQUENCE;
+        out.writeByte(sequenced ? APPENDED_WITH_SEQUENCE : APPENDED)
+                .writeVarint(appended.revision())
+                .writeVarint(appended.first());
+        if (sequenced) {
+            out.writeVarint(appended.sequence());
+        }
+    }
+
+    private static void write(ByteWriter out, Outcome.MachineResult applied) {
+        boolean sequenced = applied.sequence() != Outcome.NO_SEQUENCE;
+        out.writeByte(sequenced ? RESULT_WITH_SEQUENCE : RESULT)
+                .writeVarint(applied.revision())
+                .writeBytes(applied.result());
+        if (sequenced) {
+            out.writeVarint(applied.sequence());
+        }
+    }
+
+    private static void write(ByteWriter out, Outcome.Failed failed) {
+        if (failed.cause() instanceof Rejection rejection) {
+            out.writeByte(REJECTED).writeVarint(failed.revision()).writeText(rejection.reason());
+        } else {
+            out.writeByte(FAILED).writeVarint(failed.revision()).writeText(MachineFailure.describe(failed.cause()));
+        }
+    }
+
+    private static void write(ByteWriter out, LogInfo log) {
+        out.writeText(log.name()).writeVarint(log.first()).writeVarint(log.next());
+        log.retention().write(out.writeVarint(log.bytes()));
+    }
+
+    private static void write(ByteWriter out, List<KeyValue> kvs) {
+        out.writeVarint(kvs.size());
+        kvs.forEach(kv -> out.writeBytes(Bytes.unsafeWrap(KeyValueRow.encode(kv))));
+    }
+
+    static Outcome read(ByteReader in) {
+        int tag = in.readByte();
+        long revision = in.readVarint();
+        return switch (tag) {
+            case PUT ->
+                new Outcome.Put(revision, readKeys(in).stream().findFirst().orElse(null));
+            case DELETED -> new Outcome.Deleted(revision, in.readVarint(), readKeys(in));
+            case RANGE -> new Outcome.Range(revision, readKeys(in), in.readByte() != 0, in.readVarint());
+            case TXN -> new Outcome.Txn(revision, in.readByte() != 0, in.readList(() -> read(in)));
+            case APPENDED -> new Outcome.Appended(revision, in.readVarint());
+            case APPENDED_WITH_SEQUENCE -> new Outcome.Appended(revision, in.readVarint(), in.readVarint());
+            case RESULT_WITH_SEQUENCE -> new Outcome.MachineResult(revision, in.readBytes(), in.readVarint());
+            case TRIMMED -> new Outcome.Trimmed(revision, readLog(in, Retention::read));
+            case OLD_TRIMMED -> new Outcome.Trimmed(revision, readLog(in, OutcomeCodec::readOldRetention));
+            case CURSOR -> new Outcome.Cursor(revision, in.readVarint(), in.readVarint());
+            case FENCED -> new Outcome.Fenced(revision);
+            case GAP -> new Outcome.Gap(revision, LogGap.read(in));
+            case WRONG_POSITION -> new Outcome.WrongPosition(revision, in.readText(), in.readVarint());
+            case RESULT -> new Outcome.MachineResult(revision, in.readBytes());
+            case REJECTED -> new Outcome.Failed(revision, new Rejection(in.readText()));
+            case FAILED -> new Outcome.Failed(revision, new MachineFailure(in.readText()));
+            case REFUSED -> new Outcome.Rejected(revision, Outcome.Reason.valueOf(in.readText()));
+            case SUBMITTED -> new Outcome.Submitted(revision, in.readList(() -> read(in)));
+            case ALREADY_APPLIED -> new Outcome.AlreadyApplied(revision);
+            case OLD_REJECTED, OLD_FAILED ->
+                new Outcome.Failed(revision, new MachineFailure("it failed before a restore"));
+            default -> throw new IllegalArgumentException("outcome with unknown tag " + tag);
+        };
+    }
+
+    private static List<KeyValue> readKeys(ByteReader in) {
+        return in.readList(() -> KeyValueRow.decode(in.readBytes().unsafeArray()));
+    }
+
+    private static LogInfo readLog(ByteReader in, Function<ByteReader, Retention> retention) {
+        return new LogInfo(in.readText(), in.readVarint(), in.readVarint(), in.readVarint(), retention.apply(in));
+    }
+
+    private static Retention readOldRetention(ByteReader in) {
+        return new Retention(in.readVarint(), in.readVarint(), in.readVarint());
+    }
+}
