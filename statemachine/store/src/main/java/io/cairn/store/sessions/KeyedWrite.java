@@ -1,5 +1,6 @@
 package io.cairn.store.sessions;
 
+import io.cairn.store.entry.AbortException;
 import io.cairn.store.model.Outcome;
 import org.jspecify.annotations.Nullable;
 
