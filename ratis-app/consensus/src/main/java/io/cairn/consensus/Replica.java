@@ -37,11 +37,11 @@ public interface Replica {
      */
     long termBefore(long term);
 
-    /**
-     * Returns the milliseconds since a member last responded to this leader, or a large number if it never did. Valid
-     * only on the leader.
-     */
-    long silentMillis(long member);
+    /** Returns whether this peer leads, and has recently had a response from every other member. */
+    boolean hearsAllMembers();
+
+    /** Returns whether this peer leads, and a member has been silent for longer than a restart takes. */
+    boolean isDown(long member);
 
     /** Returns the cluster's time in epoch milliseconds, or this peer's clock while the cluster's time is unknown. */
     long timeMillis();

@@ -3,6 +3,7 @@ package io.cairn.consensus.bootstrap;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.FailStop.RemovedException;
 import io.cairn.consensus.directory.Identity;
+import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.protocol.HelloResponse;
@@ -16,6 +17,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,6 +37,7 @@ public final class MemberWatch {
 
     private final HelloClient hello;
     private final RatisLog raft;
+    private final Supplier<ClusterHealth> view;
     private final ReplicatedState store;
     private final Duration electionTimeout;
     private final Consumer<RemovedException> removed;
@@ -49,12 +52,14 @@ public final class MemberWatch {
     public MemberWatch(
             HelloClient hello,
             RatisLog raft,
+            Supplier<ClusterHealth> view,
             ReplicatedState store,
             Duration electionTimeout,
             Consumer<RemovedException> removed,
             Scheduler scheduler) {
         this.hello = hello;
         this.raft = raft;
+        this.view = view;
         this.store = store;
         this.electionTimeout = electionTimeout;
         this.removed = removed;
@@ -76,8 +81,9 @@ public final class MemberWatch {
         if (raft.hearsLeader()) {
             return;
         }
-        for (Participant member : raft.configuration().current()) {
-            boolean silent = raft.silentMillis(member.id()) > electionTimeout.toMillis();
+        ClusterHealth health = view.get();
+        for (Participant member : health.configuration().current()) {
+            boolean silent = !health.member(member.id()).hasResponded(electionTimeout);
             if (silent && member.id() != hello.self().getId() && called.add(member.id())) {
                 hello.callMember(member.address(), name(member.id()))
                         .whenCompleteAsync((response, failure) -> responded(member.id(), response, check), scheduler);

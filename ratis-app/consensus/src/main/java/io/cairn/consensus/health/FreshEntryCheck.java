@@ -41,7 +41,7 @@ public record FreshEntryCheck(
         private final CompletableFuture<ClusterHealth> result = new CompletableFuture<>();
         private final long deadlineNanos = clock.nanoTime() + TIMEOUT.toNanos();
         private final long freshIndex = raft.appendedIndex() + 1;
-        private final ClusterHealth before = monitor.observe();
+        private final ClusterHealth before = monitor.current();
         private final Map<Long, CompletableFuture<Boolean>> responses = new LinkedHashMap<>();
 
         Round(List<Long> members) {
@@ -56,7 +56,7 @@ public record FreshEntryCheck(
             // The responses are read first, so that the observation includes the conditions that they carried.
             Map<Long, Boolean> responded = new HashMap<>();
             responses.forEach((id, response) -> responded.put(id, response.getNow(null)));
-            ClusterHealth health = monitor.observe();
+            ClusterHealth health = monitor.current();
             boolean decided = responded.entrySet().stream()
                     .allMatch(one -> isDecided(health.member(one.getKey()), one.getValue()));
             if (!decided

@@ -19,6 +19,12 @@ public record HealthLimits(Duration electionTimeout) {
     /** The longest tick, whatever the election timeout. It is the shortest period of any background task. */
     private static final Duration TICK_MAX = Duration.ofMillis(100);
 
+    /** The silence after which a member counts as unresponsive. It spans several heartbeats, even with a long election timeout. */
+    public static final Duration UNRESPONSIVE = Duration.ofSeconds(10);
+
+    /** The silence after which a member counts as down. It is longer than a restart takes, even with a supervisor's delay. */
+    public static final Duration DOWN = Duration.ofMinutes(1);
+
     /** Returns the interval between ticks (100 ms), which is precise enough for delays of {@link #delayMin} or more. */
     public Duration tick() {
         return Collections.min(List.of(electionTimeout.dividedBy(10), TICK_MAX));
@@ -60,6 +66,14 @@ public record HealthLimits(Duration electionTimeout) {
      */
     public Duration stall() {
         return electionTimeout.multipliedBy(4);
+    }
+
+    /**
+     * Returns the silence after which a joiner may take a member's place without other evidence (6 s). A member that
+     * responded more recently may be alive, in which case the joiner was started with a mistyped data directory.
+     */
+    public Duration gone() {
+        return silenceMax().multipliedBy(3);
     }
 
     /** Returns whether work has waited clearly longer for one peer than other peers would need for it. */

@@ -11,9 +11,10 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongUnaryOperator;
 import java.util.stream.Stream;
 
-/** Turns all health signals into a {@link ClusterHealth}. Thread-safe; never blocks, logs or accesses the disk. */
+/** Turns all health signals into a {@link ClusterHealth}. Thread-safe, except for {@link #observe}. Never blocks, logs or accesses the disk. */
 public final class HealthMonitor {
     private final long ownId;
     private final MemberChanges raft;
@@ -28,16 +29,14 @@ public final class HealthMonitor {
     private final IndexDelay eventLoop = new IndexDelay();
 
     /** The number of test tasks that were given to the event loop, and the number that it has run. */
-    private long tasksSubmitted;
+    private volatile long tasksSubmitted;
 
     private volatile long tasksRun;
 
-    private long observedNanos;
+    /** @param clockNanos the clock's time when the health was observed */
+    private record Observation(ClusterHealth health, long clockNanos) {}
 
-    /** See {@link ClusterHealth#nanos}. */
-    private long nanos;
-
-    private volatile ClusterHealth latest;
+    private volatile Observation last;
 
     /** @param calls a client whose connections and thread carry no requests of Cairn's clients */
     public HealthMonitor(
@@ -48,20 +47,22 @@ public final class HealthMonitor {
         this.reports = new MemberReports(raft, calls, limits, clock);
         this.limits = limits;
         this.clock = clock;
-        this.observedNanos = clock.nanoTime();
+
         LocalHealth unmeasured = new LocalHealth(
                 0, new Stalls(Duration.ZERO, Duration.ZERO, Duration.ZERO), 0, 0, 0, 0, 0, false, false);
-        this.latest = new ClusterHealth(0, ownId, 0, false, Configuration.EMPTY, local.cluster(), unmeasured, Map.of());
+        this.last = new Observation(
+                new ClusterHealth(0, ownId, 0, false, Configuration.EMPTY, local.cluster(), unmeasured, Map.of()),
+                clock.nanoTime());
     }
 
     /** Returns the result of the last {@link #observe}, which is at most one tick old. */
     public ClusterHealth latest() {
-        return latest;
+        return last.health();
     }
 
     /** Returns this peer's own condition. */
     public Condition condition() {
-        return condition(latest.local());
+        return condition(latest().local());
     }
 
     private Condition condition(LocalHealth own) {
@@ -75,20 +76,49 @@ public final class HealthMonitor {
                 stalls.sync());
     }
 
-    /** Reads all signals. */
-    public synchronized ClusterHealth observe() {
+    /** Measures this peer, and reads all signals. Only the tick of the control loop may call this method. */
+    public ClusterHealth observe() {
         long now = clock.nanoTime();
-        nanos += Math.min(now - observedNanos, 2 * limits.idleTick().toNanos());
-        observedNanos = now;
-        long leaderTerm = raft.leads() ? raft.term() : 0;
+        long nanos = runningNanos(last, now);
+        long leaderTerm = leaderTerm();
+        ClusterHealth health = view(latest(), nanos, leaderTerm, measure(nanos, leaderTerm, raft.configuration()));
+        last = new Observation(health, now);
+        return health;
+    }
+
+    /** Returns the last tick's measurements of this peer, together with what Raft knows now. Changes nothing. */
+    public ClusterHealth current() {
+        Observation before = last;
+        return view(
+                before.health(),
+                runningNanos(before, clock.nanoTime()),
+                leaderTerm(),
+                before.health().local());
+    }
+
+    /** See {@link ClusterHealth#nanos}. */
+    private long runningNanos(Observation before, long clockNanos) {
+        return before.health().nanos()
+                + Math.min(
+                        clockNanos - before.clockNanos(), 2 * limits.idleTick().toNanos());
+    }
+
+    private long leaderTerm() {
+        return raft.leads() ? raft.term() : 0;
+    }
+
+    private ClusterHealth view(ClusterHealth before, long nanos, long leaderTerm, LocalHealth own) {
         Configuration configuration = raft.configuration();
-        LocalHealth own = measure(leaderTerm, configuration);
         Map<Long, MemberHealth> members = new HashMap<>();
         if (leaderTerm != 0) {
+            // A member's silence grows only while this peer runs and leads.
+            LongUnaryOperator silenceMax = id ->
+                    leaderTerm == before.leaderTerm() ? before.member(id).silenceNanos() + nanos - before.nanos() : 0;
             Stream.concat(configuration.current().stream(), configuration.previous().stream())
-                    .forEach(member -> members.computeIfAbsent(member.id(), id -> member(id, leaderTerm, own)));
+                    .forEach(member -> members.computeIfAbsent(
+                            member.id(), id -> member(id, leaderTerm, own, silenceMax.applyAsLong(id))));
         }
-        latest = new ClusterHealth(
+        return new ClusterHealth(
                 nanos,
                 ownId,
                 leaderTerm,
@@ -97,15 +127,14 @@ public final class HealthMonitor {
                 local.cluster(),
                 own,
                 Map.copyOf(members));
-        return latest;
     }
 
-    private LocalHealth measure(long leaderTerm, Configuration configuration) {
+    private LocalHealth measure(long nanos, long leaderTerm, Configuration configuration) {
         long applied = local.appliedIndex();
         long appended = raft.appendedIndex();
         sync.update(nanos, appended, raft.flushIndex());
         apply.update(nanos, raft.commit(), applied);
-        entries.update(nanos, leaderTerm != 0 && leaderTerm == latest.leaderTerm() ? appended : 0, applied);
+        entries.update(nanos, leaderTerm != 0 && leaderTerm == latest().leaderTerm() ? appended : 0, applied);
         eventLoop.update(nanos, tasksSubmitted, tasksRun);
 
         long testWrite = local.testWritePending().toNanos();
@@ -146,23 +175,18 @@ public final class HealthMonitor {
                         || raft.silentMillis(id) <= limits.heartbeatOverdue().toMillis());
     }
 
-    private MemberHealth member(long id, long leaderTerm, LocalHealth own) {
+    private MemberHealth member(long id, long leaderTerm, LocalHealth own, long silenceMaxNanos) {
+        long sinceResponse = id == ownId ? 0 : TimeUnit.MILLISECONDS.toNanos(raft.silentMillis(id));
         Condition condition = id == ownId ? condition(own) : reports.condition(id);
         ReplicationState state = raft.replication(id);
         return new MemberHealth(
                 state.isInSync() && condition.diskStalled() ? ReplicationState.STALLED : state,
                 id == ownId ? raft.flushIndex() : raft.matchIndex(id),
-                id == ownId || leaderTerm != latest.leaderTerm() ? 0 : silenceNanos(id),
+                sinceResponse,
+                Math.min(sinceResponse, silenceMaxNanos),
                 local.hasSpace(id),
                 condition,
                 reports.estimate(id, leaderTerm, own.entryBytes()));
-    }
-
-    /** Returns a member's silence, which grows only while this peer runs and leads. */
-    private long silenceNanos(long id) {
-        return Math.min(
-                TimeUnit.MILLISECONDS.toNanos(raft.silentMillis(id)),
-                latest.member(id).silenceNanos() + nanos - latest.nanos());
     }
 
     /** Requests the reports of other members that are due. Their responses show in later observations. */
@@ -173,7 +197,8 @@ public final class HealthMonitor {
     /** Gives the event loop a test task, unless the previous one is still waiting. */
     public synchronized void testEventLoop() {
         if (tasksRun == tasksSubmitted) {
-            long task = ++tasksSubmitted;
+            long task = tasksRun + 1;
+            tasksSubmitted = task;
             local.runOnEventLoop(() -> tasksRun = task);
         }
     }

@@ -2,6 +2,7 @@ package io.cairn.consensus.health;
 
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.protocol.EstimateResponse;
+import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -9,6 +10,7 @@ import org.jspecify.annotations.Nullable;
  * What the leader knows of one member, which may be the leader itself.
  *
  * @param matchIndex the last entry that the member is known to have on disk
+ * @param sinceResponseNanos the time since the member last responded; at least two election timeouts if it has never responded to this leader
  * @param silenceNanos how long the member has not responded while this peer was running as the leader
  * @param hasSpace see {@link LocalSignals#hasSpace}
  * @param estimate the member's latest estimate; null if there is none, or it is out of date
@@ -16,12 +18,14 @@ import org.jspecify.annotations.Nullable;
 public record MemberHealth(
         ReplicationState replication,
         long matchIndex,
+        long sinceResponseNanos,
         long silenceNanos,
         boolean hasSpace,
         Condition condition,
         @Nullable Estimate estimate) {
     /** A member of which nothing is known. */
-    static final MemberHealth UNKNOWN = new MemberHealth(ReplicationState.UNKNOWN, 0, 0, true, Condition.UNKNOWN, null);
+    static final MemberHealth UNKNOWN =
+            new MemberHealth(ReplicationState.UNKNOWN, 0, Long.MAX_VALUE, 0, true, Condition.UNKNOWN, null);
 
     /**
      * A voter's estimate of how fast it could do the leader's work.
@@ -61,6 +65,16 @@ public record MemberHealth(
         return condition.applyStalled() ? "has stopped applying entries" : null;
     }
 
+    /** Returns whether the member is known to have responded within this time. */
+    public boolean hasResponded(Duration within) {
+        return sinceResponseNanos < within.toNanos();
+    }
+
+    /** Returns whether the member is known to have been silent for this long, which a pause of the leader does not show. */
+    public boolean isSilentFor(Duration time) {
+        return silenceNanos >= time.toNanos();
+    }
+
     public boolean isAvailable() {
         return problem().isEmpty();
     }
@@ -74,6 +88,6 @@ public record MemberHealth(
     }
 
     MemberHealth with(ReplicationState state) {
-        return new MemberHealth(state, matchIndex, silenceNanos, hasSpace, condition, estimate);
+        return new MemberHealth(state, matchIndex, sinceResponseNanos, silenceNanos, hasSpace, condition, estimate);
     }
 }

@@ -3,7 +3,10 @@ package io.cairn.consensus.membership;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.bootstrap.PeerUrls;
+import io.cairn.consensus.health.ClusterHealth;
+import io.cairn.consensus.health.HealthLimits;
 import io.cairn.consensus.health.MemberCheck;
+import io.cairn.consensus.health.MemberHealth;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.peer.PeerService;
 import io.cairn.consensus.raft.MemberChanges;
@@ -24,12 +27,13 @@ import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.Invitation;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.SpareTable;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -42,16 +46,14 @@ import org.slf4j.LoggerFactory;
  * blocks.
  */
 public record JoinService(
-        MemberChanges raft, MemberCheck members, ReplicatedState store, Proposals proposals, Duration electionTimeout)
+        MemberChanges raft,
+        MemberCheck members,
+        Supplier<ClusterHealth> view,
+        ReplicatedState store,
+        Proposals proposals,
+        HealthLimits limits)
         implements PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
-
-    /**
-     * A predecessor counts as gone once it has been silent for this many times the maximum election timeout. A
-     * predecessor that responded more recently may be alive, in which case the joiner was started with a mistyped data
-     * directory.
-     */
-    private static final int SILENT_ELECTION_TIMEOUTS = 3;
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
@@ -239,21 +241,20 @@ public record JoinService(
      * long silence, or evidence that its process is gone.
      */
     private void requireGone(Predecessor predecessor, Configuration now, JoinRequest join) {
-        // The leader gets no responses from itself, but is obviously alive.
-        long silent = predecessor.id() == raft.leader() ? 0 : raft.silentMillis(predecessor.id());
+        MemberHealth member = view.get().member(predecessor.id());
         boolean unreachable = raft.replication(predecessor.id()) == ReplicationState.UNREACHABLE;
         boolean removes = join.getStep() == JoinRequest.Step.VOTE;
         // One failed heartbeat makes a member unreachable, which is not enough evidence to admit a joiner at another
         // address.
-        boolean mayCatchUp = silent >= electionTimeout.toMillis()
+        boolean mayCatchUp = !member.hasResponded(limits.silenceMax())
                 || now.address(predecessor.id()).equals(Optional.of(join.getMe().getPeerUrl()));
         boolean hasEvidence =
                 unreachable && (removes ? hasTakenAddress(join.getMe().getId(), predecessor, now) : mayCatchUp);
-        if (silent < SILENT_ELECTION_TIMEOUTS * electionTimeout.toMillis() && !hasEvidence) {
+        if (!member.isSilentFor(limits.gone()) && !hasEvidence) {
             throw new PeerRefusalException(
                     Refusal.Reason.STILL_ALIVE,
-                    "the member of that name, " + Long.toHexString(predecessor.id()) + ", responded " + silent
-                            + " ms ago");
+                    "the member of that name, " + Long.toHexString(predecessor.id()) + ", has been silent for only "
+                            + TimeUnit.NANOSECONDS.toMillis(member.silenceNanos()) + " ms");
         }
     }
 

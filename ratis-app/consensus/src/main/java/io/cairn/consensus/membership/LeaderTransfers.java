@@ -62,9 +62,9 @@ public record LeaderTransfers(
      */
     public void handOver(ClusterHealth health) {
         long timeoutMillis = limits.electionTimeout().toMillis();
-        for (long successor : health.successors(voter -> true)) {
+        for (long successor : health.successors(voter -> voter.hasResponded(limits.electionTimeout()))) {
             try {
-                if (raft.leader() == ownId && raft.silentMillis(successor) < timeoutMillis) {
+                if (raft.leader() == ownId) {
                     raft.transfer(successor, limits.electionTimeout()).get(timeoutMillis, TimeUnit.MILLISECONDS);
                     return;
                 }

@@ -37,7 +37,7 @@ import java.util.function.Supplier;
 public record MemberCalls(
         long ownId,
         MemberChanges raft,
-        Supplier<ClusterHealth> observe,
+        Supplier<ClusterHealth> view,
         MemberService local,
         PeerCalls calls,
         AppliedIndex applied,
@@ -81,7 +81,7 @@ public record MemberCalls(
 
     @Override
     public List<MemberProgress> progress() {
-        ClusterHealth health = observe.get();
+        ClusterHealth health = view.get();
         if (!health.ready()) {
             return List.of();
         }

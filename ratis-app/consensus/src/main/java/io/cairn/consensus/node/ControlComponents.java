@@ -44,8 +44,7 @@ record ControlComponents(
         new EstimateService(raft, signals, monitor, calls, limits, clock).register(service);
         new ReadIndexService(raft, signals.requests().readIndex(), monitor::condition).register(service);
         context.serve(CallCase.MEMBER_CHANGE, changes);
-        context.serve(
-                CallCase.JOIN, new JoinService(raft, check, context.store(), proposer, options.electionTimeoutMax()));
+        context.serve(CallCase.JOIN, new JoinService(raft, check, monitor::current, context.store(), proposer, limits));
         return new ControlComponents(
                 signals.probe(),
                 monitor,
@@ -53,7 +52,7 @@ record ControlComponents(
                 new MemberCalls(
                         context.id(),
                         raft,
-                        monitor::observe,
+                        monitor::current,
                         changes,
                         calls,
                         context.progress().appliedIndex(),

@@ -12,6 +12,7 @@ import io.cairn.consensus.SpareStatus;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.health.ClusterHealth;
+import io.cairn.consensus.health.HealthLimits;
 import io.cairn.consensus.health.HealthMonitor;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.raft.AppliedIndex;
@@ -100,8 +101,16 @@ record LocalReplica(
     }
 
     @Override
-    public long silentMillis(long member) {
-        return raft().silentMillis(member);
+    public boolean hearsAllMembers() {
+        ClusterHealth health = monitor.current();
+        return health.configuration().memberIds().stream()
+                .allMatch(id -> health.member(id).hasResponded(HealthLimits.UNRESPONSIVE));
+    }
+
+    @Override
+    public boolean isDown(long member) {
+        ClusterHealth health = monitor.current();
+        return health.ready() && health.member(member).isSilentFor(HealthLimits.DOWN);
     }
 
     @Override
@@ -127,7 +136,7 @@ record LocalReplica(
 
     @Override
     public ReplicaStatus status() {
-        ClusterHealth health = monitor.observe();
+        ClusterHealth health = monitor.current();
         Stalls stalls = health.local().stalls();
         SnapshotFetcher fetcher = storage.transfers().fetcher();
         String noSpace = stalls.isDiskStalled() ? "" : fetcher.noSpace();

@@ -28,6 +28,7 @@ import io.cairn.consensus.directory.DataDirectory;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.consensus.disk.DiskProbe;
 import io.cairn.consensus.disk.DiskWatch;
+import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.membership.RemovalListener;
 import io.cairn.consensus.peer.HelloClient;
 import io.cairn.consensus.peer.MemberFeatures;
@@ -105,7 +106,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private RaftNode(NodeContext context, Host host, CloseStack resources) throws IOException {
         this.context = context;
         this.resources = resources;
-        storage = StorageComponents.open(context, this, this::isInSync, resources);
+        storage = StorageComponents.open(context, this, this::isInSync, this::health, resources);
         features = new MemberFeatures(context.id(), context.raft()::configuration, context.calls(), host.machine());
         context.serve(CallCase.FEATURES, features);
         listeners = new ConsensusListeners(context.raft(), context.metrics(), context.proposerLoop());
@@ -138,6 +139,10 @@ public final class RaftNode implements Consensus, AutoCloseable {
 
     private boolean hasJoined() {
         return startup.hasJoined();
+    }
+
+    private ClusterHealth health() {
+        return control.monitor().current();
     }
 
     private boolean isInSync(long member) {
@@ -197,6 +202,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
         new MemberWatch(
                         hello,
                         context.raft(),
+                        this::health,
                         context.store(),
                         context.options().electionTimeout(),
                         this::removed,
@@ -304,7 +310,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
      */
     public void stop(Runnable drain) {
         CloseStack.inOrder(
-                () -> leave(() -> control.transfers().handOver(control.monitor().observe())),
+                () -> leave(() -> control.transfers().handOver(health())),
                 drain::run,
                 storage.disk(),
                 requests.proposer(),

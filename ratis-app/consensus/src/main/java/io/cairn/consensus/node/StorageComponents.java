@@ -9,6 +9,7 @@ import io.cairn.consensus.disk.DiskPressure;
 import io.cairn.consensus.disk.DiskWatch;
 import io.cairn.consensus.disk.EarlyPurge;
 import io.cairn.consensus.disk.FreeSpace.DirectoryDisk;
+import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.snapshot.LocalState;
 import io.cairn.consensus.snapshot.SnapshotComponents;
 import io.cairn.consensus.transfer.OutgoingTransfers;
@@ -16,12 +17,18 @@ import io.cairn.consensus.transfer.TransferComponents;
 import io.cairn.protocol.PeerRequest.CallCase;
 import java.io.IOException;
 import java.util.function.LongPredicate;
+import java.util.function.Supplier;
 
 /** The components that keep a peer's disk from filling up: its snapshots, and its reactions to low free space. */
 record StorageComponents(
         SnapshotComponents snapshots, TransferComponents transfers, DiskWatch disk, DiskPressure pressure) {
 
-    static StorageComponents open(NodeContext context, Proposals proposals, LongPredicate inSync, CloseStack resources)
+    static StorageComponents open(
+            NodeContext context,
+            Proposals proposals,
+            LongPredicate inSync,
+            Supplier<ClusterHealth> health,
+            CloseStack resources)
             throws IOException {
         ConsensusOptions options = context.options();
         Clock clock = context.clock();
@@ -39,6 +46,7 @@ record StorageComponents(
                 outgoing,
                 context.raft(),
                 context.id(),
+                health,
                 proposals,
                 context.metrics(),
                 context.failStop(),

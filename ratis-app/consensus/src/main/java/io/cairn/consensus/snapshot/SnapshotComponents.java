@@ -8,16 +8,17 @@ import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.disk.TransferSpace;
+import io.cairn.consensus.health.ClusterHealth;
+import io.cairn.consensus.health.HealthLimits;
 import io.cairn.consensus.metrics.ConsensusMetrics;
 import io.cairn.consensus.raft.CatchUpCosts;
 import io.cairn.consensus.ratis.RatisLog;
 import io.cairn.store.cluster.Tick;
 import io.cairn.store.model.BackupStatus;
-import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.snapshot.Snapshot;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 
 /**
  * Assembles the components that take a peer's snapshots and purge the Raft log up to them.
@@ -43,6 +44,7 @@ public final class SnapshotComponents implements AutoCloseable {
             RaftLogHolds transfers,
             RatisLog raft,
             long ownId,
+            Supplier<ClusterHealth> health,
             Proposals proposals,
             ConsensusMetrics metrics,
             FailStop failStop,
@@ -51,7 +53,7 @@ public final class SnapshotComponents implements AutoCloseable {
         this.scheduler = scheduler;
         this.state = state;
 
-        Peers peers = new Peers(ownId, raft, proposals, options.electionTimeoutMax());
+        Peers peers = new Peers(raft, health, proposals, new HealthLimits(options.electionTimeout()));
         Stagger turns = new Stagger(ownId, raft::configuration, raft::leader, clock);
         ArchiveHolds holds = new ArchiveHolds(
                 transfers, () -> state.store().cluster().backups().stream().anyMatch(BackupStatus::continuous), clock);
@@ -109,8 +111,7 @@ public final class SnapshotComponents implements AutoCloseable {
         snapshotter.halt();
     }
 
-    /** @param silenceMax how long a follower may be unresponsive before it is no longer waited for */
-    private record Peers(long self, RatisLog raft, Proposals proposals, Duration silenceMax)
+    private record Peers(RatisLog raft, Supplier<ClusterHealth> view, Proposals proposals, HealthLimits limits)
             implements SnapshotAdmin.Cluster {
         @Override
         public CompletableFuture<?> tick() {
@@ -119,14 +120,11 @@ public final class SnapshotComponents implements AutoCloseable {
 
         @Override
         public boolean isReplicated(long index) {
-            return !raft.leads()
-                    || raft.configuration().current().stream()
-                            .map(Participant::id)
-                            .noneMatch(peer -> peer != self && isResponsive(peer) && raft.commitOf(peer) < index);
-        }
-
-        private boolean isResponsive(long peer) {
-            return raft.silentMillis(peer) <= silenceMax.toMillis();
+            ClusterHealth health = view.get();
+            return health.configuration().memberIds().stream()
+                    .noneMatch(peer -> peer != health.ownId()
+                            && health.member(peer).hasResponded(limits.silenceMax())
+                            && raft.commitOf(peer) < index);
         }
     }
 }

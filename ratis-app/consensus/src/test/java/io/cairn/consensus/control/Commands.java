@@ -113,7 +113,7 @@ final class Commands {
     private String status() {
         String leader = cluster.leader()
                 .map(peer ->
-                        "n" + peer.host.id + " leads, " + peer.monitor.observe().toleratedFailures() + " may fail")
+                        "n" + peer.host.id + " leads, " + peer.monitor.current().toleratedFailures() + " may fail")
                 .orElse("no leader");
         List<Long> serving = cluster.hosts.keySet().stream()
                 .filter(id -> cluster.clients.writesThrough(id)

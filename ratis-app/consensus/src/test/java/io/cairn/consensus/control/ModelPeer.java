@@ -54,7 +54,7 @@ final class ModelPeer extends ModelRaft implements LocalSignals {
         AppliedIndex visible = new AppliedIndex();
         visible.publish(Long.MAX_VALUE);
         members = new MemberCalls(
-                host.id, this, monitor::observe, changes, calls, visible, this::cluster, clock, process);
+                host.id, this, monitor::current, changes, calls, visible, this::cluster, clock, process);
         transfers = new LeaderTransfers(host.id, this, check, limits, clock, process);
         loop = new ControlLoop(
                 monitor, this, changes, limits, clock, new ControlLoop.Threads(new Timer(), process, periodic));

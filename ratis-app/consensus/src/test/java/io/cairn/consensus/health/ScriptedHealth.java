@@ -136,4 +136,17 @@ public final class ScriptedHealth implements LocalSignals {
     public static String problem(ReplicationState state) {
         return MemberHealth.UNKNOWN.with(state).problem().orElseThrow();
     }
+
+    /** Advances the time, with the ticks that the control loop would make. */
+    public void run(Duration duration) {
+        for (long ticks = duration.dividedBy(LIMITS.tick()); ticks > 0; ticks--) {
+            monitor.observe();
+            time.advance(LIMITS.tick());
+        }
+    }
+
+    /** Advances the time without a tick, as a pause of the process does. */
+    public void pause(Duration duration) {
+        time.advance(duration);
+    }
 }

@@ -94,9 +94,11 @@ class JoinServiceTest {
         service = new JoinService(
                 raft,
                 health.check,
+                health.monitor::current,
                 entries.store(),
                 (sent, requester) -> apply(sent.command(), requester),
-                Duration.ofSeconds(1));
+                ScriptedHealth.LIMITS);
+        health.run(ScriptedHealth.LIMITS.gone());
     }
 
     /** Applies the command as the leader's proposer would, but immediately. */
@@ -301,9 +303,11 @@ class JoinServiceTest {
         service = new JoinService(
                 raft,
                 health.check,
+                health.monitor::current,
                 entries.store(),
                 (sent, requester) -> apply(sent.command(), requester),
-                Duration.ofSeconds(1));
+                ScriptedHealth.LIMITS);
+        health.run(ScriptedHealth.LIMITS.gone());
         invite(false);
         handle(invited(7, "n4", Step.CLAIM));
         have(N1, N2, N3, joiner(false), LEARNER);
@@ -410,12 +414,23 @@ class JoinServiceTest {
 
     @Test
     void shouldNotReplaceAMemberThatStillResponds() {
-        raft.silentMillis.put(3L, 2999L);
+        raft.silentMillis.put(3L, 5999L);
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.LISTEN)));
         raft.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
         assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.VOTE)));
-        raft.silentMillis.put(3L, 3000L);
+        raft.silentMillis.put(3L, 6000L);
         assertReplacesTheLostVoter();
+    }
+
+    @Test
+    void shouldNotTakeAPauseOfTheLeaderForTheSilenceOfAMember() {
+        raft.silentMillis.put(3L, 0L);
+        health.run(Duration.ofSeconds(1));
+        health.pause(Duration.ofMinutes(1));
+        raft.silentMillis.put(3L, 60_000L);
+        raft.configuration = new Configuration(List.of(N1, N2, N3, joiner(false)), List.of());
+
+        assertEquals(Refusal.Reason.STILL_ALIVE, refusal(request("n3", NEW, "h:3", Step.VOTE)));
     }
 
     @Test
@@ -430,7 +445,7 @@ class JoinServiceTest {
 
     @Test
     void shouldLetAJoinerAtAnotherAddressCatchUpButNotVoteUntilItsPredecessorIsSilentForLong() {
-        raft.silentMillis.put(3L, 2999L);
+        raft.silentMillis.put(3L, 5999L);
         raft.replication.put(3L, ReplicationState.UNREACHABLE);
         raft.reconfigures = true;
 

@@ -26,7 +26,7 @@ class LeaderHandoverTest {
 
     private void handOver() {
         new LeaderTransfers(1, raft, health.check, ScriptedHealth.LIMITS, time, time.newScheduler())
-                .handOver(health.monitor.observe());
+                .handOver(health.monitor.current());
     }
 
     @BeforeEach

@@ -77,7 +77,7 @@ class MemberCallsTest {
         members = new MemberCalls(
                 1,
                 raft,
-                health.monitor::observe,
+                health.monitor::current,
                 own,
                 calls,
                 entries.progress().appliedIndex(),

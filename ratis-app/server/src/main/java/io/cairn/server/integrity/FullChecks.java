@@ -45,12 +45,6 @@ public final class FullChecks implements CheckControl, AutoCloseable {
      */
     private static final Duration INITIAL_WAIT = Duration.ofSeconds(30);
 
-    /**
-     * The time without a response after which a member counts as unresponsive. This spans several heartbeats, even with
-     * a long election timeout.
-     */
-    private static final Duration SILENCE_MAX = Duration.ofSeconds(10);
-
     private final ReplicatedStore replicated;
     private final Replica replica;
     private final IndependentMajority independentMajority;
@@ -134,9 +128,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
     }
 
     private boolean isDue(CheckVerdicts verdicts, long compacted) {
-        boolean allRespond = verdicts.configuration().memberIds().stream()
-                .allMatch(id -> id == replica.memberId() || replica.silentMillis(id) < SILENCE_MAX.toMillis());
-        return schedule.isDue(verdicts.status(), compacted, replica.timeMillis(), allRespond);
+        return schedule.isDue(verdicts.status(), compacted, replica.timeMillis(), replica.hearsAllMembers());
     }
 
     /**

@@ -10,7 +10,6 @@ import io.cairn.consensus.Requester;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.store.Store;
 import io.cairn.store.View;
-import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
@@ -18,12 +17,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Keeps the store small: the quota, automatic compaction, garbage collection and defragmentation. */
 public final class SpaceMaintenance implements AutoCloseable {
-    /**
-     * The time without a response after which a member counts as down. This is longer than a restart takes, even with a
-     * supervisor's restart delay.
-     */
-    private static final Duration DOWN_AFTER = Duration.ofMinutes(1);
-
     private final ReplicatedStore replicated;
     private final LiveSize size;
     private final CompactedRowCollector garbage;
@@ -61,7 +54,7 @@ public final class SpaceMaintenance implements AutoCloseable {
                 () -> read(View::compactedRevision),
                 () -> store.status().alarms(),
                 replica.disk(),
-                this::isDown,
+                member -> replicated.consensus().replica().isDown(member),
                 () -> replica.raft().configuration().hasVoter(replica.memberId()),
                 () -> store.status().versions().hasV11(),
                 this::reclaim);
@@ -99,12 +92,6 @@ public final class SpaceMaintenance implements AutoCloseable {
         try (View view = replicated.local()) {
             return field.applyAsLong(view);
         }
-    }
-
-    /** Returns whether a member is down. Only the leader knows this, so the result is always false on followers. */
-    private boolean isDown(long member) {
-        Replica replica = replicated.consensus().replica();
-        return replica.raft().leadsReady() && replica.silentMillis(member) >= DOWN_AFTER.toMillis();
     }
 
     /** Returns whether the store exceeded its quota at the last measurement. Never blocks. */

@@ -5,6 +5,7 @@ import static com.tngtech.archunit.core.domain.JavaClass.Predicates.assignableTo
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.belongToAnyOf;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAPackage;
 import static com.tngtech.archunit.core.domain.JavaClass.Predicates.resideInAnyPackage;
+import static com.tngtech.archunit.core.domain.JavaClass.Predicates.simpleName;
 import static com.tngtech.archunit.core.domain.properties.HasName.Predicates.nameMatching;
 import static com.tngtech.archunit.core.domain.properties.HasOwner.Predicates.With.owner;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.classes;
@@ -19,6 +20,7 @@ import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
 import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.InstanceofCheck;
+import com.tngtech.archunit.core.domain.JavaAccess;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaClasses;
 import com.tngtech.archunit.core.domain.JavaMethodCall;
@@ -145,6 +147,23 @@ class ArchitectureTest {
                 .should()
                 .callMethodWhere(target(owner(assignableTo(ReplicatedState.class)))
                         .and(target(nameMatching("apply.*|advance|install"))))
+                .check(peer);
+    }
+
+    @Test
+    void shouldLetOnlyTheTickObserveHealth() {
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("ControlLoop")
+                .should()
+                .accessTargetWhere(JavaAccess.Predicates.targetOwner(simpleName("HealthMonitor"))
+                        .and(JavaAccess.Predicates.target(nameMatching("observe"))))
+                .check(peer);
+        noClasses()
+                .that(outside("io.cairn.consensus.health", "io.cairn.consensus.ratis.."))
+                .should()
+                .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("silentMillis")))
+                .because("ClusterHealth does not count a pause of this process as the silence of others")
                 .check(peer);
     }
 
@@ -315,7 +334,7 @@ class ArchitectureTest {
                             origin.getInstanceofChecks().stream().map(InstanceofCheck::getRawType),
                             origin.getReferencedClassObjects().stream().map(ReferencedClassObject::getRawType))
                     .filter(type -> type.isAssignableTo(Action.class))
-                    .filter(type -> !Set.of(origin.getPackageName(), Action.class.getPackageName())
+                    .filter(type -> !List.of(origin.getPackageName(), Action.class.getPackageName())
                             .contains(type.getPackageName()))
                     .forEach(type -> found.add(origin.getName() + " tests for " + type.getSimpleName()));
         }
