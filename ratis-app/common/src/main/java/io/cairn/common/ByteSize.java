@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
 /** Parses and formats sizes. Formats them as etcdctl does, with powers of 1000 and two digits: {@code 25 kB}. */
 public final class ByteSize {
     private static final String[] UNITS = {"B", "kB", "MB", "GB", "TB", "PB", "EB"};
-    private static final Pattern SIZE = Pattern.compile("(\\d{1,40}(?:\\.\\d{1,40})?)\\s*(?:([kmgtpe])(ib?|b)|b)?");
+    private static final Pattern SIZE = Pattern.compile("(\\d{1,40}(?:\\.\\d{1,40})?)\\s*(?:([kmgtpe])(ib?|b)?|b)?");
     private static final int BINARY_BASE = 1024;
     private static final int BASE = 1000;
     private static final int FIRST_TWO_DIGITS = 10;
@@ -27,6 +27,11 @@ public final class ByteSize {
         Matcher size = SIZE.matcher(text.strip().toLowerCase(Locale.ROOT));
         if (!size.matches() || (size.group(2) == null && size.group(1).contains("."))) {
             throw new IllegalArgumentException("not a size; write for example 1048576, 64MiB or 8GiB");
+        }
+        if (size.group(2) != null && size.group(3) == null) {
+            String meant = size.group(1) + size.group(2).toUpperCase(Locale.ROOT);
+            throw new IllegalArgumentException(
+                    "ambiguous; write " + meant + "iB for powers of 1024, or " + meant + "B for powers of 1000");
         }
         int power = size.group(2) == null ? 0 : "kmgtpe".indexOf(size.group(2)) + 1;
         BigInteger unit = BigInteger.valueOf("b".equals(size.group(3)) ? BASE : BINARY_BASE)

@@ -16,7 +16,10 @@ import java.util.function.Function;
  * @param <V> the type of the values
  */
 public interface Codec<V> {
-    /** A codec that stores strings as UTF-8. */
+    /**
+     * A codec that stores strings as UTF-8. It decodes invalid bytes as U+FFFD, and always will, because the results of
+     * replicated commands depend on it. To reject such bytes, use {@link #BYTES} and check them.
+     */
     Codec<String> STRING = text(Function.identity(), Function.identity());
 
     /** A codec that stores numbers as decimal digits, which {@code etcdctl} can read and write. */

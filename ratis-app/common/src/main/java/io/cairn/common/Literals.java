@@ -26,11 +26,28 @@ public final class Literals {
             new Sign("(^|[/=])\\$[A-Za-z_]|\\$[{(]|\\{\\{", "variables are not expanded here; write the value itself"),
             new Sign("^\\s|\\s$", "the white space around it would be part of the value; remove it"));
 
+    private static final List<Sign> FILE_MARKS = List.of(
+            new Sign("\\r\\n?\\z", "ends with a carriage return; save the file that sets it with LF line ends"),
+            new Sign("\\n\\z", "ends with a line feed; remove it"),
+            new Sign("\uFEFF", "has a byte order mark; save the file that sets it without one"));
+
     private Literals() {}
+
+    /**
+     * Returns which invisible part of a file was copied into the text, phrased to follow the name of an option or a
+     * variable; empty if there is none. It never repeats the text, which may be a password.
+     */
+    public static Optional<String> fileMark(String text) {
+        return firstReason(FILE_MARKS, text);
+    }
 
     /** Returns why the text was probably not meant literally; empty if there is no reason to think so. */
     public static Optional<String> doubt(String text) {
-        return SIGNS.stream()
+        return firstReason(SIGNS, text);
+    }
+
+    private static Optional<String> firstReason(List<Sign> signs, String text) {
+        return signs.stream()
                 .filter(sign -> sign.pattern().matcher(text).find())
                 .map(Sign::reason)
                 .findFirst();

@@ -44,4 +44,12 @@ class ByteSizeTest {
             assertEquals((double) bytes, (double) ByteSize.parse(ByteSize.format(bytes)), 0.06 * (double) bytes);
         }
     }
+
+    @Test
+    void shouldOfferBothMeaningsOfABareLetter() {
+        assertEquals(
+                "ambiguous; write 8GiB for powers of 1024, or 8GB for powers of 1000",
+                assertThrows(IllegalArgumentException.class, () -> ByteSize.parse("8g"))
+                        .getMessage());
+    }
 }

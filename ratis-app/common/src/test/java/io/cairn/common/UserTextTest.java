@@ -14,6 +14,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class UserTextTest {
     @Test
@@ -44,8 +45,9 @@ class UserTextTest {
         assertEquals("\\u000d\n\t\\u202e", Printable.text("\r\n\t\u202e"));
     }
 
-    @Test
-    void shouldQuoteAnyTextAsOneWordOfTheShell() throws IOException {
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldQuoteAnyTextAsOneWordOfTheShell(boolean inQuotes) throws IOException {
         Random random = new Random(1);
         String letters = "a1 '\"$`\\;&|*?~#!(){}<>=-\n";
         List<String> words = Stream.generate(() -> random.ints(random.nextInt(6), 0, letters.length())
@@ -56,7 +58,10 @@ class UserTextTest {
         Process shell = new ProcessBuilder(
                         "sh",
                         "-c",
-                        "printf '%s/' " + words.stream().map(ShellWord::of).collect(Collectors.joining(" ")))
+                        "printf '%s/' "
+                                + words.stream()
+                                        .map(word -> inQuotes ? ShellWord.inQuotes(word) : ShellWord.of(word))
+                                        .collect(Collectors.joining(" ")))
                 .start();
         assertEquals(
                 String.join("/", words) + "/",

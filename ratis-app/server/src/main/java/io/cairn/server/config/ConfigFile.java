@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Properties;
 import java.util.TreeMap;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -19,6 +20,9 @@ import org.jspecify.annotations.Nullable;
 record ConfigFile(Path path, String text) {
     /** Matches the first line of a YAML or JSON document. */
     private static final Pattern YAML_START = Pattern.compile("---.*|\\{.*|[\\w-]+:(\\s.*)?");
+
+    private static final Pattern ASSIGNMENT = Pattern.compile("([A-Za-z][\\w.-]*)\\s*(=|:\\s)");
+    private static final Pattern BEFORE_ENTRY = Pattern.compile("[,=:]\\s*\\\\$");
 
     static ConfigFile read(Path path) throws ConfigException {
         try {
@@ -36,6 +40,12 @@ record ConfigFile(Path path, String text) {
             // UTF-16 without a byte order mark is valid UTF-8.
             if (text.contains("\0")) {
                 throw unreadable(path, "it contains a zero byte; convert it to UTF-8");
+            }
+            int mark = text.indexOf('\uFEFF');
+            if (mark >= 0) {
+                long line = text.substring(0, mark + 1).lines().count();
+                throw unreadable(
+                        path, "line " + line + " has a byte order mark, as after joining two files; remove it");
             }
             return text;
         } catch (IllegalArgumentException e) {
@@ -75,6 +85,7 @@ record ConfigFile(Path path, String text) {
     }
 
     private List<Map.Entry<String, String>> properties() throws ConfigException {
+        rejectSwallowedLines();
         List<Map.Entry<String, String>> entries = new ArrayList<>();
         // Properties itself keeps only the last value of a key.
         @SuppressWarnings("serial")
@@ -91,6 +102,39 @@ record ConfigFile(Path path, String text) {
             throw unreadable(path, e.getMessage());
         }
         return entries;
+    }
+
+    /** Rejects a backslash at the end of a line if the next line was not meant to continue the value. */
+    private void rejectSwallowedLines() throws ConfigException {
+        List<String> lines = text.lines().map(String::stripLeading).toList();
+        for (int i = 1; i < lines.size(); i++) {
+            String previous = lines.get(i - 1);
+            if (isContinued(previous) && standsAlone(lines.get(i), previous)) {
+                throw unreadable(
+                        path,
+                        "line " + i + " ends with a backslash, which makes the next line a part of its value; remove"
+                                + " the backslash, or write it twice");
+            }
+        }
+    }
+
+    private static boolean isContinued(String line) {
+        // Two backslashes stand for a literal one.
+        return !isComment(line) && line.replace("\\\\", "").endsWith("\\");
+    }
+
+    private static boolean isComment(String line) {
+        return line.startsWith("#") || line.startsWith("!");
+    }
+
+    private static boolean standsAlone(String line, String previous) {
+        Matcher assignment = ASSIGNMENT.matcher(line);
+        if (!assignment.lookingAt()) {
+            return isComment(line);
+        }
+        // A list may continue with an entry such as n2=http://10.0.0.2:2380.
+        return Setting.ofKey(assignment.group(1)).isPresent()
+                || !BEFORE_ENTRY.matcher(previous).find();
     }
 
     static ConfigException unreadable(Path path, @Nullable String reason) {

@@ -1,5 +1,6 @@
 package io.cairn.server.config;
 
+import java.math.BigDecimal;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -8,6 +9,8 @@ import org.jspecify.annotations.Nullable;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
+import org.snakeyaml.engine.v2.nodes.ScalarNode;
+import org.snakeyaml.engine.v2.nodes.Tag;
 
 /** etcd's configuration file: YAML whose keys are flags without their dashes, some of them in sections. */
 final class EtcdFile {
@@ -28,7 +31,8 @@ final class EtcdFile {
     private static final String IN_NANOS =
             "(experimental-)?(watch-progress-notify-interval|warning-unary-request-duration|(corrupt|compact-hash)-check-time)";
 
-    private static final long NANOS_PER_MILLI = 1_000_000;
+    private static final String NUMBER = "\\d+(\\.\\d+)?([eE]\\+?\\d\\d?)?";
+    private static final int NANO_DIGITS_OF_MILLI = 6;
 
     private EtcdFile() {}
 
@@ -51,6 +55,8 @@ final class EtcdFile {
         try {
             return new Load(LoadSettings.builder()
                             .setLabel(file.path().toString())
+                            // A name or a token such as 1.10 must not become 1.1.
+                            .setTagConstructors(Map.of(Tag.FLOAT, node -> ((ScalarNode) node).getValue()))
                             .build())
                     .loadFromString(file.text());
         } catch (YamlEngineException e) {
@@ -85,8 +91,9 @@ final class EtcdFile {
         }
         if (value instanceof List<?> list) {
             texts.add(Map.entry(key, list.stream().map(String::valueOf).collect(Collectors.joining(","))));
-        } else if (key.matches(IN_NANOS) && value instanceof Number nanos) {
-            texts.add(Map.entry(key, nanos.longValue() / NANOS_PER_MILLI + "ms"));
+        } else if (key.matches(IN_NANOS) && value.toString().matches(NUMBER)) {
+            BigDecimal millis = new BigDecimal(value.toString()).movePointLeft(NANO_DIGITS_OF_MILLI);
+            texts.add(Map.entry(key, millis.stripTrailingZeros().toPlainString() + "ms"));
         } else {
             texts.add(Map.entry(key, String.valueOf(value)));
         }

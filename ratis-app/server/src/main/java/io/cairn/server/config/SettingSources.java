@@ -1,17 +1,20 @@
 package io.cairn.server.config;
 
+import io.cairn.common.Booleans;
+import io.cairn.common.ShellWord;
 import java.util.ArrayDeque;
 import java.util.Arrays;
 import java.util.Deque;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 
 /**
  * The sources of settings. Each source rejects an unknown name and suggests the closest known name, except that an
@@ -65,7 +68,7 @@ final class SettingSources {
             }
             String key = flag.group("key");
             Optional<Setting> setting = Setting.ofKey(key);
-            String text = flag.group("value") == null ? following(setting, words) : flag.group("value");
+            String text = flag.group("value") == null ? following(key, setting, words) : flag.group("value");
             if (setting.isPresent()) {
                 into.put(setting.get(), text, COMMAND_LINE);
             } else if (EtcdFlags.accept(key, text, COMMAND_LINE, into)) {
@@ -80,11 +83,15 @@ final class SettingSources {
      * Returns the value of a flag that was written without {@code =}. A flag that is not a Cairn setting takes the next
      * word as its value, unless that word looks like a flag.
      */
-    private static String following(Optional<Setting> setting, Deque<String> words) throws ConfigException {
+    private static String following(String key, Optional<Setting> setting, Deque<String> words) throws ConfigException {
         boolean isSwitch = setting.isEmpty()
                 ? words.isEmpty() || FLAG.matcher(words.element()).matches()
                 : setting.get().isSwitch();
         if (isSwitch) {
+            if (!words.isEmpty() && Booleans.parse(words.element()).isPresent()) {
+                throw new ConfigException("the value of a switch needs an equals sign; write "
+                        + ShellWord.of(DASHES + key + "=" + words.element()));
+            }
             return "true";
         }
         if (words.isEmpty()) {
@@ -152,11 +159,15 @@ final class SettingSources {
 
     private static ConfigException unknown(
             String what, String word, Function<Setting, String> spelling, boolean withFile) {
-        List<String> known = Arrays.stream(Setting.values())
+        Map<String, Setting> known = Arrays.stream(Setting.values())
                 .filter(setting -> withFile || setting.allowedInFile())
-                .map(spelling)
-                .toList();
-        return new ConfigException(
-                "unknown " + what + ": " + word + "; did you mean " + SpellingSuggestions.closest(word, known) + "?");
+                .collect(Collectors.toMap(Setting::key, setting -> setting));
+        // The word may be written for another source, such as CAIRN_DATA_DIR in a file.
+        String key = word.toLowerCase(Locale.ROOT).replace('_', '-').replaceFirst("^(--|cairn-|etcd-)", "");
+        String closest = SpellingSuggestions.closest(key, known.keySet());
+        String hint = SpellingSuggestions.distance(key, closest) <= closest.length() / 2
+                ? "did you mean " + spelling.apply(Objects.requireNonNull(known.get(closest))) + "?"
+                : "--help lists the settings";
+        return new ConfigException("unknown " + what + ": " + word + "; " + hint);
     }
 }

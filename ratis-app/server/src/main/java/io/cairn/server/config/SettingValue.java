@@ -2,13 +2,13 @@ package io.cairn.server.config;
 
 import io.cairn.common.Booleans;
 import io.cairn.common.Literals;
+import io.cairn.common.PeerName;
 import io.cairn.common.Printable;
 import java.nio.file.InvalidPathException;
 import java.nio.file.Path;
 import java.util.LinkedHashSet;
 import java.util.Optional;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,12 +17,6 @@ import org.jspecify.annotations.Nullable;
  */
 record SettingValue(Setting setting, String text, String origin) {
     static final String DEFAULT = "default";
-
-    /**
-     * Matches a valid peer name. The pattern allows the full length of a host name, since members are often named after
-     * their machines.
-     */
-    private static final Pattern PEER_NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,252}");
 
     /** Returns whether the setting was left unset. */
     boolean isDefault() {
@@ -88,10 +82,10 @@ record SettingValue(Setting setting, String text, String origin) {
         return names;
     }
 
-    /** Validates a peer's name. It is used as a directory name and in NAME=URL lists, so separators are not allowed. */
     String peerName(String name) throws ConfigException {
-        if (!PEER_NAME.matcher(name).matches()) {
-            throw invalid("'" + name + "' is not a name; use up to 253 letters, digits, '.', '_' and '-'");
+        Optional<String> problem = PeerName.problem(name);
+        if (problem.isPresent()) {
+            throw invalid(problem.get());
         }
         return name;
     }

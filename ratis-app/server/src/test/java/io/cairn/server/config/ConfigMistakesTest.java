@@ -27,8 +27,8 @@ final class ConfigMistakesTest {
                 "--name | --name needs a value: --name=NAME",
                 "--name=a/b | --name=a/b (from the command line): 'a/b' is not a name; "
                         + "use up to 253 letters, digits, '.', '_' and '-'",
-                "--raft-log-max-bytes=128M | --raft-log-max-bytes=128M (from the command line): not a size; "
-                        + "write for example 1048576, 64MiB or 8GiB",
+                "--raft-log-max-bytes=128M | --raft-log-max-bytes=128M (from the command line): ambiguous; write 128MiB"
+                        + " for powers of 1024, or 128MB for powers of 1000",
                 "--raft-log-max-bytes=99999999999TiB | --raft-log-max-bytes=99999999999TiB (from the command line): too large",
                 "--raft-log-max-bytes=1MiB | --raft-log-max-bytes=1MiB (from the command line): must be at least 67108864",
                 "--snapshot-raft-log-bytes=65MiB | --snapshot-raft-log-bytes=65MiB (from the command line): "

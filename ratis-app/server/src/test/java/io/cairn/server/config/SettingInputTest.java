@@ -159,4 +159,67 @@ final class SettingInputTest {
         assertRejected(() -> read(Map.of(), "--name=a\033[2J"), "a\\u001b[2J");
         assertRejected(() -> read(Map.of(), "--a\033[2J"), "a\\u001b[2J");
     }
+
+    @Test
+    void shouldNotLetABackslashSwallowAnySetting() throws Exception {
+        for (Setting setting : Setting.values()) {
+            byte[] text = utf8("# C:\\\ninitial-cluster-token=\\\r\n  " + setting.key() + " = x\r\n");
+            assertRejected(() -> readFile("peer.properties", text), "line 2 ends with a backslash");
+        }
+        for (String next : List.of("# a comment", "log-level=info")) {
+            assertRejected(
+                    () -> readFile("peer.properties", utf8("data-dir=/srv\\\n" + next)),
+                    "line 1 ends with a backslash");
+        }
+        String list =
+                "initial-cluster=\\\n  n1=http://127.0.0.1:2380,\\\n  n2=http://127.0.0.1:2390\ndata-dir=a\\\\\nname=n1";
+        assertEquals(
+                readFile("peer.properties", utf8(list.replace("\\\n  ", ""))).toString(),
+                readFile("peer.properties", utf8(list)).toString());
+    }
+
+    @Test
+    void shouldKeepTheDigitsOfANumberInYaml() throws Exception {
+        for (String token : List.of("1.10", "1e3", "007", "12345678901234567890.5")) {
+            PeerConfig config = readFile("etcd.yaml", utf8("initial-cluster-token: " + token));
+            assertEquals(token, config.consensus().cluster().token());
+        }
+        assertEquals(
+                readFile("etcd.yaml", utf8("watch-progress-notify-interval: 5s"))
+                        .toString(),
+                readFile("etcd.yaml", utf8("watch-progress-notify-interval: 5e9"))
+                        .toString());
+        assertRejected(
+                () -> readFile("etcd.yaml", utf8("watch-progress-notify-interval: 5")), "fraction of a millisecond");
+    }
+
+    @Test
+    void shouldNameTheLineOfASecondByteOrderMark() {
+        for (String name : List.of("peer.properties", "etcd.yaml")) {
+            assertRejected(
+                    () -> readFile(name, utf8("\uFEFFname: a\r\n\uFEFFsnapshot-keep: 3")),
+                    "line 2 has a byte order mark");
+        }
+    }
+
+    @Test
+    void shouldSuggestTheKeyForTheNameOfAnyVariable() {
+        for (Setting setting : Setting.values()) {
+            for (String key :
+                    setting.allowedInFile() ? List.of(setting.name(), setting.variable()) : List.<String>of()) {
+                assertRejected(
+                        () -> readFile("peer.properties", utf8(key + "=a")), "did you mean " + setting.key() + "?");
+            }
+        }
+        assertRejected(() -> read(Map.of(), "--xyzzy=1"), "--help lists the settings");
+    }
+
+    @Test
+    void shouldExplainHowToGiveAnySwitchAValue() {
+        for (Setting setting : Setting.values()) {
+            if (setting.isSwitch()) {
+                assertRejected(() -> read(Map.of(), setting.flag(), "false"), "write " + setting.flag() + "=false");
+            }
+        }
+    }
 }
