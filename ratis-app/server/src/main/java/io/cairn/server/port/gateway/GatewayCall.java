@@ -31,6 +31,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -48,6 +49,9 @@ final class GatewayCall extends ClientCall.Listener<Response> {
      * The size above which a response is printed on a separate executor, because printing it would delay other calls.
      */
     private static final long LARGE_BYTES = 1 << 20;
+
+    /** Other values are ignored, since some clients name their character set in Content-Encoding. */
+    private static final Pattern COMPRESSED = Pattern.compile("(?i)gzip|deflate|compress|\\bbr\\b|zstd");
 
     private static final int TEXT_CHARS = 1 << 10;
     private static final Logger LOG = LoggerFactory.getLogger(GatewayCall.class);
@@ -165,6 +169,12 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         if (exchange.request().tooLarge()) {
             throw Status.RESOURCE_EXHAUSTED
                     .withDescription("cairn: received a body larger than max")
+                    .asRuntimeException();
+        }
+        String encoding = exchange.request().headers().get(HttpHeaderNames.CONTENT_ENCODING, "");
+        if (COMPRESSED.matcher(encoding).find()) {
+            throw Status.INVALID_ARGUMENT
+                    .withDescription("cairn: Content-Encoding is not supported; send the body uncompressed")
                     .asRuntimeException();
         }
         try {

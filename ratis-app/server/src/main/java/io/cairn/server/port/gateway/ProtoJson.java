@@ -10,6 +10,7 @@ import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
+import io.cairn.api.etcd.RequestOp;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -50,18 +51,18 @@ final class ProtoJson {
     static List<Message> requests(Route route, String body) {
         JsonValues values = new JsonValues(body);
         List<Message> requests = new ArrayList<>();
-        try {
-            for (String json = values.next(); json != null; json = values.next()) {
-                if (!route.streamsRequests() && !requests.isEmpty()) {
-                    throw malformed("the body has more than one object; send each in a request of its own");
-                }
-                requests.add(parse(json, route.request()));
-                if (requests.size() > MESSAGES_MAX) {
-                    throw malformed("more than " + MESSAGES_MAX + " messages");
-                }
+        for (String json = values.next(); json != null; json = values.next()) {
+            if (!route.streamsRequests() && !requests.isEmpty()) {
+                throw malformed("the body has more than one object; send each in a request of its own");
             }
-        } catch (InvalidProtocolBufferException | JsonParseException malformed) {
-            throw malformed(String.valueOf(malformed.getMessage()));
+            try {
+                requests.add(parse(json, route.request()));
+            } catch (InvalidProtocolBufferException | JsonParseException e) {
+                throw malformed(JsonMistakes.describe(json, route.request().getDescriptorForType(), e));
+            }
+            if (requests.size() > MESSAGES_MAX) {
+                throw malformed("more than " + MESSAGES_MAX + " messages");
+            }
         }
         // etcd treats an empty body as an empty message.
         return requests.isEmpty() && !route.streamsRequests() ? List.of(route.request()) : requests;
@@ -104,11 +105,21 @@ final class ProtoJson {
         if (json instanceof JsonArray list) {
             list.forEach(element -> rejectMiscasedFields(element, type));
         } else if (json instanceof JsonObject object) {
+            if (type.equals(RequestOp.getDescriptor())) {
+                object.keySet().forEach(ProtoJson::requireOperation);
+            }
             object.asMap()
                     .forEach((name, value) -> type.getFields().stream()
                             .filter(field -> name.equalsIgnoreCase(field.getName())
                                     || name.equalsIgnoreCase(field.getJsonName()))
                             .forEach(field -> checkField(name, value, field)));
+        }
+    }
+
+    /** etcd skips an unknown operation, and then reports "key not found". */
+    private static void requireOperation(String name) {
+        if (JsonMistakes.field(RequestOp.getDescriptor(), name).isEmpty()) {
+            throw malformed("a transaction has no operation " + name);
         }
     }
 

@@ -9,6 +9,7 @@ import io.cairn.api.log.StoredRecord;
 import io.cairn.server.port.http.Exchange;
 import io.grpc.Status;
 import java.io.IOException;
+import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -30,7 +31,7 @@ final class RecordEvents {
      */
     static FollowRequest request(Exchange.Request http) {
         ReadRequest.Builder read = ReadRequest.newBuilder();
-        http.parameters().forEach((name, values) -> values.forEach(value -> set(read, name, value)));
+        http.parameters().forEach((name, values) -> set(read, name, values));
         String lastEvent = http.headers().get("Last-Event-ID");
         if (lastEvent != null) {
             Matcher id = EVENT_ID.matcher(lastEvent);
@@ -44,7 +45,7 @@ final class RecordEvents {
         return FollowRequest.newBuilder().setCreate(read).build();
     }
 
-    private static void set(ReadRequest.Builder read, String name, String value) {
+    private static void set(ReadRequest.Builder read, String name, List<String> values) {
         FieldDescriptor field = ReadRequest.getDescriptor().findFieldByName(name);
         if (field == null
                 || field.getNumber() == ReadRequest.LIMIT_FIELD_NUMBER
@@ -52,6 +53,10 @@ final class RecordEvents {
             throw invalid(
                     "unsupported query parameter; use log or prefix, and optionally from, after, since_ms or last");
         }
+        if (values.size() > 1) {
+            throw invalid(name + " is given more than once");
+        }
+        String value = values.get(0);
         // The query's decoder has replaced the invalid bytes.
         if (value.contains("\uFFFD")) {
             throw invalid(name + " is not valid UTF-8");

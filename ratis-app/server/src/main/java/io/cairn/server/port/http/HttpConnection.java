@@ -15,6 +15,7 @@ import io.netty.handler.codec.http.DefaultFullHttpResponse;
 import io.netty.handler.codec.http.FullHttpResponse;
 import io.netty.handler.codec.http.HttpContent;
 import io.netty.handler.codec.http.HttpHeaderNames;
+import io.netty.handler.codec.http.HttpHeaderValues;
 import io.netty.handler.codec.http.HttpObject;
 import io.netty.handler.codec.http.HttpRequest;
 import io.netty.handler.codec.http.HttpResponseStatus;
@@ -27,6 +28,7 @@ import io.netty.handler.codec.http.TooLongHttpLineException;
 import io.netty.util.concurrent.Future;
 import java.io.IOException;
 import java.net.URI;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.TimeUnit;
@@ -54,6 +56,9 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
      * The heap holds both the parsed strings and the decoder's line buffer, which doubles as it grows.
      */
     private static final int HEAD_COPIES = 3;
+
+    private static final String MALFORMED_URL = "{\"code\":3,\"message\":\"cairn: the URL is malformed;"
+            + " percent-encode its special characters, for example % as %25\"}";
 
     private static final int SLICE_BYTES = 2 << 10;
 
@@ -155,14 +160,15 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
             uri = new QueryStringDecoder(URI.create(request.uri()));
             uri.parameters();
         } catch (IllegalArgumentException malformed) {
-            rejectMalformed(ctx, malformed);
+            LOG.debug("malformed URL from {}", ctx.channel().remoteAddress(), malformed);
+            reject(ctx, HttpResponseStatus.BAD_REQUEST, MALFORMED_URL);
             return;
         }
         long callBytes = CALL_BYTES
                 + (long) RequestBody.COPIES * content.uncoveredBytes()
                 + (current == null ? 0 : HEAD_COPIES * headBytesCharged);
         if (!admit(callBytes)) {
-            reject(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE);
+            reject(ctx, HttpResponseStatus.SERVICE_UNAVAILABLE, "");
             return;
         }
         ahead.add(new Received(
@@ -227,17 +233,21 @@ final class HttpConnection extends SimpleChannelInboundHandler<HttpObject> {
 
     private void rejectMalformed(ChannelHandlerContext ctx, Throwable cause) {
         LOG.debug("malformed request from {}", ctx.channel().remoteAddress(), cause);
-        reject(ctx, status(cause));
+        reject(ctx, status(cause), "");
     }
 
     /** Rejects the request and closes the connection: any further input is unreadable or unwanted. */
-    private void reject(ChannelHandlerContext ctx, HttpResponseStatus status) {
+    private void reject(ChannelHandlerContext ctx, HttpResponseStatus status, String json) {
         stopping = true;
         discardQueued();
         if (current == null) {
-            FullHttpResponse response =
-                    new DefaultFullHttpResponse(HttpVersion.HTTP_1_1, status, Unpooled.EMPTY_BUFFER);
-            response.headers().setInt(HttpHeaderNames.CONTENT_LENGTH, 0);
+            FullHttpResponse response = new DefaultFullHttpResponse(
+                    HttpVersion.HTTP_1_1, status, Unpooled.copiedBuffer(json, StandardCharsets.UTF_8));
+            response.headers()
+                    .setInt(HttpHeaderNames.CONTENT_LENGTH, response.content().readableBytes());
+            if (!json.isEmpty()) {
+                response.headers().set(HttpHeaderNames.CONTENT_TYPE, HttpHeaderValues.APPLICATION_JSON);
+            }
             ctx.writeAndFlush(response).addListener(ChannelFutureListener.CLOSE);
         }
     }

@@ -55,6 +55,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ArrayBlockingQueue;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
@@ -157,6 +158,29 @@ class GatewayIT {
         assertEquals(
                 List.of("accept, content-type, authorization, grpc-timeout, idempotency-key, last-event-id"),
                 response.headers().allValues("Access-Control-Allow-Headers"));
+    }
+
+    @Test
+    void shouldNameWhatIsWrongWithTheBodyOfEveryPath() throws Exception {
+        for (Map.Entry<String, Route> route : new Routes().all().entrySet()) {
+            if (route.getValue().httpMethod().equals("POST")) {
+                byte[] latin1 = "{\n\"name\": \"caf\u00e9\"}".getBytes(StandardCharsets.ISO_8859_1);
+                HttpRequest.Builder post = request(route.getKey()).POST(BodyPublishers.ofByteArray(latin1));
+                assertRejected(post, "line 2 of the body is not valid UTF-8");
+                assertRejected(post.header("Content-Encoding", "gzip"), "send the body uncompressed");
+            }
+        }
+    }
+
+    @Test
+    void shouldNameARepeatedQueryParameter() throws Exception {
+        assertRejected(request("/v3/log/follow?log=a&last=1&last=2").GET(), "last is given more than once");
+    }
+
+    private void assertRejected(HttpRequest.Builder request, String cause) throws Exception {
+        HttpResponse<String> response = client.send(request.build(), BodyHandlers.ofString());
+        assertEquals(400, response.statusCode(), response.toString());
+        assertTrue(response.body().contains(cause), response + response.body());
     }
 
     @Test

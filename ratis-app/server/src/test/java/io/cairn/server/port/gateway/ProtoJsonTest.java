@@ -4,8 +4,10 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
 import io.cairn.api.etcd.KeyValue;
 import io.cairn.api.etcd.LeaseKeepAliveRequest;
@@ -24,6 +26,7 @@ import io.netty.handler.codec.http.HttpHeaders;
 import java.io.IOException;
 import java.io.StringWriter;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 
@@ -225,5 +228,38 @@ class ProtoJsonTest {
         Route append = Route.to(LogGrpc.getAppendMethod());
 
         assertThrows(StatusRuntimeException.class, () -> ProtoJson.requests(append, "{\"log\": \"l\", \"expect\": 7}"));
+    }
+
+    private static String mistake(Route route, String body) {
+        return String.valueOf(assertThrows(StatusRuntimeException.class, () -> ProtoJson.requests(route, body), body)
+                .getStatus()
+                .getDescription());
+    }
+
+    @Test
+    void shouldNameAnyFieldOfAnyRouteThatHasAWrongValue() {
+        for (Route route : routes.all().values()) {
+            for (FieldDescriptor field : route.request().getDescriptorForType().getFields()) {
+                if (field.getType() != FieldDescriptor.Type.STRING) {
+                    String value = field.isRepeated() ? "[\"a b!\"]" : "\"a b!\"";
+                    String mistake = mistake(route, "{\"" + field.getName() + "\": " + value + "}");
+                    assertTrue(mistake.startsWith("cairn: malformed JSON: " + field.getName()), mistake);
+                    assertFalse(mistake.contains("Exception"), mistake);
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldNameTheCauseOfAMistakeInATransaction() {
+        Map.of(
+                        "{\"success\": [{}, {\"request_put\": {\"key\": \"/a b\"}}]}",
+                        "success[1].request_put.key must be a string in base64",
+                        "{\"success\": [{\"request_apend\": {}}]}",
+                        "a transaction has no operation request_apend",
+                        "{\"success\" []}",
+                        "Expected ':' at line 1 column 13 path $.success")
+                .forEach((body, cause) ->
+                        assertEquals("cairn: malformed JSON: " + cause, mistake(route("/v3/kv/txn"), body)));
     }
 }

@@ -124,6 +124,7 @@ class HttpServerIT {
         assertStatus(431, talk("GET /" + close + "Token: " + "x".repeat(70 << 10) + "\r\n\r\n"));
         assertStatus(414, talk("GET /" + "x".repeat(9 << 10) + close + "\r\n"));
         assertStatus(400, talk("GET /%zz" + close + "\r\n"));
+        assertTrue(talk("GET /?log=h%zz" + close + "\r\n").contains("the URL is malformed"));
         assertStatus(400, talk("who is there?\r\n\r\n"));
         assertStatus(400, talk("POST /" + close + "Content-Length: -1\r\n\r\n"));
         assertEquals("", talk("GET /broken" + close + "\r\n"));
