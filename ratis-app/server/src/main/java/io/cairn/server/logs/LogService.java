@@ -147,8 +147,7 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     }
 
     private <R> void write(Command command, StreamObserver<R> call, Function<Outcome, R> response) {
-        context.replies()
-                .write(LogAudit.of(command, Caller.ofCall().propose(context.proposals(), command)), call, response);
+        context.replies().write(LogAudit.of(command, LiteralRetention.propose(context, command)), call, response);
     }
 
     @Override

@@ -268,6 +268,26 @@ class LogServiceIT {
         assertEquals(List.of(), List.copyOf(run.server.peer.proposed));
     }
 
+    @Test
+    void shouldNotTakeTheNameOfALogForAPattern() {
+        RetainRequest retain = RetainRequest.newBuilder()
+                .setLog("order/*")
+                .setRetention(LogRetention.newBuilder().setRecords(7))
+                .build();
+        String rejection = error(() -> logs.retain(retain));
+        assertTrue(rejection.startsWith("INVALID_ARGUMENT cairn: there is no log order/*"), rejection);
+        assertEquals(rejection, inTxn(RequestOp.newBuilder().setRequestRetain(retain)));
+        assertEquals(List.of(), List.copyOf(run.server.peer.proposed));
+
+        run.server
+                .kv()
+                .txn(TxnRequest.newBuilder()
+                        .addSuccess(RequestOp.newBuilder().setRequestAppend(records("order/*", "a")))
+                        .addSuccess(RequestOp.newBuilder().setRequestRetain(retain))
+                        .build());
+        assertEquals(7, logs.retain(retain).getRetention().getRecords());
+    }
+
     private String inTxn(RequestOp.Builder op) {
         return error(
                 () -> run.server.kv().txn(TxnRequest.newBuilder().addFailure(op).build()));

@@ -13,6 +13,7 @@ import io.cairn.api.etcd.RangeStreamResponse;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.server.logs.LiteralRetention;
 import io.cairn.server.logs.LogAudit;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.rpc.Caller;
@@ -158,7 +159,7 @@ public final class KvService extends KVGrpc.KVImplBase {
         if (readOnly) {
             read(request, txn, call);
         } else {
-            replies.write(LogAudit.of(txn, Caller.ofCall().propose(context.proposals(), txn)), call, responses::txn);
+            replies.write(LogAudit.of(txn, LiteralRetention.propose(context, txn)), call, responses::txn);
         }
     }
 
