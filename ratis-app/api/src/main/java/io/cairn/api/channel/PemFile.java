@@ -5,6 +5,7 @@ import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.BasicFileAttributes;
 import java.security.GeneralSecurityException;
 import java.security.KeyFactory;
 import java.security.PrivateKey;
@@ -12,7 +13,9 @@ import java.security.PublicKey;
 import java.security.cert.X509Certificate;
 import java.security.spec.PKCS8EncodedKeySpec;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 
 /**
@@ -33,6 +36,9 @@ final class PemFile {
      */
     private static final int LONG_LENGTH = 0x80;
 
+    /** The contents of pipes, as in {@code --cacert=<(...)}. Every connection needs them, but they can be read only once. */
+    private static final Map<Object, byte[]> PIPES = new HashMap<>();
+
     private final Path path;
     private final byte[] content;
 
@@ -43,9 +49,24 @@ final class PemFile {
 
     static PemFile read(Path path) throws IOException {
         try {
-            return new PemFile(path, Files.readAllBytes(path));
+            return new PemFile(path, content(path));
         } catch (IOException e) {
             throw new IOException("cannot read " + path, e);
+        }
+    }
+
+    private static byte[] content(Path path) throws IOException {
+        BasicFileAttributes file = Files.readAttributes(path, BasicFileAttributes.class);
+        if (!file.isOther() || file.fileKey() == null) {
+            return Files.readAllBytes(path);
+        }
+        synchronized (PIPES) {
+            byte[] content = PIPES.get(file.fileKey());
+            if (content == null) {
+                content = Files.readAllBytes(path);
+                PIPES.put(file.fileKey(), content);
+            }
+            return content;
         }
     }
 

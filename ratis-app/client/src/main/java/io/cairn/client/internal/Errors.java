@@ -231,6 +231,10 @@ public final class Errors {
         if (text.startsWith("etcdserver: ") || text.startsWith("cairn: ")) {
             return text;
         }
+        if (text.equals("http2 exception")) {
+            return endpoint
+                    + " does not respond in HTTP/2; check that it is a client port, and not a peer or metrics port";
+        }
         String why = sent || status.getCause() == null ? text : rootCause(status.getCause());
         if (status.getCode() == Status.Code.DEADLINE_EXCEEDED) {
             return sent ? endpoint + " did not respond in time" : "cannot reach " + endpoint + " in time";

@@ -40,6 +40,7 @@ import javax.net.ssl.SSLPeerUnverifiedException;
 import org.bouncycastle.openssl.jcajce.JcaPEMWriter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 class TlsIT {
@@ -74,6 +75,20 @@ class TlsIT {
         Authority next = Authority.create("next", VALID);
         write(next, "three");
         assertEquals("CN=three", caller(context, serve(next)));
+    }
+
+    @Test
+    @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void shouldUseAPipeForEveryClientAndConnection() throws Exception {
+        Authority authority = Authority.create("first", VALID);
+        int port = serve(authority);
+        write(authority, "one");
+        Path pipe = directory.resolve("pipe");
+        assertEquals(0, new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor());
+        new ProcessBuilder("cp", "ca.pem", "pipe").directory(directory.toFile()).start();
+        Tls piped = new Tls(pipe, files().certificate(), files().key(), false);
+        assertEquals("CN=one", caller(piped.context(), port));
+        assertEquals("CN=one", caller(piped.context(), port));
     }
 
     @Test
