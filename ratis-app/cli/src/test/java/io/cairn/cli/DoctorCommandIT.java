@@ -2,10 +2,12 @@ package io.cairn.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.api.admin.Disk;
 import io.cairn.api.admin.Follower;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Stalls;
 import io.cairn.api.admin.Transfer;
+import io.grpc.Status;
 import java.io.IOException;
 import java.util.List;
 import java.util.regex.Pattern;
@@ -127,5 +129,16 @@ class DoctorCommandIT {
                 .containsExactly("snapshot_no_space");
         assertThat(rules(Follower.State.NEEDS_SNAPSHOT, stalls(0, 1, 0).setSnapshotFailure("has failed")))
                 .containsExactly("snapshot_failed");
+    }
+
+    @Test
+    void shouldReportThatItCouldNotCheckTheCursors() {
+        cluster.describeThird(Follower.State.IN_SYNC, stalls(0, 1, 0).build());
+        cluster.extraStatus = PeerStatusResponse.newBuilder()
+                .setDisk(Disk.newBuilder().setLevel("ok"))
+                .build();
+        assertThat(doctor("simple")).contains("no problems found");
+        cluster.cursorsFailure = Status.UNKNOWN.withDescription("cairn: unexpected failure");
+        assertThat(doctor("simple")).contains("the cursors could not be checked: cairn: unexpected failure");
     }
 }

@@ -36,6 +36,8 @@ import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.Standing;
 import io.cairn.api.admin.Transfer;
 import io.cairn.api.admin.VersionSet;
+import io.cairn.api.etcd.AlarmRequest;
+import io.cairn.api.etcd.AlarmResponse;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.HashKVRequest;
 import io.cairn.api.etcd.HashKVResponse;
@@ -50,6 +52,9 @@ import io.cairn.api.etcd.MoveLeaderResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
+import io.cairn.api.log.ListCursorsRequest;
+import io.cairn.api.log.ListCursorsResponse;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.server.health.HealthRules;
 import io.cairn.server.rpc.Failures;
@@ -90,6 +95,9 @@ final class FakeCairn implements AutoCloseable {
     /** The responses that the peers return to {@code DescribeCheck}, in order. The last one is repeated. */
     final Queue<DescribeCheckResponse> check = new ConcurrentLinkedQueue<>();
 
+    /** How a request for the list of cursors fails. */
+    volatile Status cursorsFailure = Status.UNIMPLEMENTED;
+
     volatile Checks checks = Checks.getDefaultInstance();
 
     /** Additional fields that are merged into every status response. */
@@ -121,6 +129,7 @@ final class FakeCairn implements AutoCloseable {
                     .addService(new Admin(i))
                     .addService(new Cluster(i))
                     .addService(new Maintenance(i))
+                    .addService(new Cursors())
                     .build()
                     .start();
             servers.add(server);
@@ -496,6 +505,12 @@ final class FakeCairn implements AutoCloseable {
         }
 
         @Override
+        public void alarm(AlarmRequest request, StreamObserver<AlarmResponse> call) {
+            call.onNext(AlarmResponse.getDefaultInstance());
+            call.onCompleted();
+        }
+
+        @Override
         public void status(StatusRequest request, StreamObserver<StatusResponse> reply) {
             ResponseHeader header = ResponseHeader.newBuilder()
                     .setMemberId(FIRST_ID + peer)
@@ -544,6 +559,13 @@ final class FakeCairn implements AutoCloseable {
                             .setHash(lowest ? hashes[peer] : peer)
                             .setCompactRevision(-1)
                             .build());
+        }
+    }
+
+    private final class Cursors extends LogGrpc.LogImplBase {
+        @Override
+        public void listCursors(ListCursorsRequest request, StreamObserver<ListCursorsResponse> call) {
+            call.onError(cursorsFailure.asRuntimeException());
         }
     }
 }

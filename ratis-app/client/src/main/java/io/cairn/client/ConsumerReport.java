@@ -16,7 +16,7 @@ final class ConsumerReport {
     private static final Logger LOG = LoggerFactory.getLogger(CursorConsumer.class);
 
     /** The number of consecutive failures from which a consumer counts as blocked. They take 20 seconds by default. */
-    private static final int BLOCKING_FAILURES = 10;
+    static final int BLOCKING_FAILURES = 10;
 
     private final LogSource source;
     private final String cursor;

@@ -90,6 +90,12 @@ public final class Cursor implements Follower {
             long deadLetters,
             long failures,
             Duration stalled) {
+        /** Returns whether {@link #failures} has reached the number at which a consumer reports itself as blocked. */
+        @Preview
+        public boolean keepsFailing() {
+            return failures >= ConsumerReport.BLOCKING_FAILURES;
+        }
+
         /** Creates the state of a cursor with one shard and no dead letters. */
         public Info(
                 String name,

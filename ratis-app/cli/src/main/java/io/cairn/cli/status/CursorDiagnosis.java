@@ -11,9 +11,6 @@ import java.util.stream.Stream;
 
 /** Finds the cursors that cannot continue or may lose records, among those that the user may read. */
 final class CursorDiagnosis {
-    /** The number of failed attempts from which a consumer also reports itself as blocked. */
-    private static final int BLOCKING_FAILURES = 10;
-
     /** Longer than a handover, an election and any ordinary call of a handler. */
     private static final Duration STALL_MAX = Duration.ofMinutes(1);
 
@@ -36,8 +33,7 @@ final class CursorDiagnosis {
                     "needs a reset: " + cursor.error().get(),
                     "compensate for the missed records, and then run " + CursorAdvice.skipRemoved(cursor));
         }
-        if (cursor.lag() == 0
-                || (cursor.failures() < BLOCKING_FAILURES && cursor.stalled().compareTo(STALL_MAX) < 0)) {
+        if (cursor.lag() == 0 || (!cursor.keepsFailing() && cursor.stalled().compareTo(STALL_MAX) < 0)) {
             return Optional.empty();
         }
         return finding(

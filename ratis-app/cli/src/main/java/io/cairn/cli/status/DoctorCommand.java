@@ -5,6 +5,7 @@ import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
+import io.cairn.client.CairnException.Kind;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -49,14 +50,19 @@ public final class DoctorCommand extends CliCommand {
         }
     }
 
-    /** Reports a failure only if there is no other finding, because another problem has probably caused it. */
+    /** Reports a failure only if there is no other finding, because another problem has probably caused it. A
+     * cluster that does not implement cursors has none to check. */
     private static void addCursors(CairnClient client, List<Finding> findings) {
         try {
             findings.addAll(CursorDiagnosis.of(client));
         } catch (CairnException e) {
-            if (findings.isEmpty() && e.isTransient()) {
+            if (findings.isEmpty() && e.kind() != Kind.UNIMPLEMENTED) {
                 findings.add(new Finding(
-                        "", "the cursors could not be checked: " + e.getMessage(), "run `cairn doctor` again"));
+                        "",
+                        "the cursors could not be checked: " + e.getMessage(),
+                        e.isTransient()
+                                ? "run `cairn doctor` again"
+                                : "fix this error, until `cairn log cursor list` works"));
             }
         }
     }
