@@ -45,6 +45,8 @@ add_packages() {
     dpkg-query --status "$package" >"$root/var/lib/dpkg/status.d/$package"
   done
   ln -s bash "$root/usr/bin/sh"
+  # Without this locale, the JVM loses the letters outside ASCII in arguments, variables and paths.
+  install -D -m 644 /usr/lib/locale/C.utf8/LC_CTYPE "$root/usr/lib/locale/C.utf8/LC_CTYPE"
 }
 
 add_java() {

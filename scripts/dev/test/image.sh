@@ -148,6 +148,7 @@ contain single CAIRN_STATE_MACHINE=/machine/machine.jar "${run[@]}"
 serving single
 expect "a command" '"balance":10' cairn_in single submit '{"Deposit": {"account": "ana", "amount": 10}}'
 expect "put" '^OK$' cairn_in single put greeting hello
+expect "letters outside ASCII" '^OK$' cairn_in single put name Müller
 expect "a backup, as the chart makes it" verified cairn_in single backup schedule /var/lib/cairn/backups --once
 expect_failure "the library for S3" 'cannot reach' inside single bash -c \
   'AWS_ENDPOINT_URL=http://127.0.0.1:1 AWS_REGION=none AWS_ACCESS_KEY_ID=a AWS_SECRET_ACCESS_KEY=b cairn backup list s3://backups/cairn'
