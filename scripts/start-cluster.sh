@@ -37,7 +37,7 @@ source "$CAIRN_HOME/scripts/lib/peers.sh"
 source "$CAIRN_HOME/scripts/lib/lock.sh"
 
 # Always connect to the local peers, even if the caller's environment points to another cluster.
-unset ETCDCTL_ENDPOINTS CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
+unset "${!ETCDCTL_@}" CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
 
 readonly DEFAULT_PEERS=3
 readonly MAX_PEERS=5

@@ -42,7 +42,10 @@ is_peer_data() {
 }
 
 # Runs the CLI against the local peers, even if the caller's environment points to another cluster.
-cairn() { env -u ETCDCTL_ENDPOINTS -u CAIRN_ENDPOINTS -u CAIRN_USER -u CAIRN_CACERT -u CAIRN_CERT -u CAIRN_KEY "$CAIRN_HOME/scripts/cairn" "$@"; }
+cairn() (
+  unset "${!ETCDCTL_@}" CAIRN_ENDPOINTS CAIRN_USER CAIRN_CACERT CAIRN_CERT CAIRN_KEY
+  "$CAIRN_HOME/scripts/cairn" "$@"
+)
 
 # Removes the named peers from the cluster. If the cluster rejects that, the script exits before it deletes any data.
 remove_members() {

@@ -26,8 +26,9 @@ peer_tls() {
 # Authenticates cairn as root, unless the environment already provides an identity.
 client_tls() {
   is_secure || return 0
-  export CAIRN_CACERT=${CAIRN_CACERT:-$TLS/ca.pem}
-  if [[ -z ${CAIRN_CERT:-}${CAIRN_KEY:-} ]]; then
+  # The command line reports the variables of etcdctl, unless these defaults hide them.
+  [[ -n ${ETCDCTL_CACERT:-} ]] || export CAIRN_CACERT=${CAIRN_CACERT:-$TLS/ca.pem}
+  if [[ -z ${CAIRN_CERT:-}${CAIRN_KEY:-}${ETCDCTL_CERT:-}${ETCDCTL_KEY:-} ]]; then
     export CAIRN_CERT=$TLS/client.pem CAIRN_KEY=$TLS/client.key
   fi
 }

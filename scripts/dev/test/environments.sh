@@ -16,6 +16,7 @@ cat >"$dir/bin/java" <<'JAVA'
 echo "input=$(readlink /proc/$$/fd/0) readable=$(cat 2>/dev/null && echo yes || echo no)"
 echo "characters=$(locale charmap) $(locale | grep LC_NUMERIC | tr -d '"')"
 echo "endpoints=${CAIRN_ENDPOINTS:-none}"
+echo "certificate=${CAIRN_CERT:-none}"
 exit 2
 JAVA
 chmod +x "$dir/bin/java"
@@ -47,6 +48,12 @@ done
 step "the local endpoints do not hide etcdctl's"
 expect "no variable" '^endpoints=127.0.0.1:2379$' with_input "$dir/cairn"
 expect "etcdctl's variable" '^endpoints=none$' with_input ETCDCTL_ENDPOINTS=127.0.0.1:1 "$dir/cairn"
+
+step "the local certificate does not hide etcdctl's"
+mkdir -p "$dir/secure/tls"
+touch "$dir/secure/tls/ca.pem"
+expect "no variable" '^certificate=.*/client.pem$' with_input CAIRN_DATA="$dir/secure" "$dir/cairn"
+expect "etcdctl's variable" '^certificate=none$' with_input CAIRN_DATA="$dir/secure" ETCDCTL_CERT=app.pem "$dir/cairn"
 
 step "the supervisor accepts the spellings that the peer accepts"
 printf '\xef\xbb\xbfsupervise = Yes\r\n' >"$dir/peer.properties"

@@ -1,12 +1,12 @@
 package io.cairn.cli;
 
+import io.cairn.cli.command.BooleanFlags;
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.command.GlobalOptions;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
-import io.cairn.common.Booleans;
 import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
 import io.cairn.tools.PointInTime;
@@ -18,15 +18,12 @@ import java.security.Security;
 import java.time.Clock;
 import java.time.Duration;
 import java.time.ZoneId;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.logging.Level;
 import java.util.logging.Logger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import picocli.AutoComplete;
 import picocli.CommandLine;
@@ -34,7 +31,6 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.IVersionProvider;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Model.CommandSpec;
-import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Parameters;
 import picocli.CommandLine.ParentCommand;
 import picocli.CommandLine.Spec;
@@ -53,11 +49,12 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
     private static final String NAME_CACHE_SECONDS = "1";
 
     @Mixin
-    private final GlobalOptions globals = new GlobalOptions();
+    private final GlobalOptions globals;
 
     private final Console console;
 
-    Cairn(Console console) {
+    Cairn(Console console, Map<String, String> environment) {
+        this.globals = new GlobalOptions(environment);
         this.console = console;
     }
 
@@ -81,6 +78,10 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
 
     /** Runs one command and returns its exit code. */
     static int run(Console console, String... args) {
+        return run(console, System.getenv(), args);
+    }
+
+    static int run(Console console, Map<String, String> environment, String... args) {
         // The JVM replaces argument bytes that it cannot decode with U+FFFD, which would corrupt a key or record.
         if (Arrays.stream(args).anyMatch(argument -> argument.contains("\uFFFD"))) {
             console.error(
@@ -90,9 +91,7 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
             return ExitCode.BAD_ARGS;
         }
         ErrorHandler errors = new ErrorHandler(console);
-        CommandLine command = commandLine(console, Subcommands.neededFor(args))
-                .registerConverter(Duration.class, Cairn::duration)
-                .registerConverter(PointInTime.class, Cairn::pointInTime)
+        CommandLine command = commandLine(console, environment, Subcommands.neededFor(args))
                 .setOut(new PrintWriter(console.out(), false, StandardCharsets.UTF_8))
                 .setErr(new PrintWriter(console.err(), false, StandardCharsets.UTF_8))
                 .setAbbreviatedOptionsAllowed(false)
@@ -111,10 +110,11 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
         }
     }
 
-    static CommandLine commandLine(Console console, List<Class<?>> subcommands) {
-        CommandLine root = new CommandLine(new Cairn(console));
+    static CommandLine commandLine(Console console, Map<String, String> environment, List<Class<?>> subcommands) {
+        CommandLine root = new CommandLine(new Cairn(console, environment));
         subcommands.forEach(root::addSubcommand);
-        return root;
+        return root.registerConverter(Duration.class, Cairn::duration)
+                .registerConverter(PointInTime.class, Cairn::pointInTime);
     }
 
     /** Flushes the output and returns the final exit code. A command whose output was lost counts as failed. */
@@ -221,40 +221,6 @@ public final class Cairn extends CommandGroup implements CliCommand.Root {
                 console.line("autoload -U +X compinit && compinit; autoload -U +X bashcompinit && bashcompinit");
             }
             console.line(AutoComplete.bash("cairn", spec.root().commandLine()));
-        }
-    }
-
-    /**
-     * Normalizes boolean flags: etcdctl accepts {@code --prefix=true} for {@code --prefix}, and scripts rely on that.
-     */
-    static final class BooleanFlags {
-        private static final Pattern WITH_VALUE = Pattern.compile("(--[a-z-]+|-[a-zA-Z])=(.*)");
-
-        private BooleanFlags() {}
-
-        static String[] normalized(CommandLine root, String... args) {
-            CommandLine command = root;
-            List<String> normalized = new ArrayList<>();
-            boolean flags = true;
-            for (String arg : args) {
-                flags &= !arg.equals("--");
-                command = command.getSubcommands().getOrDefault(arg, command);
-                Matcher flag = WITH_VALUE.matcher(arg);
-                CommandSpec spec = command.getCommandSpec();
-                OptionSpec option = flags && flag.matches() ? spec.findOption(flag.group(1)) : null;
-                Optional<Boolean> value = option != null && option.typeInfo().isBoolean()
-                        ? Booleans.parse(flag.group(2))
-                        : Optional.empty();
-                if (option == null || value.isEmpty()) {
-                    normalized.add(arg);
-                } else if (value.get()) {
-                    normalized.add(flag.group(1));
-                } else if (option.negatable()) {
-                    // A negatable flag may be on by default, so omitting it would not turn it off.
-                    normalized.add(flag.group(1).replaceFirst("--", "--no-"));
-                }
-            }
-            return normalized.toArray(String[]::new);
         }
     }
 }

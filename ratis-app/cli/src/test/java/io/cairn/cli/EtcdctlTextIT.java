@@ -165,7 +165,6 @@ class EtcdctlTextIT {
                 "ver(\"a\")=\"0\"\n\n\n\n",
                 "ver(\"a\") = \"x\"\n\n\n\n",
                 "\nfoo a 5\n\n\n",
-                "\nput a\n\n\n",
                 "\nput a 1\nput a 2\n\n\n");
     }
 

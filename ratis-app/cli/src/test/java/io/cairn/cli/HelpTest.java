@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.Console;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -21,7 +22,7 @@ import picocli.CommandLine.Model.OptionSpec;
 @Tag("thorough")
 class HelpTest {
     private static final CommandSpec ROOT =
-            Cairn.commandLine(Console.ofProcess(), Subcommands.ALL).getCommandSpec();
+            Cairn.commandLine(Console.ofProcess(), Map.of(), Subcommands.ALL).getCommandSpec();
     private static final Pattern OPTION_LINE = Pattern.compile("(?m)^  (?:-\\w, |    )--(?:\\[no-])?([a-z-]+)");
 
     static Stream<List<String>> subcommands() {

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertArrayEquals;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
-import io.cairn.cli.Cairn.BooleanFlags;
+import io.cairn.cli.command.BooleanFlags;
 import io.cairn.cli.kv.TxnParser;
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.GoQuoted;
@@ -12,6 +12,7 @@ import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -82,7 +83,7 @@ class TextTest {
 
     @Test
     void shouldTakeBooleanFlagsWithValues() {
-        CommandLine root = Cairn.commandLine(Console.ofProcess(), Subcommands.ALL);
+        CommandLine root = Cairn.commandLine(Console.ofProcess(), Map.of(), Subcommands.ALL);
         assertArrayEquals(
                 new String[] {"get", "--prefix", "a", "--", "--hex=true"},
                 BooleanFlags.normalized(root, "get", "--prefix=true", "--hex=false", "a", "--", "--hex=true"));
@@ -93,7 +94,7 @@ class TextTest {
 
     @Test
     void shouldNegateAFlagOnlyInCommandsWhereItIsOnByDefault() {
-        CommandLine root = Cairn.commandLine(Console.ofProcess(), Subcommands.ALL);
+        CommandLine root = Cairn.commandLine(Console.ofProcess(), Map.of(), Subcommands.ALL);
         assertArrayEquals(new String[] {"txn"}, BooleanFlags.normalized(root, "txn", "--interactive=false"));
         assertArrayEquals(
                 new String[] {"user", "add", "--no-interactive"},

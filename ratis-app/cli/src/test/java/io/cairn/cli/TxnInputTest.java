@@ -19,6 +19,11 @@ class TxnInputTest {
         ~~put a 1~~put b 2~~          | line 5 follows the three sections
         ver("a") > "0" && ver("b") > "0"~~~~ | text follows the value
         ~put a "hello~~~              | a quote is not closed
+        ~put a~~~                     | put command needs 1 argument
+        ~put a 1~put b~~~             | in line 3, among the success requests
+        ~~get a --limt=1~~            | --limt=1
+        ~del "a"b~~~                  | text follows a closing quote
+        ver("a") = "x"~~~~            | in line 1, among the compares
         ~put a 1~~~put b 2            | line 5 follows the three sections
         ~put name M\u00fcller~~~ | line 2 of standard input is not valid UTF-8
         """)

@@ -5,9 +5,14 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import java.time.Clock;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
+import java.time.ZonedDateTime;
+import java.util.List;
 import java.util.Optional;
+import java.util.Random;
+import java.util.stream.Collectors;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -64,5 +69,72 @@ class PointInTimeTest {
                 .getMessage();
 
         assertTrue(message.contains(reason), message);
+    }
+
+    @Test
+    void shouldReadAnyPastTimeInAnyZoneAndWhatItPrints() {
+        Random random = new Random(Long.getLong("cairn.seed", 1));
+        List<String> zones = ZoneId.getAvailableZoneIds().stream().sorted().toList();
+        for (int i = 0; i < 5000; i++) {
+            Clock clock = CLOCK.withZone(ZoneId.of(zones.get(random.nextInt(zones.size()))));
+            Instant instant = clock.instant()
+                    .minusNanos(random.nextLong(Duration.ofDays(10_000).toNanos()));
+            PointInTime time = new PointInTime.Time(instant, Optional.empty());
+            assertEquals(time, PointInTime.parse(time.toString(), clock));
+            ZonedDateTime local = instant.atZone(clock.getZone());
+            assertEquals(
+                    time, PointInTime.parse(local.toOffsetDateTime().toString().replace('T', ' '), clock));
+            if (clock.getZone()
+                            .getRules()
+                            .getValidOffsets(local.toLocalDateTime())
+                            .size()
+                    == 1) {
+                assertEquals(
+                        new PointInTime.Time(instant, Optional.of(clock.getZone())),
+                        PointInTime.parse(local.toLocalDateTime().toString(), clock));
+            }
+        }
+    }
+
+    @Test
+    void shouldRejectAnyOtherTextOrReadItAsSomethingThatItCanPrint() {
+        Random random = new Random(Long.getLong("cairn.seed", 1));
+        List<String> pieces = List.of(
+                "2026-12-01",
+                "1970-01-01",
+                "13:05",
+                ":07",
+                ".5",
+                "T",
+                " ",
+                "Z",
+                "UTC",
+                "+01",
+                "-",
+                "@",
+                "0",
+                "9",
+                "99999999999",
+                "d",
+                "m",
+                " ago",
+                "x");
+        int parsed = 0;
+        for (int i = 0; i < 20_000; i++) {
+            String text = random.ints(random.nextInt(5), 0, pieces.size())
+                    .mapToObj(pieces::get)
+                    .collect(Collectors.joining());
+            PointInTime point;
+            try {
+                point = PointInTime.parse(text, CLOCK);
+            } catch (IllegalArgumentException rejected) {
+                continue;
+            }
+            parsed++;
+            assertEquals(
+                    point.toString(), PointInTime.parse(point.toString(), CLOCK).toString(), text);
+            assertThrows(IllegalArgumentException.class, () -> PointInTime.parse(text + " x", CLOCK), text);
+        }
+        assertTrue(parsed > 500, "parsed " + parsed);
     }
 }

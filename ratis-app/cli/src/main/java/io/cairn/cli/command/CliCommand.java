@@ -34,6 +34,7 @@ public abstract class CliCommand implements Callable<Integer> {
 
     @Override
     public final Integer call() {
+        Arguments.requireLiteral(spec);
         globals().format();
         check();
         try {

@@ -7,15 +7,18 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Model.ArgSpec;
+import picocli.CommandLine.Model.CommandSpec;
+import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.Spec;
 
 /** Options of all commands, given before or after the command name. Names and defaults are those of etcdctl. */
 public final class GlobalOptions {
-    private static final String ENDPOINTS_VARIABLE = "CAIRN_ENDPOINTS";
-    private static final String USER_VARIABLE = "CAIRN_USER";
     private static final String DEFAULT_ENDPOINT = "127.0.0.1:2379";
     private static final Duration COMMAND_TIMEOUT = Duration.ofSeconds(5);
     private static final Duration DIAL_TIMEOUT = Duration.ofSeconds(2);
@@ -103,31 +106,37 @@ public final class GlobalOptions {
             description = "use TLS without verifying the server's certificate (for testing only)")
     private boolean insecureSkipVerify;
 
+    @Spec(Spec.Target.MIXEE)
+    @SuppressWarnings("NullAway.Init") // picocli sets it before it calls anything
+    private CommandSpec root;
+
+    private final Variables variables;
+
+    public GlobalOptions(Map<String, String> environment) {
+        this.variables = new Variables(environment);
+    }
+
     public List<String> endpoints() {
+        variables.rejectThoseOfEtcdctl(unset());
         if (!endpoints.isEmpty()) {
             return endpoints;
         }
-        String variable = variable(ENDPOINTS_VARIABLE);
-        if (!variable.isBlank()) {
-            return List.of(variable.split(","));
-        }
-        if (!variable("ETCDCTL_ENDPOINTS").isBlank()) {
-            // It may name an etcd cluster or this one, so neither using nor ignoring it is safe.
-            throw CliException.badArguments(
-                    "ETCDCTL_ENDPOINTS is set, but cairn does not read it; set CAIRN_ENDPOINTS, or give --endpoints");
-        }
-        return List.of(DEFAULT_ENDPOINT);
+        String variable = variables.of("--endpoints");
+        return variable.isBlank() ? List.of(DEFAULT_ENDPOINT) : List.of(variable.split(","));
     }
 
-    /** Returns the value of an environment variable, or an empty string. */
-    private static String variable(String name) {
-        String value = Objects.requireNonNullElse(System.getenv(name), "");
-        // The JVM has replaced the bytes that it could not decode.
-        if (value.contains("\uFFFD")) {
-            throw CliException.badArguments(
-                    name + " is not valid text in this locale; use UTF-8, and set LC_ALL=C.UTF-8");
+    /** Returns the names of the global options that are not on the command line. */
+    private List<String> unset() {
+        List<String> unset = new ArrayList<>();
+        root.options().stream()
+                .filter(option -> !option.usageHelp() && !option.versionHelp())
+                .forEach(option -> unset.add(option.longestName()));
+        for (ArgSpec given : Arguments.given(root)) {
+            if (given instanceof OptionSpec option) {
+                unset.remove(option.longestName());
+            }
         }
-        return value;
+        return unset;
     }
 
     public Format format() {
@@ -151,11 +160,11 @@ public final class GlobalOptions {
     public ClusterAccess access() {
         return new ClusterAccess(
                 endpoints(),
-                user == null ? variable(USER_VARIABLE) : user,
+                given(user, "--user"),
                 password,
-                given(authorities, "CAIRN_CACERT"),
-                given(certificate, "CAIRN_CERT"),
-                given(key, "CAIRN_KEY"),
+                given(authorities, "--cacert"),
+                given(certificate, "--cert"),
+                given(key, "--key"),
                 insecureSkipVerify);
     }
 
@@ -181,8 +190,8 @@ public final class GlobalOptions {
                         Objects.requireNonNullElse(dialTimeout, UNATTENDED_DIAL_TIMEOUT));
     }
 
-    private static String given(@Nullable String option, String variable) {
-        return option != null ? option : variable(variable);
+    private String given(@Nullable String value, String option) {
+        return value != null ? value : variables.of(option);
     }
 
     /** Values of {@code --write-out}. */

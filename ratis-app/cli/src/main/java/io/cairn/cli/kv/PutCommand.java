@@ -3,7 +3,6 @@ package io.cairn.cli.kv;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
@@ -11,7 +10,6 @@ import io.cairn.client.Kv.PutResult;
 import io.cairn.client.Op;
 import io.cairn.client.PutOptions;
 import io.cairn.common.Bytes;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -72,11 +70,7 @@ public final class PutCommand extends ClientCommand implements TxnCommand.Operat
         checkArguments(console().hasInput());
         options();
         if (args.size() == 1 && !ignoreValue) {
-            try {
-                fromInput = Bytes.unsafeWrap(console().in().readAllBytes());
-            } catch (IOException e) {
-                throw new CliException(ExitCode.INVALID_INPUT, "cannot read the value: " + e.getMessage());
-            }
+            fromInput = console().readAll();
         }
     }
 

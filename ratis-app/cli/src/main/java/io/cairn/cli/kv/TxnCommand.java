@@ -55,7 +55,7 @@ public final class TxnCommand extends ClientCommand {
             throw badArguments("txn command does not accept argument");
         }
         rejectTableFormat();
-        InputLines in = new InputLines(console().in());
+        InputLines in = new InputLines(console());
         Txn conditions = Txn.when(section(in, "compares", TxnParser::condition).toArray(Compare[]::new));
         Txn first = conditions.then(section(in, "success requests (get, put, del)", TxnParser::operation)
                 .toArray(Op[]::new));
@@ -98,7 +98,13 @@ public final class TxnCommand extends ClientCommand {
             if (line.get().isEmpty()) {
                 return parsed;
             }
-            parsed.add(parser.apply(line.get()));
+            try {
+                parsed.add(parser.apply(line.get()));
+            } catch (CliException invalid) {
+                throw new CliException(
+                        ExitCode.INVALID_INPUT,
+                        invalid.getMessage() + "\nThe mistake is in line " + in.number() + ", among the " + name);
+            }
         }
         throw new CliException(ExitCode.INVALID_INPUT, "EOF\nThe input ends before the empty line after the " + name);
     }

@@ -1,5 +1,6 @@
 package io.cairn.cli.kv;
 
+import io.cairn.cli.command.BooleanFlags;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.GoQuoted;
@@ -39,11 +40,11 @@ public final class TxnParser {
             default -> throw invalid(line);
         };
         try {
-            new CommandLine(command)
-                    .setExpandAtFiles(false)
-                    .parseArgs(words.subList(1, words.size()).toArray(String[]::new));
+            CommandLine flags = new CommandLine(command).setExpandAtFiles(false);
+            flags.parseArgs(BooleanFlags.normalized(
+                    flags, words.subList(1, words.size()).toArray(String[]::new)));
         } catch (CommandLine.ParameterException e) {
-            throw invalid(line);
+            throw invalid(line + " (" + e.getMessage() + ")");
         }
         return command.op();
     }
@@ -54,6 +55,9 @@ public final class TxnParser {
         Matcher word = WORD.matcher(line);
         int end = 0;
         for (; word.find() && line.substring(end, word.start()).isBlank(); end = word.end()) {
+            if (end > 0 && word.start() == end) {
+                throw invalid(line + " (text follows a closing quote)");
+            }
             words.add(unquoted(word.group(), line));
         }
         if (!line.substring(end).isBlank()) {

@@ -10,7 +10,6 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Log;
 import io.cairn.common.Bytes;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -82,9 +81,9 @@ final class AppendCommand extends ClientCommand {
     }
 
     @Override
-    protected int run(CairnClient client) throws IOException {
+    protected int run(CairnClient client) {
         Log log = client.log(name);
-        InputRecords input = new InputRecords(console().in());
+        InputRecords input = new InputRecords(console());
         if (raw) {
             append(log, List.of(input.whole()));
         } else if (!records.isEmpty()) {

@@ -1,17 +1,16 @@
 package io.cairn.cli.logs;
 
 import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.common.Bytes;
 import io.cairn.common.Utf8;
 import java.io.ByteArrayOutputStream;
-import java.io.IOException;
-import java.io.InputStream;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 
-/** Reads records from a stream, as bytes of any encoding. Not thread-safe. */
+/** Reads records from standard input, as bytes of any encoding. Not thread-safe. */
 final class InputRecords {
     /** The largest request size that a peer can be configured to accept. */
     static final int RECORD_BYTES_MAX = 10 << 20;
@@ -22,19 +21,23 @@ final class InputRecords {
      */
     private static final int READ_BYTES = 32 << 10;
 
-    private final InputStream in;
+    /** A line end of UTF-16 has two bytes, so splitting at one of them would corrupt every record. */
+    private static final List<Bytes> UTF_16_MARKS =
+            List.of(Bytes.copyOf((byte) 0xff, (byte) 0xfe), Bytes.copyOf((byte) 0xfe, (byte) 0xff));
+
+    private final Console console;
     private final byte[] buffer = new byte[READ_BYTES];
     private final ByteArrayOutputStream record = new ByteArrayOutputStream();
     private boolean ended;
     private boolean isFirstLine = true;
 
-    InputRecords(InputStream in) {
-        this.in = in;
+    InputRecords(Console console) {
+        this.console = console;
     }
 
     /** Returns the rest of the stream as one record. */
-    Bytes whole() throws IOException {
-        for (int length = in.read(buffer); length >= 0; length = in.read(buffer)) {
+    Bytes whole() {
+        for (int length = console.read(buffer); length >= 0; length = console.read(buffer)) {
             add(0, length);
         }
         return take();
@@ -45,15 +48,18 @@ final class InputRecords {
      * of the stream. Waits for at least one line, and returns an empty
      * list at the end of the stream.
      */
-    List<Bytes> nextLines() throws IOException {
+    List<Bytes> nextLines() {
         List<Bytes> lines = new ArrayList<>();
         while (lines.isEmpty() && !ended) {
-            int length = in.read(buffer);
+            int length = console.read(buffer);
             ended = length < 0;
             if (!ended) {
                 split(length, lines);
-            } else if (record.size() > 0) {
-                lines.add(takeLine());
+            } else {
+                Bytes last = takeLine();
+                if (!last.isEmpty()) {
+                    lines.add(last);
+                }
             }
         }
         return lines;
@@ -79,9 +85,18 @@ final class InputRecords {
     }
 
     private Bytes takeLine() {
-        Bytes line = isFirstLine ? Utf8.withoutByteOrderMark(take()) : take();
+        Bytes line = take();
+        if (!isFirstLine) {
+            return line;
+        }
         isFirstLine = false;
-        return line;
+        if (UTF_16_MARKS.stream().anyMatch(line::startsWith)) {
+            throw new CliException(
+                    ExitCode.INVALID_INPUT,
+                    "standard input begins with the byte order mark of UTF-16, so it cannot be split into lines;"
+                            + " convert it to UTF-8, or append it as one record with --raw");
+        }
+        return Utf8.withoutByteOrderMark(line);
     }
 
     private static Bytes withoutCarriageReturn(Bytes line) {

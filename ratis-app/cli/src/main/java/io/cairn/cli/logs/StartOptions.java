@@ -63,7 +63,9 @@ final class StartOptions {
             if (since instanceof PointInTime.Time time) {
                 return skipsRemoved ? Start.skippingRemovedSince(time.instant()) : Start.time(time.instant());
             }
-            throw CliException.badArguments("--since needs a time");
+            throw CliException.badArguments(
+                    "--since needs a time such as 2026-12-24T14:05Z or -10m, and not a revision,"
+                            + " a position or a number of seconds. `date -Iseconds -d @SECONDS` converts a Unix time");
         }
         if (after != null) {
             return skipsRemoved ? Start.skippingRemovedAfter(after) : Start.after(after);

@@ -8,7 +8,6 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Machine;
 import io.cairn.common.Bytes;
 import io.cairn.common.Utf8;
-import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Base64;
 import java.util.List;
@@ -34,10 +33,9 @@ abstract class MachineRequestCommand extends ClientCommand {
     }
 
     @Override
-    protected final int run(CairnClient client) throws IOException {
-        Bytes message = words.isEmpty()
-                ? Utf8.withoutByteOrderMark(Bytes.unsafeWrap(console().in().readAllBytes()))
-                : Bytes.utf8(String.join(" ", words));
+    protected final int run(CairnClient client) {
+        Bytes message =
+                words.isEmpty() ? Utf8.withoutByteOrderMark(console().readAll()) : Bytes.utf8(String.join(" ", words));
         Bytes result = send(client.machine(), message);
         output(
                 () -> new Json().put("result", Base64.getEncoder().encodeToString(result.unsafeArray())),

@@ -6,7 +6,6 @@ import static io.cairn.cli.members.MemberOutput.padded;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.text.CliException;
-import io.cairn.cli.text.GoQuoted;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
@@ -14,6 +13,7 @@ import io.cairn.client.admin.Members.Member;
 import io.cairn.client.admin.Members.MemberAdded;
 import io.cairn.client.admin.PlannedChange;
 import io.cairn.common.GoDuration;
+import io.cairn.common.ShellWord;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,6 +73,7 @@ final class MemberAddCommand extends MembershipChange {
         if (peerUrls.isEmpty()) {
             throw badArguments("member peer urls not provided");
         }
+        requirePeerName(name());
         delay.problem(spare).ifPresent(problem -> {
             throw badArguments(problem);
         });
@@ -153,14 +154,14 @@ final class MemberAddCommand extends MembershipChange {
                 .line("Member " + padded(added.member().id()) + " added" + (learner ? " as learner" : "")
                         + " to cluster " + padded(added.list().header().clusterId()));
         console().line("");
-        console().line("ETCD_NAME=" + GoQuoted.quote(name()));
+        console().line("ETCD_NAME=" + ShellWord.inQuotes(name()));
         console()
                 .line("ETCD_INITIAL_CLUSTER="
-                        + GoQuoted.quote(
+                        + ShellWord.inQuotes(
                                 initialCluster(added.list(), added.member().id(), name())));
         console()
                 .line("ETCD_INITIAL_ADVERTISE_PEER_URLS="
-                        + GoQuoted.quote(String.join(",", added.member().peerUrls())));
+                        + ShellWord.inQuotes(String.join(",", added.member().peerUrls())));
         console().line("ETCD_INITIAL_CLUSTER_STATE=\"existing\"");
     }
 }

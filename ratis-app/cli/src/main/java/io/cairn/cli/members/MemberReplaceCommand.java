@@ -59,6 +59,7 @@ final class MemberReplaceCommand extends MembershipChange {
         if (with.indexOf('=') < 1 || newUrls().isEmpty()) {
             throw badArguments("--with NAME=PEER-URL is not provided");
         }
+        requirePeerName(newName());
     }
 
     private String newName() {

@@ -10,6 +10,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.admin.MemberPlan;
 import io.cairn.client.admin.PlannedChange;
+import io.cairn.common.PeerName;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Option;
@@ -74,5 +75,12 @@ abstract class MembershipChange extends ClientCommand {
             throw badArguments("member ID is not provided");
         }
         return args.get(0);
+    }
+
+    /** Rejects a name that would add a member whose peer could never start. */
+    static void requirePeerName(String name) {
+        PeerName.problem(name).ifPresent(problem -> {
+            throw badArguments(problem);
+        });
     }
 }

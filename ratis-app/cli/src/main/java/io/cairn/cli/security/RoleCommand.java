@@ -13,6 +13,7 @@ import io.cairn.client.KeyRange;
 import io.cairn.client.admin.Auth.Permission;
 import io.cairn.client.admin.Auth.PermissionList;
 import io.cairn.common.Bytes;
+import io.cairn.common.ShellWord;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -128,6 +129,16 @@ public final class RoleCommand extends CommandGroup {
                     KEYS_FROM + 1,
                     KEYS_FROM + 2,
                     "role grant command requires role name, permission type, and key [endkey] as its argument");
+        }
+
+        @Override
+        protected void check() {
+            super.check();
+            if (args().size() == KEYS_FROM + 1 && arg(KEYS_FROM).endsWith("*")) {
+                throw badArguments(
+                        "a key is not a pattern; give --prefix and the key without the asterisk. For keys that"
+                                + " really begin with " + ShellWord.of(arg(KEYS_FROM)) + ", give RANGE_END");
+            }
         }
 
         @Override

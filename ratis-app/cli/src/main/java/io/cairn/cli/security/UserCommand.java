@@ -10,6 +10,7 @@ import io.cairn.cli.text.InputLines;
 import io.cairn.cli.text.PasswordPrompt;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Auth.NameList;
+import io.cairn.common.Literals;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -45,15 +46,18 @@ public final class UserCommand extends CommandGroup {
 
         /** Prompts for a password on a terminal, otherwise reads one line of standard input. */
         final String readPassword(String user) {
-            Optional<String> first = interactive && console().in() == System.in
+            Optional<String> first = interactive && !console().hasInput()
                     ? PasswordPrompt.read("Password of " + user + ": ")
                     : Optional.empty();
             if (first.isEmpty()) {
-                return new InputLines(console().in())
-                        .next()
+                return new InputLines(console())
+                        .nextVerbatim()
                         .filter(line -> !line.isEmpty())
                         .orElseThrow(() ->
                                 new CliException(ExitCode.INVALID_INPUT, "there is no password on standard input"));
+            }
+            if (first.get().isEmpty()) {
+                throw badArguments("empty password");
             }
             if (!first.equals(PasswordPrompt.read("Type password of " + user + " again for confirmation: "))) {
                 throw badArguments("given passwords are different.");
@@ -77,6 +81,17 @@ public final class UserCommand extends CommandGroup {
 
         Add() {
             super("user add command requires user name as its argument");
+        }
+
+        @Override
+        protected void check() {
+            super.check();
+            Literals.fileMark(arg(0)).ifPresent(mark -> {
+                throw badArguments("the argument " + mark);
+            });
+            if (noPassword && !given.isEmpty()) {
+                throw badArguments("--no-password cannot be combined with --new-user-password");
+            }
         }
 
         @Override

@@ -1,5 +1,6 @@
 package io.cairn.cli.text;
 
+import io.cairn.common.Bytes;
 import io.cairn.common.Printable;
 import java.io.BufferedOutputStream;
 import java.io.FileDescriptor;
@@ -22,6 +23,32 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
     private static PrintStream stream(FileDescriptor descriptor) {
         BufferedOutputStream buffer = new BufferedOutputStream(new FileOutputStream(descriptor));
         return new PrintStream(buffer, false, StandardCharsets.UTF_8);
+    }
+
+    /**
+     * Reads the next bytes of standard input, and returns their number, or -1 at its end.
+     *
+     * @throws CliException if standard input cannot be read, for example because it is closed or a directory
+     */
+    public int read(byte[] buffer) {
+        try {
+            return in.read(buffer);
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    /** Like {@link #read}, but returns the rest of standard input. */
+    public Bytes readAll() {
+        try {
+            return Bytes.unsafeWrap(in.readAllBytes());
+        } catch (IOException e) {
+            throw unreadable(e);
+        }
+    }
+
+    private static CliException unreadable(IOException cause) {
+        return new CliException(ExitCode.INVALID_INPUT, "cannot read standard input: " + cause.getMessage());
     }
 
     /** Writes a line of raw bytes: keys and values need not be text. */

@@ -4,6 +4,7 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.util.HexFormat;
 
 /**
  * Parses and formats Go string literals, which etcdctl uses in transactions. A literal in double quotes may contain
@@ -61,8 +62,13 @@ public final class GoQuoted {
             case 'n' -> append('\n');
             case 't' -> append('\t');
             case 'r' -> append('\r');
+            case 'a' -> append(0x07);
+            case 'b' -> append('\b');
+            case 'f' -> append('\f');
+            case 'v' -> append(0x0b);
             case 'x' -> value.write(number(2, HEX));
-            case 'u' -> append(character());
+            case 'u' -> append(character(4));
+            case 'U' -> append(character(8));
             case '0', '1', '2', '3' -> {
                 at--;
                 value.write(number(OCTAL_DIGITS, OCTAL));
@@ -87,9 +93,9 @@ public final class GoQuoted {
         }
     }
 
-    private char character() {
-        char c = (char) number(4, HEX);
-        if (Character.isSurrogate(c)) {
+    private int character(int digits) {
+        int c = number(digits, HEX);
+        if (!Character.isValidCodePoint(c) || Character.getType(c) == Character.SURROGATE) {
             throw new IllegalArgumentException("invalid syntax");
         }
         return c;
@@ -98,6 +104,10 @@ public final class GoQuoted {
     private int number(int digits, int radix) {
         if (at + digits > text.length()) {
             throw new IllegalArgumentException("unexpected EOF");
+        }
+        // parseInt would also accept a sign, and the digits of other scripts.
+        if (!text.substring(at, at + digits).chars().allMatch(HexFormat::isHexDigit)) {
+            throw new IllegalArgumentException("invalid syntax");
         }
         at += digits;
         return Integer.parseInt(text, at - digits, at, radix);

@@ -6,16 +6,23 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.util.Optional;
 
-/** Reads the lines of standard input as text. It does not read ahead, so that later input remains. Not thread-safe. */
+/** Reads lines as text. It does not read ahead, so that later input remains. Not thread-safe. */
 public final class InputLines {
     /** The largest request that a peer can be configured to accept, which no useful line exceeds. */
     private static final int LINE_BYTES_MAX = 10 << 20;
 
     private final InputStream in;
+    private final String source;
     private long number;
 
-    public InputLines(InputStream in) {
+    /** Reads standard input. */
+    public InputLines(Console console) {
+        this(console.in(), "standard input");
+    }
+
+    InputLines(InputStream in, String source) {
         this.in = in;
+        this.source = source;
     }
 
     /** Returns the number of the last line that was returned, beginning at 1. */
@@ -32,7 +39,8 @@ public final class InputLines {
         return nextVerbatim().map(String::strip);
     }
 
-    Optional<String> nextVerbatim() {
+    /** Like {@link #next}, but removes only the LF or CRLF. */
+    public Optional<String> nextVerbatim() {
         try {
             ByteArrayOutputStream line = new ByteArrayOutputStream();
             int next = in.read();
@@ -42,13 +50,14 @@ public final class InputLines {
             for (number++; next >= 0 && next != '\n'; next = in.read()) {
                 if (line.size() == LINE_BYTES_MAX) {
                     throw new CliException(
-                            ExitCode.INVALID_INPUT, "line " + number + " of standard input is longer than 10 MiB");
+                            ExitCode.INVALID_INPUT, "line " + number + " of " + source + " is longer than 10 MiB");
                 }
                 line.write(next);
             }
-            return Optional.of(Utf8.decode(line.toByteArray(), "standard input", number));
+            String text = Utf8.decode(line.toByteArray(), source, number);
+            return Optional.of(text.endsWith("\r") ? text.substring(0, text.length() - 1) : text);
         } catch (IOException e) {
-            throw new CliException(ExitCode.INVALID_INPUT, "cannot read standard input: " + e.getMessage());
+            throw new CliException(ExitCode.INVALID_INPUT, "cannot read " + source + ": " + e.getMessage());
         } catch (IllegalArgumentException e) {
             throw new CliException(ExitCode.INVALID_INPUT, String.valueOf(e.getMessage()));
         }

@@ -1,21 +1,28 @@
 package io.cairn.cli.text;
 
+import io.cairn.common.Printable;
+import java.io.File;
+import java.io.FileInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
 import java.lang.ProcessBuilder.Redirect;
+import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
-/** Reads a password from the terminal without showing it, also while standard output is redirected. */
+/** Reads a password from the terminal without showing it, also while the standard streams are redirected. */
 public final class PasswordPrompt {
+    private static final File TERMINAL = new File("/dev/tty");
     private static final long STTY_SECONDS = 10;
 
     private PasswordPrompt() {}
 
-    /** Returns the password, or empty if standard input is not a terminal or has ended. */
+    /** Returns the password, or empty if the process has no terminal, or its input has ended. */
     public static Optional<String> read(String prompt) {
-        // The JDK's console needs a terminal for the output too.
-        if (Terminal.isStandardOutput() && System.console() != null) {
-            return Optional.ofNullable(System.console().readPassword("%s", prompt))
+        // The JDK's console works only without redirection, but needs no stty, which the container image lacks.
+        if (Terminal.isStandardInput() && Terminal.isStandardOutput() && System.console() != null) {
+            return Optional.ofNullable(System.console().readPassword("%s", Printable.word(prompt)))
                     .map(String::new)
                     .map(PasswordPrompt::requireText);
         }
@@ -24,13 +31,18 @@ public final class PasswordPrompt {
         }
         Thread restore = new Thread(() -> stty("echo"), "restore-echo");
         Runtime.getRuntime().addShutdownHook(restore);
-        try {
-            System.err.print(prompt);
-            return new InputLines(System.in).nextVerbatim();
+        try (InputStream keyboard = new FileInputStream(TERMINAL);
+                PrintStream screen = new PrintStream(TERMINAL, StandardCharsets.UTF_8)) {
+            screen.print(Printable.word(prompt));
+            screen.flush();
+            Optional<String> typed = new InputLines(keyboard, "the password").nextVerbatim();
+            screen.println();
+            return typed;
+        } catch (IOException e) {
+            throw new CliException(ExitCode.INVALID_INPUT, "cannot use the terminal: " + e.getMessage());
         } finally {
             stty("echo");
             Runtime.getRuntime().removeShutdownHook(restore);
-            System.err.println();
         }
     }
 
@@ -42,15 +54,15 @@ public final class PasswordPrompt {
         return typed;
     }
 
-    /** Returns false if standard input is not a terminal. */
+    /** Returns false if the process has no terminal. */
     private static boolean stty(String setting) {
         try {
             Process stty = new ProcessBuilder("stty", setting)
-                    .redirectInput(Redirect.INHERIT)
+                    .redirectInput(TERMINAL)
                     .redirectError(Redirect.DISCARD)
                     .start();
             return stty.waitFor(STTY_SECONDS, TimeUnit.SECONDS) && stty.exitValue() == 0;
-        } catch (IOException notInstalled) {
+        } catch (IOException noTerminalOrNoStty) {
             return false;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

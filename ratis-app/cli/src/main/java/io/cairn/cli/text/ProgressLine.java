@@ -1,5 +1,6 @@
 package io.cairn.cli.text;
 
+import io.cairn.common.Printable;
 import java.time.Duration;
 import java.util.function.Supplier;
 
@@ -30,7 +31,8 @@ public final class ProgressLine {
         }
         last = now;
         shown = true;
-        console.err().print(terminal ? "\r" + text.get() + "\u001b[K" : text.get() + "\n");
+        String line = Printable.word(text.get());
+        console.err().print(terminal ? "\r" + line + "\u001b[K" : line + "\n");
         console.err().flush();
     }
 

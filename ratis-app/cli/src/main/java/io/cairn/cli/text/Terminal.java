@@ -4,9 +4,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Detects whether output goes to a terminal. */
+/** Detects whether a standard stream is a terminal. */
 public final class Terminal {
     private Terminal() {}
+
+    static boolean isStandardInput() {
+        return isAt(Path.of("/proc/self/fd/0"));
+    }
 
     public static boolean isStandardOutput() {
         return isAt(Path.of("/proc/self/fd/1"));

@@ -10,6 +10,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
@@ -46,6 +47,33 @@ class UserTextRulesTest {
             entry("SimpleTokens.java", "a signature covers the text"),
             entry("SnapshotReader.java", "names that etcd has accepted as protobuf strings"),
             entry("SurvivingDirectory.java", "a message for people"));
+
+    private static final Pattern RAW_STREAM =
+            Pattern.compile("(console(\\(\\))?\\s*\\.(in|out|err|bytes)\\(|System\\.(in|out|err)\\b)");
+
+    /** The classes of the command line that bypass the escaping and the error messages of its console, and why. */
+    private static final Map<String, String> MAY_USE_RAW_STREAMS = Map.of(
+            "Cairn.java", "help texts",
+            "CommandLoop.java", "only the scripts write its input",
+            "Console.java", "it owns the streams",
+            "ErrorHandler.java", "the stack trace of a bug",
+            "InputLines.java", "it decodes strictly",
+            "KvText.java", "keys and values, as etcdctl prints them",
+            "ProgressLine.java", "it escapes the text, and moves the cursor",
+            "ReadCommand.java", "the values of records",
+            "TopCommand.java", "it clears the screen");
+
+    @Test
+    void shouldReadAndPrintOnlyThroughTheConsole() throws IOException {
+        Set<String> raw = new TreeSet<>();
+        for (Path file : TidyTest.sources("src/main/java", ".java")) {
+            if (Checkout.ROOT.relativize(file).startsWith("ratis-app/cli")
+                    && RAW_STREAM.matcher(Files.readString(file)).find()) {
+                raw.add(file.getFileName().toString());
+            }
+        }
+        assertEquals(new TreeSet<>(MAY_USE_RAW_STREAMS.keySet()), raw, "use Console.line, error, read or readAll");
+    }
 
     private static Map<String, String> productSources() throws IOException {
         Map<String, String> sources = new TreeMap<>();

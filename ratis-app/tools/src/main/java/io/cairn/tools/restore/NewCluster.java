@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.PeerName;
 import io.cairn.tools.ToolException;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -90,9 +91,12 @@ public record NewCluster(
             if (equals < 1) {
                 throw ToolException.badArguments("--initial-cluster: '" + pair + "' is not NAME=URL");
             }
+            String name = pair.substring(0, equals).strip();
+            PeerName.problem(name).ifPresent(problem -> {
+                throw ToolException.badArguments("--initial-cluster: " + problem);
+            });
             String address = hostPort(pair.substring(equals + 1).strip());
-            if (addresses.containsValue(address)
-                    || addresses.put(pair.substring(0, equals).strip(), address) != null) {
+            if (addresses.containsValue(address) || addresses.put(name, address) != null) {
                 throw ToolException.badArguments("--initial-cluster: '" + pair + "' repeats a name or an address");
             }
         }
@@ -101,7 +105,7 @@ public record NewCluster(
 
     /** Returns the HOST:PORT of a peer URL. */
     public static String hostPort(String url) {
-        String address = url.replaceFirst("^https?://", "").replaceFirst("/$", "");
+        String address = url.replaceFirst("(?i)^https?://", "").replaceFirst("/$", "");
         if (!address.matches("(\\[[0-9a-fA-F:.]+\\]|[A-Za-z0-9._-]+):\\d{1,5}")) {
             throw ToolException.badArguments(
                     "'" + url + "' is not http://HOST:PORT; write for example http://127.0.0.1:2380");

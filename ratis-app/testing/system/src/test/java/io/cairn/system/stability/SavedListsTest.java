@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -114,8 +115,8 @@ class SavedListsTest {
 
     static CommandEntries commandLine() throws ReflectiveOperationException {
         Console console = new Console(System.in, System.out, System.err);
-        return new CommandEntries((CommandLine)
-                method(Cairn.class, "commandLine", Console.class, List.class).invoke(null, console, Subcommands.ALL));
+        return new CommandEntries((CommandLine) method(Cairn.class, "commandLine", Console.class, Map.class, List.class)
+                .invoke(null, console, Map.of(), Subcommands.ALL));
     }
 
     private static Method method(Class<?> owner, String name, Class<?>... parameters) throws NoSuchMethodException {
