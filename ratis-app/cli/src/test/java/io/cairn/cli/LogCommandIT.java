@@ -3,6 +3,7 @@ package io.cairn.cli;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.AppendResponse;
 import io.cairn.api.log.InfoRequest;
@@ -51,7 +52,7 @@ class LogCommandIT {
             if (request.getSerializedSize() > REQUEST_BYTES) {
                 fail(call, "etcdserver: request is too large");
             } else if (request.getExpected() != 0 && request.getExpected() != next) {
-                fail(call, "cairn: wrong position; the next position of the log l is " + next);
+                call.onError(ApiError.WRONG_POSITION.exception("the next position of the log l is ", next));
             } else {
                 records.addAll(request.getRecordsList());
                 respond(call, AppendResponse.newBuilder().setPosition(next).build());
@@ -63,7 +64,7 @@ class LogCommandIT {
             long from =
                     request.hasAfter() ? request.getAfter() + 1 : request.getFrom() == 0 ? first : request.getFrom();
             if (from < first) {
-                fail(call, "cairn: trimmed; the first position of the log l is " + first);
+                call.onError(ApiError.TRIMMED.exception("the first position of the log l is ", first));
                 return;
             }
             ReadResponse.Builder page = ReadResponse.newBuilder().setLog(summary());

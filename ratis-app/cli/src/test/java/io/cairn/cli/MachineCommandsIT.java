@@ -2,6 +2,7 @@ package io.cairn.cli;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResponse;
@@ -10,6 +11,7 @@ import io.cairn.api.session.OpenSessionResponse;
 import io.cairn.api.session.SessionGrpc;
 import io.grpc.Server;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.netty.NettyServerBuilder;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
@@ -23,7 +25,7 @@ import org.junit.jupiter.api.Test;
 
 /** Uses a fake state machine that echoes its input. JobQueueIT uses a real cluster. */
 class MachineCommandsIT {
-    private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
+    private final Queue<StatusRuntimeException> failures = new ConcurrentLinkedQueue<>();
     private Server server;
 
     private final class Echo implements SessionGrpc.AsyncService, MachineGrpc.AsyncService {
@@ -38,13 +40,13 @@ class MachineCommandsIT {
             return new StreamObserver<>() {
                 @Override
                 public void onNext(SubmitRequest request) {
-                    Status failure = failures.poll();
+                    StatusRuntimeException failure = failures.poll();
                     if (failure == null) {
                         call.onNext(SubmitResponse.newBuilder()
                                 .setResult(request.getCommand())
                                 .build());
                     } else {
-                        call.onError(failure.asRuntimeException());
+                        call.onError(failure);
                     }
                 }
 
@@ -80,7 +82,7 @@ class MachineCommandsIT {
 
     @Test
     void shouldSendACommandAgainIfItsResponseIsLost() {
-        failures.add(Status.UNAVAILABLE.withDescription("gone"));
+        failures.add(Status.UNAVAILABLE.withDescription("gone").asRuntimeException());
 
         CommandLineRun run = run("submit add ana -5");
 
@@ -94,8 +96,8 @@ class MachineCommandsIT {
 
     @Test
     void shouldDistinguishARejectionFromOtherFailures() {
-        failures.add(Status.FAILED_PRECONDITION.withDescription("cairn: rejected: ana has only 6"));
-        failures.add(Status.INTERNAL.withDescription("who knows"));
+        failures.add(ApiError.REJECTED.exception("ana has only 6"));
+        failures.add(Status.INTERNAL.withDescription("who knows").asRuntimeException());
 
         CommandLineRun rejected = run("submit take 7");
 

@@ -32,6 +32,11 @@ public final class CairnException extends RuntimeException {
         this.applied = applied;
     }
 
+    /** Creates an exception of the kind TRIMMED or WRONG_POSITION with its {@link #position}, for application tests. */
+    public CairnException(Kind kind, String message, long position) {
+        this(kind, Applied.NO, message, new ReportedReason(kind.name(), position));
+    }
+
     /** The category of a failure. */
     public enum Kind {
         /** The requested revision has been compacted. */
@@ -123,18 +128,15 @@ public final class CairnException extends RuntimeException {
      * Returns the log's first position if the kind is TRIMMED, or its next position if the kind is WRONG_POSITION. The
      * exception's message ends with this position.
      *
-     * @throws IllegalStateException for any other kind
+     * @throws IllegalStateException for any other kind, or if the exception was created without a position
      */
     public long position() {
-        if (kind != Kind.TRIMMED && kind != Kind.WRONG_POSITION) {
-            throw new IllegalStateException("a failure of kind " + kind + " has no position", this);
-        }
-        if (firstCause() instanceof ReportedReason reason && reason.position().isPresent()) {
+        if ((kind == Kind.TRIMMED || kind == Kind.WRONG_POSITION)
+                && firstCause() instanceof ReportedReason reason
+                && reason.position().isPresent()) {
             return reason.position().get();
         }
-        // Peers before version 1.2 send only the message.
-        String message = String.valueOf(getMessage());
-        return Long.parseLong(message.substring(message.lastIndexOf(' ') + 1));
+        throw new IllegalStateException("this failure of kind " + kind + " has no position", this);
     }
 
     /**

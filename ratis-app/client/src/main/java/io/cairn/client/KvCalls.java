@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
@@ -112,7 +113,7 @@ final class KvCalls {
     /** Replaces the misleading error that a server returns for an operation that it does not support. */
     private static @Nullable Throwable explained(@Nullable Throwable failure, Txn txn) {
         if (failure instanceof CairnException known
-                && "etcdserver: key not found".equals(known.getMessage())
+                && ApiError.KEY_NOT_FOUND.text().equals(known.getMessage())
                 && txn.needsCairn()) {
             String message = "the server has neither logs nor state machines: it is etcd or an older Cairn";
             return new CairnException(Kind.UNIMPLEMENTED, known.applied(), message, known);

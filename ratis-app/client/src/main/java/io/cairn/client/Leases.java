@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.LeaseGrantRequest;
 import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.api.etcd.LeaseKeepAliveRequest;
@@ -152,7 +153,7 @@ public final class Leases {
 
     /** The asynchronous variant of {@link Leases}. Its futures follow the contract of {@link Kv.Async}. */
     public static final class Async {
-        private static final String NO_LEASE = "etcdserver: requested lease not found";
+        private static final String NO_LEASE = ApiError.LEASE_NOT_FOUND.text();
 
         private final Calls calls;
 

@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchRequest;
@@ -221,8 +222,7 @@ public final class Watch implements AutoCloseable {
 
     private static CairnException cancellation(WatchResponse response) {
         if (response.getCompactRevision() != 0) {
-            return new CairnException(
-                    Kind.COMPACTED, Applied.NO, "etcdserver: mvcc: required revision has been compacted", null);
+            return new CairnException(Kind.COMPACTED, Applied.NO, ApiError.COMPACTED.text(), null);
         }
         String reason = response.getCancelReason();
         boolean denied = reason.contains("code = PermissionDenied") || reason.contains("code = Unauthenticated");

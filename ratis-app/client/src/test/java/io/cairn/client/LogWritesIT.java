@@ -3,6 +3,7 @@ package io.cairn.client;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.log.AppendRequest;
@@ -20,6 +21,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,14 +39,17 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what the client sends and what it returns to its caller after each possible response to an append. */
 class LogWritesIT {
-    private static final Status BROKEN = Status.UNAVAILABLE.withDescription("gone");
-    private static final Status UNKNOWN = Status.INTERNAL.withDescription("who knows");
-    private static final Status FULL =
-            Status.RESOURCE_EXHAUSTED.withDescription("etcdserver: mvcc: database space exceeded");
-    private static final Status WRONG =
-            Status.FAILED_PRECONDITION.withDescription("cairn: wrong position; the next position of the log a 1 is 43");
+    private static final StatusRuntimeException BROKEN =
+            Status.UNAVAILABLE.withDescription("gone").asRuntimeException();
+    private static final StatusRuntimeException UNKNOWN =
+            Status.INTERNAL.withDescription("who knows").asRuntimeException();
+    private static final StatusRuntimeException FULL = Status.RESOURCE_EXHAUSTED
+            .withDescription("etcdserver: mvcc: database space exceeded")
+            .asRuntimeException();
+    private static final StatusRuntimeException WRONG =
+            ApiError.WRONG_POSITION.exception("the next position of the log a 1 is ", 43);
 
-    private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
+    private final Queue<StatusRuntimeException> failures = new ConcurrentLinkedQueue<>();
     private final List<String> ids = new CopyOnWriteArrayList<>();
     private final AtomicInteger streams = new AtomicInteger();
     private final AtomicInteger endedStreams = new AtomicInteger();
@@ -79,10 +84,10 @@ class LogWritesIT {
                 @Override
                 public void onNext(AppendRequest request) {
                     ids.add(first[0] + "/" + sequence.getAndIncrement());
-                    Status failure = failures.poll();
+                    StatusRuntimeException failure = failures.poll();
                     failed = failure != null;
                     if (failure != null) {
-                        call.onError(failure.asRuntimeException());
+                        call.onError(failure);
                     } else if (!silent) {
                         call.onNext(AppendResponse.getDefaultInstance());
                     }
@@ -107,12 +112,12 @@ class LogWritesIT {
         }
 
         private <R> void respond(R response, StreamObserver<R> call) {
-            Status failure = failures.poll();
+            StatusRuntimeException failure = failures.poll();
             if (failure == null) {
                 call.onNext(response);
                 call.onCompleted();
             } else {
-                call.onError(failure.asRuntimeException());
+                call.onError(failure);
             }
         }
 
@@ -143,12 +148,12 @@ class LogWritesIT {
         server.close();
     }
 
-    private void append(Status... responses) {
+    private void append(StatusRuntimeException... responses) {
         failures.addAll(List.of(responses));
         client.log("l").append("x");
     }
 
-    private CairnException failed(Status... responses) {
+    private CairnException failed(StatusRuntimeException... responses) {
         return assertThrows(CairnException.class, () -> append(responses));
     }
 
@@ -177,7 +182,9 @@ class LogWritesIT {
 
     @Test
     void shouldKeepSessionsForKeysIfTheServerHasNoLogs() {
-        assertEquals(Kind.UNIMPLEMENTED, failed(Status.UNIMPLEMENTED).kind());
+        assertEquals(
+                Kind.UNIMPLEMENTED,
+                failed(Status.UNIMPLEMENTED.asRuntimeException()).kind());
         client.kv().put("a", "1");
 
         assertEquals(List.of("s1/1", "s1/2"), ids);

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.TxnRequest;
@@ -22,6 +23,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerInterceptors;
 import io.grpc.Status;
+import io.grpc.StatusRuntimeException;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
@@ -37,12 +39,12 @@ import org.junit.jupiter.api.Test;
 
 /** Tests what the client sends after each possible response to a session write. */
 class SessionWritesIT {
-    private static final Status BROKEN = Status.UNAVAILABLE.withDescription("gone");
-    private static final Status EXPIRED = Status.ABORTED.withDescription("cairn: the session has expired");
-    private static final Status LOST =
-            Status.ALREADY_EXISTS.withDescription("cairn: the write was applied, but its answer was lost");
+    private static final StatusRuntimeException BROKEN =
+            Status.UNAVAILABLE.withDescription("gone").asRuntimeException();
+    private static final StatusRuntimeException EXPIRED = ApiError.SESSION_EXPIRED.exception();
+    private static final StatusRuntimeException LOST = ApiError.ALREADY_APPLIED.exception();
 
-    private final Queue<Status> failures = new ConcurrentLinkedQueue<>();
+    private final Queue<StatusRuntimeException> failures = new ConcurrentLinkedQueue<>();
     private final List<String> ids = new CopyOnWriteArrayList<>();
     private final MetricRegistry metrics = new MetricRegistry();
     private FakeServer server;
@@ -61,18 +63,18 @@ class SessionWritesIT {
 
         @Override
         public void put(PutRequest request, StreamObserver<PutResponse> call) {
-            Status failure = failures.poll();
+            StatusRuntimeException failure = failures.poll();
             if (failure == null) {
                 call.onNext(PutResponse.getDefaultInstance());
                 call.onCompleted();
             } else {
-                call.onError(failure.asRuntimeException());
+                call.onError(failure);
             }
         }
 
         @Override
         public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
-            call.onError(LOST.asRuntimeException());
+            call.onError(LOST);
         }
 
         @Override
@@ -101,12 +103,12 @@ class SessionWritesIT {
         server.close();
     }
 
-    private void put(Status... first) {
+    private void put(StatusRuntimeException... first) {
         failures.addAll(List.of(first));
         client.kv().put("a", "1");
     }
 
-    private Applied failedPut(Status... responses) {
+    private Applied failedPut(StatusRuntimeException... responses) {
         return assertThrows(CairnException.class, () -> put(responses)).applied();
     }
 
@@ -128,14 +130,14 @@ class SessionWritesIT {
     @Test
     void shouldNeverTakeAWriteInDoubtOutOfItsSession() {
         assertEquals(Applied.UNKNOWN, failedPut(BROKEN, EXPIRED));
-        assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.UNIMPLEMENTED));
+        assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.UNIMPLEMENTED.asRuntimeException()));
         assertEquals(List.of("s1/1", "s1/1", "s1/2", "s1/2"), ids);
         assertEquals(0, server.calls());
     }
 
     @Test
     void shouldWriteWithoutASessionWhereThereAreNone() {
-        put(Status.UNIMPLEMENTED);
+        put(Status.UNIMPLEMENTED.asRuntimeException());
         put();
         assertEquals(2, server.calls());
         assertEquals(List.of("s1/1"), ids);
@@ -143,8 +145,8 @@ class SessionWritesIT {
 
     @Test
     void shouldReportWhetherTheWriteWasApplied() {
-        assertEquals(Applied.NO, failedPut(Status.NOT_FOUND));
-        assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.NOT_FOUND));
+        assertEquals(Applied.NO, failedPut(Status.NOT_FOUND.asRuntimeException()));
+        assertEquals(Applied.UNKNOWN, failedPut(BROKEN, Status.NOT_FOUND.asRuntimeException()));
         assertEquals(Applied.YES, failedPut(BROKEN, LOST));
     }
 

@@ -2,15 +2,18 @@ package io.cairn.embedded;
 
 import com.codahale.metrics.MetricRegistry;
 import com.codahale.metrics.Timer;
+import io.cairn.api.error.ApiError;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.internal.Errors;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.AsyncCalls;
 import io.cairn.consensus.TooStaleException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.metrics.BucketTimer;
 import io.cairn.consensus.metrics.MetricFamily;
+import io.cairn.server.rpc.ApiErrors;
 import io.cairn.server.rpc.MachineStateException;
 import io.cairn.statemachine.Rejection;
 import io.cairn.store.model.MachineFailure;
@@ -54,11 +57,7 @@ final class MachineCalls {
 
     /** Returns the failure for a call that starts while the peer is closing. */
     static CairnException closed() {
-        return new CairnException(
-                Kind.UNAVAILABLE,
-                Applied.NO,
-                "the peer could not complete the call: " + UnavailableException.Reason.STOPPED,
-                null);
+        return unavailable(UnavailableException.Reason.STOPPED, false);
     }
 
     private CompletableFuture<Outcome.MachineResult> timed(Supplier<CompletableFuture<Outcome>> call) {
@@ -79,23 +78,15 @@ final class MachineCalls {
         if (outcome instanceof Outcome.Failed failed) {
             Throwable thrown = failed.cause();
             return thrown instanceof Rejection rejection
-                    ? new CairnException(Kind.REJECTED, Applied.NO, rejection.reason(), null)
-                    : new CairnException(
-                            Kind.MACHINE_FAILED,
-                            Applied.NO,
+                    ? Errors.ofLocalPeer(ApiError.REJECTED, true, rejection.reason(), null)
+                    : Errors.ofLocalPeer(
+                            ApiError.MACHINE_FAILED,
+                            true,
                             "the state machine failed: " + MachineFailure.describe(thrown),
                             thrown);
         }
         Outcome.Reason reason = ((Outcome.Rejected) outcome).reason();
-        Kind kind = switch (reason) {
-            case NO_SPACE -> Kind.NO_SPACE;
-            case CORRUPT -> Kind.CORRUPT;
-            case TOO_LARGE -> Kind.TOO_LARGE;
-            case ENTRY_FULL -> Kind.OVERLOADED;
-            case MACHINE_SUSPENDED, NO_STATE_MACHINE -> Kind.FAILED_PRECONDITION;
-            default -> Kind.INTERNAL;
-        };
-        return new CairnException(kind, Applied.NO, "the command was not applied: " + reason, null);
+        return Errors.ofLocalPeer(ApiErrors.of(reason), true, "the command was not applied: " + reason, null);
     }
 
     private CairnException failed(Throwable failure) {
@@ -103,7 +94,7 @@ final class MachineCalls {
             return failed(failure.getCause());
         }
         if (failure instanceof UnavailableException unavailable) {
-            return unavailable(unavailable.reason());
+            return unavailable(unavailable.reason(), writes);
         }
         String message = String.valueOf(failure.getMessage());
         if (failure instanceof MachineStateException) {
@@ -115,22 +106,8 @@ final class MachineCalls {
         return new CairnException(Kind.INTERNAL, writes ? Applied.UNKNOWN : Applied.NO, failure.toString(), failure);
     }
 
-    private CairnException unavailable(UnavailableException.Reason reason) {
-        Kind kind = switch (reason) {
-            case NO_LEADER, NOT_SENT, LEADER_CHANGED -> Kind.NO_LEADER;
-            case TIMED_OUT -> Kind.TIMEOUT;
-            case TOO_MANY_REQUESTS -> Kind.OVERLOADED;
-            case STOPPED, NOT_READY -> Kind.UNAVAILABLE;
-            case NO_SPACE -> Kind.NO_SPACE;
-            case TOO_LARGE -> Kind.TOO_LARGE;
-            case OUTCOME_LOST -> Kind.RESPONSE_LOST;
-            case NOT_FINALIZED -> Kind.FAILED_PRECONDITION;
-        };
-        Applied applied = switch (reason) {
-            case TIMED_OUT, LEADER_CHANGED, OUTCOME_LOST -> Applied.UNKNOWN;
-            default -> Applied.NO;
-        };
-        return new CairnException(
-                kind, writes ? applied : Applied.NO, "the peer could not complete the call: " + reason, null);
+    private static CairnException unavailable(UnavailableException.Reason reason, boolean writes) {
+        return Errors.ofLocalPeer(
+                ApiErrors.of(reason), writes, "the peer could not complete the call: " + reason, null);
     }
 }

@@ -5,6 +5,7 @@ import static io.cairn.cli.members.MemberOutput.json;
 import static io.cairn.cli.members.MemberOutput.padded;
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.cli.command.Peers;
 import io.cairn.cli.text.CliException;
 import io.cairn.client.CairnClient;
@@ -38,8 +39,7 @@ import picocli.CommandLine.Option;
             "  cairn member replace n2 --with n4=http://10.0.0.4:2380"
         })
 final class MemberReplaceCommand extends MembershipChange {
-    private static final String NOT_IN_SYNC =
-            "etcdserver: can only promote a learner member which is in sync with leader";
+    private static final String NOT_IN_SYNC = ApiError.LEARNER_NOT_IN_SYNC.text();
 
     @Option(
             names = "--with",
@@ -113,7 +113,7 @@ final class MemberReplaceCommand extends MembershipChange {
         }
         long leaving = Peers.memberId(client, onlyArg());
         if (gone) {
-            throw new CliException("etcdserver: member not found");
+            throw new CliException(ApiError.MEMBER_NOT_FOUND.text());
         }
         long by = known.map(Member::id).orElseGet(() -> addLearner(client, leaving));
         new CatchUpProgress(client, console(), timeout).await(by, newName(), () -> swapped(client, leaving, by));

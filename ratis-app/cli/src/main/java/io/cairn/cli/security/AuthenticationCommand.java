@@ -1,5 +1,6 @@
 package io.cairn.cli.security;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.status.OpenPeerPorts;
 import io.cairn.cli.text.KvJson;
@@ -22,7 +23,7 @@ public final class AuthenticationCommand extends CommandGroup {
 
     @Command(name = "enable", description = "Enables authentication")
     static final class Enable extends AuthSubcommand {
-        private static final String NO_ROOT_ROLE = "etcdserver: root user does not have root role";
+        private static final String NO_ROOT_ROLE = ApiError.ROOT_WITHOUT_ROLE.text();
 
         Enable() {
             super(0, 0, "auth enable command does not accept any arguments");

@@ -3,6 +3,7 @@ package io.cairn.client.internal;
 import io.cairn.api.channel.Endpoint;
 import io.cairn.api.channel.Tls;
 import io.cairn.api.channel.TransportSecurity;
+import io.cairn.api.error.ApiError;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
@@ -48,7 +49,7 @@ public final class Connections implements AutoCloseable {
 
     private static final Duration RESTART_TIME = Duration.ofSeconds(5);
 
-    private static final String LEARNER_TEXT = "etcdserver: rpc not supported for learner";
+    private static final String LEARNER_TEXT = ApiError.LEARNER.text();
 
     /** When the current series of reconnects began. */
     private volatile long outageNanos = System.nanoTime();

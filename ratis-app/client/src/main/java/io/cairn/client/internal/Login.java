@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.AuthenticateRequest;
 import io.cairn.api.etcd.AuthenticateResponse;
@@ -29,13 +30,13 @@ import org.jspecify.annotations.Nullable;
  */
 public final class Login implements ClientInterceptor {
     private static final Metadata.Key<String> TOKEN = Metadata.Key.of("token", Metadata.ASCII_STRING_MARSHALLER);
-    private static final String NOT_ENABLED = "etcdserver: authentication is not enabled";
+    private static final String NOT_ENABLED = ApiError.AUTH_NOT_ENABLED.text();
 
     /** Server errors that a new login can fix. */
     private static final Set<String> LOGGED_OUT = Set.of(
-            "etcdserver: invalid auth token",
+            ApiError.INVALID_TOKEN.text(),
             "etcdserver: revision of auth store is old",
-            "etcdserver: user name is empty");
+            ApiError.USER_NAME_EMPTY.text());
 
     private final AuthenticateRequest request;
     private final Duration timeout;

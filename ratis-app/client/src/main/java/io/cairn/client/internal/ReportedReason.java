@@ -11,7 +11,8 @@ public final class ReportedReason extends RuntimeException {
 
     private final @Nullable Long position;
 
-    private ReportedReason(String reason, @Nullable Long position) {
+    /** Creates the cause. The position is null if the reason refers to none. */
+    public ReportedReason(String reason, @Nullable Long position) {
         super(reason, null, false, false);
         this.position = position;
     }

@@ -43,6 +43,7 @@ import io.cairn.api.admin.SetMaintenanceRequest;
 import io.cairn.api.admin.SetMaintenanceResponse;
 import io.cairn.api.admin.SetSpareRequest;
 import io.cairn.api.admin.SetSpareResponse;
+import io.cairn.api.error.ApiError;
 import io.cairn.common.GoDuration;
 import io.cairn.common.Version;
 import io.cairn.consensus.MemberControl;
@@ -57,7 +58,6 @@ import io.cairn.server.health.HealthRules;
 import io.cairn.server.integrity.CheckControl;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.PeerInfo;
@@ -242,7 +242,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void planMemberChange(PlanMemberChangeRequest request, StreamObserver<PlanMemberChangeResponse> call) {
         int permits = Caller.ofCall().tenant().equals(Tenant.ADMIN) ? 0 : 1;
         if (!usersPlan.tryAcquire(permits)) {
-            call.onError(EtcdError.TOO_MANY_REQUESTS.exception());
+            call.onError(ApiError.TOO_MANY_REQUESTS.exception());
             return;
         }
         replies.later(

@@ -2,12 +2,13 @@ package io.cairn.server.admin;
 
 import io.cairn.api.admin.PlanMemberChangeRequest;
 import io.cairn.api.admin.PlanMemberChangeResponse;
+import io.cairn.api.error.ApiError;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.MemberControl.Plan;
 import io.cairn.consensus.MemberControl.Quorum;
 import io.cairn.server.etcd.maintenance.MemberArguments;
-import io.cairn.server.rpc.EtcdError;
+import io.cairn.server.rpc.ApiErrors;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 
@@ -38,14 +39,14 @@ final class MemberPlans {
 
     private static MemberChange add(PlanMemberChangeRequest.Add add) {
         if (!MemberArguments.areValidUrls(add.getPeerUrlsList())) {
-            throw EtcdError.MEMBER_URLS_INVALID.exception();
+            throw ApiError.MEMBER_URLS_INVALID.exception();
         }
         return MemberArguments.add(add.getName(), add.getPeerUrlsList(), add.getLearner(), add.getReplaces());
     }
 
     private static MemberChange update(PlanMemberChangeRequest.Update update) {
         if (!MemberArguments.areValidUrls(update.getPeerUrlsList())) {
-            throw EtcdError.MEMBER_URLS_INVALID.exception();
+            throw ApiError.MEMBER_URLS_INVALID.exception();
         }
         return new MemberChange.Update(update.getId(), update.getPeerUrlsList());
     }
@@ -58,7 +59,7 @@ final class MemberPlans {
         }
         MemberChangeException refusal = plan.refusal();
         if (refusal != null) {
-            response.setError(EtcdError.of(refusal.reason()).text()).setDetail(refusal.detail());
+            response.setError(ApiErrors.of(refusal.reason()).text()).setDetail(refusal.detail());
         }
         return response.build();
     }

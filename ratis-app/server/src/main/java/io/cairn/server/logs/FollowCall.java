@@ -1,5 +1,7 @@
 package io.cairn.server.logs;
 
+import io.cairn.api.error.ApiError;
+import io.cairn.api.error.ErrorTrailers;
 import io.cairn.api.log.FollowError;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
@@ -7,8 +9,6 @@ import io.cairn.api.log.Heartbeat;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.ErrorReason;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.LogErrors;
 import io.cairn.server.rpc.ResponseWriter;
@@ -177,7 +177,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         SubscriberState subscriber = subscribers.get(request.getId());
         if (request.hasCreate()) {
             if (subscriber != null) {
-                throw EtcdError.DUPLICATE_SUBSCRIBER.exception();
+                throw ApiError.DUPLICATE_SUBSCRIBER.exception();
             }
             create(request);
             return;
@@ -198,14 +198,14 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private void create(FollowRequest created) {
         long id = created.getId();
         ReadRequest request = created.getCreate();
-        EtcdError invalid = LogRequests.check(created);
+        ApiError invalid = LogRequests.check(created);
         LogSelector logs = invalid == null ? LogRequests.selector(request) : null;
         Subscriptions.Subscription subscription = logs == null
                 ? null
                 : subscriptions.add(logs, caller.tenant(), () -> submit(() -> wake(subscribers.get(id))));
         if (logs == null || subscription == null) {
             handled++;
-            reject(id, (invalid != null ? invalid : EtcdError.TOO_MANY_SUBSCRIBERS).exception());
+            reject(id, (invalid != null ? invalid : ApiError.TOO_MANY_SUBSCRIBERS).exception());
             return;
         }
         SubscriberState subscriber = new SubscriberState(created, logs, subscription);
@@ -284,7 +284,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         FollowError.Builder error = FollowError.newBuilder()
                 .setCode(status.getCode().value())
                 .setMessage(String.valueOf(status.getDescription()))
-                .setDetails(ErrorReason.details(reported));
+                .setDetails(ErrorTrailers.details(reported.getTrailers()));
         call.onNext(FollowResponse.newBuilder().setId(id).setError(error).build());
     }
 

@@ -3,13 +3,11 @@ package io.cairn.server.logs;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.command.Command;
-import io.cairn.store.command.Operation;
-import io.cairn.store.command.Operation.Txn;
-import io.cairn.store.command.Outcome;
-import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.logs.Append;
+import io.cairn.store.logs.Retain;
+import io.cairn.store.model.Outcome;
 import io.grpc.Context;
 import io.grpc.Status;
-import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -34,7 +32,7 @@ public final class LiteralRetention {
                 Context.current().fixedContextExecutor(context.replies().reader());
         return context.replies()
                 .query(context.reads().linearizable(), context.replies().reader(), view -> {
-                    caller.check(view, RequiredPermission.of(command));
+                    caller.check(view, command.terms().permission());
                     return names.stream()
                             .filter(name -> view.logs().id(name) == 0)
                             .findFirst();
@@ -48,24 +46,9 @@ public final class LiteralRetention {
 
     /** Returns the names with a final asterisk that get a retention, but no records, from the command. */
     private static Set<String> doubtfulNames(Command command) {
-        Set<String> retained = new HashSet<>();
-        Set<String> appended = new HashSet<>();
-        if (command instanceof Operation operation) {
-            collect(operation, retained, appended);
-        }
-        retained.removeAll(appended);
-        return retained;
-    }
-
-    private static void collect(Operation operation, Set<String> retained, Set<String> appended) {
-        if (operation instanceof Operation.Retain retain && retain.log().endsWith("*")) {
-            retained.add(retain.log());
-        } else if (operation instanceof Operation.Append append && append.log().endsWith("*")) {
-            appended.add(append.log());
-        } else if (operation instanceof Txn txn) {
-            txn.success().forEach(part -> collect(part, retained, appended));
-            txn.failure().forEach(part -> collect(part, retained, appended));
-        }
+        Set<String> names = Retain.logsIn(command);
+        names.removeIf(name -> !name.endsWith("*") || Append.isIn(command, name::equals));
+        return names;
     }
 
     private static RuntimeException notAPattern(String name) {

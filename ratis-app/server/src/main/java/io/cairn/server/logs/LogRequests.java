@@ -1,6 +1,7 @@
 package io.cairn.server.logs;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.ClaimCursorRequest;
@@ -15,7 +16,6 @@ import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Shard;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.keys.Range;
 import io.cairn.store.logs.AcquireCursor;
@@ -47,43 +47,43 @@ import org.jspecify.annotations.Nullable;
 public final class LogRequests {
     private LogRequests() {}
 
-    public static @Nullable EtcdError check(AppendRequest request) {
+    public static @Nullable ApiError check(AppendRequest request) {
         if (request.getIdempotencyKeyBytes().size() > IdempotencyKeys.KEY_BYTES_MAX) {
-            return EtcdError.IDEMPOTENCY_KEY;
+            return ApiError.IDEMPOTENCY_KEY;
         }
-        EtcdError error = check(request.getLog(), request.getExpected(), request.getExpectedSequence());
-        return error == null && request.getRecordsCount() == 0 ? EtcdError.NO_RECORDS : error;
+        ApiError error = check(request.getLog(), request.getExpected(), request.getExpectedSequence());
+        return error == null && request.getRecordsCount() == 0 ? ApiError.NO_RECORDS : error;
     }
 
-    public static @Nullable EtcdError check(TrimRequest request) {
+    public static @Nullable ApiError check(TrimRequest request) {
         return check(request.getLog(), request.getBefore());
     }
 
-    public static @Nullable EtcdError check(RetainRequest request) {
+    public static @Nullable ApiError check(RetainRequest request) {
         LogRetention bounds = request.getRetention();
         return check(request.getLog(), bounds.getRecords(), bounds.getBytes(), bounds.getAgeMs());
     }
 
-    public static @Nullable EtcdError check(DeleteLogRequest request) {
+    public static @Nullable ApiError check(DeleteLogRequest request) {
         return check(request.getLog());
     }
 
-    public static @Nullable EtcdError check(MoveCursorRequest request) {
+    public static @Nullable ApiError check(MoveCursorRequest request) {
         return check(request.getCursor(), request.getEpoch(), request.getAfter());
     }
 
-    static @Nullable EtcdError check(FollowRequest created) {
+    static @Nullable ApiError check(FollowRequest created) {
         return created.getCursor().isEmpty() || LogInfo.isName(created.getCursor())
                 ? check(created.getCreate())
-                : EtcdError.LOG_NAME;
+                : ApiError.LOG_NAME;
     }
 
-    static @Nullable EtcdError check(ReadRequest request) {
+    static @Nullable ApiError check(ReadRequest request) {
         if (request.hasPrefix() && request.getFrom() != 0) {
-            return EtcdError.PREFIX_POSITION;
+            return ApiError.PREFIX_POSITION;
         }
         if (!isValid(request.getShard(), request.hasPrefix())) {
-            return EtcdError.SHARD;
+            return ApiError.SHARD;
         }
         return LogSelector.isValid(request.hasPrefix() ? request.getPrefix() : request.getLog(), request.hasPrefix())
                 ? nonNegative(
@@ -93,7 +93,7 @@ public final class LogRequests {
                         request.getLast(),
                         request.getChecked(),
                         request.getLimit())
-                : EtcdError.LOG_NAME;
+                : ApiError.LOG_NAME;
     }
 
     private static boolean isValid(LogShard shard, boolean ofPrefix) {
@@ -105,33 +105,33 @@ public final class LogRequests {
         return new Shard(shard.getIndex(), Math.max(1, shard.getCount()));
     }
 
-    static @Nullable EtcdError check(ClaimCursorRequest request) {
+    static @Nullable ApiError check(ClaimCursorRequest request) {
         return request.getStepCase() == ClaimCursorRequest.StepCase.STEP_NOT_SET
-                ? EtcdError.NO_STEP
+                ? ApiError.NO_STEP
                 : check(request.getCursor(), request.getCreateAfter(), request.getSkipRemoved());
     }
 
-    static @Nullable EtcdError check(CursorName cursor, long... numbers) {
+    static @Nullable ApiError check(CursorName cursor, long... numbers) {
         if (!isValid(cursor.getShard(), cursor.hasPrefix())) {
-            return EtcdError.SHARD;
+            return ApiError.SHARD;
         }
         return LogSelector.isValid(cursor.hasPrefix() ? cursor.getPrefix() : cursor.getLog(), cursor.hasPrefix())
                 ? check(cursor.getName(), numbers)
-                : EtcdError.LOG_NAME;
+                : ApiError.LOG_NAME;
     }
 
-    static @Nullable EtcdError check(ListCursorsRequest request) {
+    static @Nullable ApiError check(ListCursorsRequest request) {
         return LogSelector.isValid(request.hasLog() ? request.getLog() : request.getPrefix(), !request.hasLog())
                 ? null
-                : EtcdError.LOG_NAME;
+                : ApiError.LOG_NAME;
     }
 
-    static @Nullable EtcdError check(String name, long... numbers) {
-        return LogInfo.isName(name) ? nonNegative(numbers) : EtcdError.LOG_NAME;
+    static @Nullable ApiError check(String name, long... numbers) {
+        return LogInfo.isName(name) ? nonNegative(numbers) : ApiError.LOG_NAME;
     }
 
-    private static @Nullable EtcdError nonNegative(long... numbers) {
-        return LongStream.of(numbers).anyMatch(number -> number < 0) ? EtcdError.NEGATIVE : null;
+    private static @Nullable ApiError nonNegative(long... numbers) {
+        return LongStream.of(numbers).anyMatch(number -> number < 0) ? ApiError.NEGATIVE : null;
     }
 
     public static Append operation(AppendRequest request) {

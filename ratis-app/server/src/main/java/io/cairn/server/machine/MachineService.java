@@ -4,6 +4,8 @@ import static io.cairn.server.rpc.WireBytes.fromWire;
 import static io.cairn.server.rpc.WireBytes.toWire;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
+import io.cairn.api.error.ErrorTrailers;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.QueryRequest;
 import io.cairn.api.machine.QueryResponse;
@@ -15,8 +17,6 @@ import io.cairn.api.machine.SubmitResult;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.ClientId;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.ErrorReason;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
@@ -70,13 +70,13 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
         return new Submit(fromWire(request.getCommand()), request.getIdempotencyKey());
     }
 
-    private static @Nullable EtcdError check(List<SubmitRequest> commands) {
+    private static @Nullable ApiError check(List<SubmitRequest> commands) {
         if (commands.isEmpty() || commands.size() > COMMANDS_MAX) {
-            return EtcdError.COMMAND_COUNT;
+            return ApiError.COMMAND_COUNT;
         }
         boolean tooLong = commands.stream()
                 .anyMatch(command -> command.getIdempotencyKeyBytes().size() > IdempotencyKeys.KEY_BYTES_MAX);
-        return tooLong ? EtcdError.IDEMPOTENCY_KEY : null;
+        return tooLong ? ApiError.IDEMPOTENCY_KEY : null;
     }
 
     public static SubmitResponse response(Outcome outcome) {
@@ -127,7 +127,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
                 response.addResults(SubmitResult.newBuilder()
                         .setCode(status.getCode().value())
                         .setMessage(String.valueOf(status.getDescription()))
-                        .setReason(ErrorReason.details(e).getReason()));
+                        .setReason(ErrorTrailers.details(e.getTrailers()).getReason()));
             }
         }
         return response.build();
@@ -135,7 +135,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
 
     @Override
     public void query(QueryRequest request, StreamObserver<QueryResponse> call) {
-        EtcdError invalid = context.peer().isReadReplica() && !request.getSerializable() ? EtcdError.LEARNER : null;
+        ApiError invalid = context.peer().isReadReplica() && !request.getSerializable() ? ApiError.LEARNER : null;
         if (!context.rejectIfInvalid(call, invalid, request)) {
             Caller caller = Caller.ofCall();
             CompletableFuture<Outcome> outcome = machine.query(

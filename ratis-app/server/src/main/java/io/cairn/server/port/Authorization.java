@@ -1,5 +1,6 @@
 package io.cairn.server.port;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.ClientId;
@@ -8,7 +9,6 @@ import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.auth.UnconfirmedTokens;
 import io.cairn.server.port.MethodRules.Rule;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Origin;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Reads;
@@ -63,8 +63,8 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
             return unauthenticated(call, headers, next, anonymous(call, headers, Tenant.ANONYMOUS), null);
         }
         Caller caller;
-        EtcdError denied;
-        EtcdError noLogin;
+        ApiError denied;
+        ApiError noLogin;
         try (View view = reads.local()) {
             caller = identify(call, headers, key, view);
             denied = denial(caller, rule, view);
@@ -76,7 +76,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
         if (UnconfirmedTokens.isOne(token(headers)) && !MethodRules.isForOutages(call.getMethodDescriptor())) {
             // An invalid token makes the client log in again, which helps once the peer can confirm the password.
             boolean canConfirm = peer.leaderId() != 0 && !reads.isStalled();
-            return reject(call, canConfirm ? EtcdError.INVALID_TOKEN.status() : ONLY_DIAGNOSTICS);
+            return reject(call, canConfirm ? ApiError.INVALID_TOKEN.status() : ONLY_DIAGNOSTICS);
         }
         return noLogin == null
                 ? admit(call, headers, next, caller)
@@ -88,7 +88,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
             Metadata headers,
             ServerCallHandler<Q, R> next,
             Caller caller,
-            @Nullable EtcdError noLogin) {
+            @Nullable ApiError noLogin) {
         return admit(
                 call,
                 headers,
@@ -101,7 +101,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
         GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
         return connection == null || connection.memory().admitCallOf(caller.tenant())
                 ? Contexts.interceptCall(caller.context(), call, headers, next)
-                : reject(call, EtcdError.TOO_MANY_REQUESTS.status());
+                : reject(call, ApiError.TOO_MANY_REQUESTS.status());
     }
 
     private static <Q> ServerCall.Listener<Q> reject(ServerCall<Q, ?> call, Status status) {
@@ -109,13 +109,13 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
         return new ServerCall.Listener<>() {};
     }
 
-    private static @Nullable EtcdError denial(Caller caller, @Nullable Rule rule, View view) {
+    private static @Nullable ApiError denial(Caller caller, @Nullable Rule rule, View view) {
         if (rule == null) {
-            return EtcdError.PERMISSION_DENIED;
+            return ApiError.PERMISSION_DENIED;
         }
         return switch (rule) {
             case PUBLIC, HANDLER -> null;
-            case OPTIONAL_TOKEN -> caller.unknownToken() ? EtcdError.INVALID_TOKEN : null;
+            case OPTIONAL_TOKEN -> caller.unknownToken() ? ApiError.INVALID_TOKEN : null;
             case USER -> caller.denial(view, RequiredPermission.USER);
             case ADMIN -> caller.denial(view, RequiredPermission.ADMIN);
         };

@@ -2,9 +2,9 @@ package io.cairn.server.port;
 
 import com.google.protobuf.Message;
 import io.cairn.api.admin.AdminGrpc;
+import io.cairn.api.error.ApiError;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
-import io.cairn.server.rpc.EtcdError;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.InternalMetadata;
 import io.grpc.KnownLength;
@@ -68,7 +68,7 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
         GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
         long headerBytes = connection == null ? 0 : largeHeaderBytes(headers);
         if (headerBytes > 0 && !connection.memory().beginCall(headerBytes)) {
-            call.close(EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+            call.close(ApiError.TOO_MANY_REQUESTS.status(), new Metadata());
             return new ServerCall.Listener<>() {};
         }
         Runnable ended = headerBytes == 0 ? () -> {} : () -> connection.memory().endCall(headerBytes);
@@ -171,10 +171,10 @@ final class CallBudget implements ServerCallHandler<InputStream, InputStream> {
             // budget indefinitely. Backup requests are exempt, because they must list many files and are rare.
             boolean endless = OpenStreams.isStream(method) && !isBackup(method);
             if (fieldBytes > budgets.requests().limit() || retained && endless) {
-                throw EtcdError.REQUEST_TOO_LARGE.exception();
+                throw ApiError.REQUEST_TOO_LARGE.exception();
             }
             if (retained && !chargeUntilHandled(bytes)) {
-                throw EtcdError.TOO_MANY_REQUESTS.exception();
+                throw ApiError.TOO_MANY_REQUESTS.exception();
             }
         }
 

@@ -1,9 +1,9 @@
 package io.cairn.server.port;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.Spools;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.SpooledStream;
 import io.grpc.Drainable;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
@@ -165,7 +165,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
     }
 
     private void reject() {
-        close(isWriteStream() ? TOO_MANY_WRITES : EtcdError.TOO_MANY_REQUESTS.status(), new Metadata());
+        close(isWriteStream() ? TOO_MANY_WRITES : ApiError.TOO_MANY_REQUESTS.status(), new Metadata());
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.cairn.server.port;
 
-import io.cairn.server.rpc.EtcdError;
+import io.cairn.api.error.ApiError;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
@@ -75,7 +75,7 @@ final class OpenStreams {
     void loseLeader() {
         open.stream()
                 .filter(stream -> stream.needsLeader)
-                .forEach(stream -> stream.close(EtcdError.NO_LEADER.status(), new Metadata()));
+                .forEach(stream -> stream.close(ApiError.NO_LEADER.status(), new Metadata()));
     }
 
     /** Closes all current and future calls that could otherwise run indefinitely. Thread-safe. */
@@ -96,7 +96,7 @@ final class OpenStreams {
 
         private void stop() {
             if (isEndless(getMethodDescriptor())) {
-                close(EtcdError.STOPPED.status(), new Metadata());
+                close(ApiError.STOPPED.status(), new Metadata());
             }
         }
 

@@ -1,10 +1,10 @@
 package io.cairn.server.port;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.session.SessionGrpc;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.MaxStaleness;
 import io.cairn.server.rpc.PeerInfo;
 import io.grpc.Contexts;
@@ -75,7 +75,7 @@ final class RoleInterceptor implements ServerInterceptor {
     @Override
     public <Q, R> ServerCall.Listener<Q> interceptCall(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
-        EtcdError error = check(call.getMethodDescriptor(), headers);
+        ApiError error = check(call.getMethodDescriptor(), headers);
         if (error == null) {
             if (MaxStaleness.isPresent(headers)) {
                 return bounded(call, headers, next);
@@ -104,19 +104,19 @@ final class RoleInterceptor implements ServerInterceptor {
         return new ServerCall.Listener<>() {};
     }
 
-    private @Nullable EtcdError check(MethodDescriptor<?, ?> called, Metadata headers) {
+    private @Nullable ApiError check(MethodDescriptor<?, ?> called, Metadata headers) {
         String method = called.getFullMethodName();
         if (!open && !SERVED_EARLY.contains(method)) {
-            return EtcdError.NOT_READY;
+            return ApiError.NOT_READY;
         }
         if (peer.isReadReplica() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
-            return EtcdError.LEARNER;
+            return ApiError.LEARNER;
         }
         byte[] version = first(headers, CLIENT_API_VERSION);
         if (version != null && !ByteString.copyFrom(version).isValidUtf8()) {
-            return EtcdError.CLIENT_API_VERSION;
+            return ApiError.CLIENT_API_VERSION;
         }
-        return needsLeader(headers) && !hasLeader(called) ? EtcdError.NO_LEADER : null;
+        return needsLeader(headers) && !hasLeader(called) ? ApiError.NO_LEADER : null;
     }
 
     private static boolean isAdministration(MethodDescriptor<?, ?> called) {

@@ -1,7 +1,7 @@
 package io.cairn.server.port;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.server.rpc.EtcdError;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
 import io.grpc.ServerCall;
@@ -47,11 +47,11 @@ final class UnauthenticatedCall<Q> extends SimpleForwardingServerCallListener<Q>
             ServerCall<Q, R> call,
             Metadata headers,
             ServerCallHandler<Q, R> next,
-            @Nullable EtcdError noLogin,
+            @Nullable ApiError noLogin,
             Scheduler scheduler) {
         GrpcConnection connection = call.getAttributes().get(GrpcConnection.KEY);
         if (connection != null) {
-            Status tooLarge = Objects.requireNonNullElse(noLogin, EtcdError.REQUEST_TOO_LARGE)
+            Status tooLarge = Objects.requireNonNullElse(noLogin, ApiError.REQUEST_TOO_LARGE)
                     .status();
             connection
                     .inbound()

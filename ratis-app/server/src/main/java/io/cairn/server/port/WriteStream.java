@@ -1,7 +1,7 @@
 package io.cairn.server.port;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.consensus.transport.EventLoops;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.store.command.RequestId;
 import io.grpc.Attributes;
@@ -92,7 +92,7 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
 
     /** Lets the running writes finish, and starts no other. */
     void stop() {
-        endWith(EtcdError.STOPPED.status());
+        endWith(ApiError.STOPPED.status());
     }
 
     private void endWith(Status status) {

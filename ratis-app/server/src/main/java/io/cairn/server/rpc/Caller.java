@@ -1,5 +1,6 @@
 package io.cairn.server.rpc;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
@@ -76,14 +77,14 @@ public record Caller(
      */
     public CompletableFuture<Outcome> propose(Proposals proposals, Command command) {
         if (unknownToken) {
-            return CompletableFuture.failedFuture(EtcdError.INVALID_TOKEN.exception());
+            return CompletableFuture.failedFuture(ApiError.INVALID_TOKEN.exception());
         }
         return proposals.propose(Envelope.of(command).with(principal), requester);
     }
 
     /** Throws the client-facing error if the caller lacks the permission in the view it is about to read. */
     public void check(View view, RequiredPermission permission) {
-        EtcdError error = denial(view, permission);
+        ApiError error = denial(view, permission);
         if (error != null) {
             throw error.exception();
         }
@@ -95,16 +96,16 @@ public record Caller(
      */
     public void checkToken(View view) {
         if (tokenExpired.test(view)) {
-            throw EtcdError.INVALID_TOKEN.exception();
+            throw ApiError.INVALID_TOKEN.exception();
         }
     }
 
     /** Returns null if the caller has the permission. */
-    public @Nullable EtcdError denial(View view, RequiredPermission permission) {
+    public @Nullable ApiError denial(View view, RequiredPermission permission) {
         if (unknownToken) {
-            return EtcdError.INVALID_TOKEN;
+            return ApiError.INVALID_TOKEN;
         }
         Outcome.Reason reason = view.denial(principal, permission);
-        return reason == null ? null : EtcdError.of(reason);
+        return reason == null ? null : ApiErrors.of(reason);
     }
 }

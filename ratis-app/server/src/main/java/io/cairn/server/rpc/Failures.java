@@ -1,5 +1,6 @@
 package io.cairn.server.rpc;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.common.WarningThrottle;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.TooStaleException;
@@ -40,7 +41,7 @@ public final class Failures {
             return decided;
         }
         if (cause instanceof UnavailableException unavailable) {
-            return EtcdError.of(unavailable.reason()).exception();
+            return ApiErrors.of(unavailable.reason()).exception();
         }
         if (cause instanceof GapException gap) {
             return LogErrors.of(gap.gap());
@@ -54,16 +55,16 @@ public final class Failures {
                     .asRuntimeException();
         }
         if (cause instanceof MemberChangeException rejection) {
-            return EtcdError.of(rejection.reason()).exception(rejection.detail());
+            return ApiErrors.of(rejection.reason()).exception(rejection.detail());
         }
         if (cause instanceof RejectedExecutionException) {
-            return EtcdError.TOO_MANY_REQUESTS.exception();
+            return ApiError.TOO_MANY_REQUESTS.exception();
         }
         if (cause instanceof SpoolException full) {
             return Status.RESOURCE_EXHAUSTED.withDescription(full.getMessage()).asRuntimeException();
         }
         if (cause instanceof TimeoutException) {
-            return EtcdError.TIMED_OUT.exception();
+            return ApiError.TIMED_OUT.exception();
         }
         if (cause instanceof FaultException fault) {
             failStop.accept(fault);
@@ -85,9 +86,9 @@ public final class Failures {
     /** Returns the status for an exception that a state machine threw; see {@code machine.proto}. */
     static StatusRuntimeException ofMachine(Throwable thrown) {
         if (thrown instanceof Rejection rejection) {
-            return ErrorReason.REJECTED.exception(rejection.reason());
+            return ApiError.REJECTED.exception(rejection.reason());
         }
-        return ErrorReason.MACHINE_FAILED.exception(MachineFailure.describe(thrown));
+        return ApiError.MACHINE_FAILED.exception(MachineFailure.describe(thrown));
     }
 
     public static Throwable unwrapped(Throwable thrown) {

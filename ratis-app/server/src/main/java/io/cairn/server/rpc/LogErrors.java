@@ -1,5 +1,6 @@
 package io.cairn.server.rpc;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.store.model.LogGap;
 import io.grpc.StatusRuntimeException;
 
@@ -8,11 +9,11 @@ public final class LogErrors {
     private LogErrors() {}
 
     static StatusRuntimeException wrongPosition(String log, long next) {
-        return ErrorReason.WRONG_POSITION.exception("the next position of the log " + log + " is ", next);
+        return ApiError.WRONG_POSITION.exception("the next position of the log " + log + " is ", next);
     }
 
     public static StatusRuntimeException fenced() {
-        return ErrorReason.FENCED.exception(
+        return ApiError.FENCED.exception(
                 "the cursor was acquired by another consumer, reset, deleted, or restored from a backup");
     }
 
@@ -20,16 +21,16 @@ public final class LogErrors {
         return switch (gap.kind()) {
             case WRONG_POSITION -> wrongPosition(gap.log(), gap.number());
             case TRIMMED ->
-                ErrorReason.TRIMMED.exception("the first position of the log " + gap.log() + " is ", gap.number());
-            case DELETED -> ErrorReason.DELETED.exception("the log " + gap.log() + " was deleted");
+                ApiError.TRIMMED.exception("the first position of the log " + gap.log() + " is ", gap.number());
+            case DELETED -> ApiError.DELETED.exception("the log " + gap.log() + " was deleted");
             case FORGOTTEN ->
-                ErrorReason.DELETED.exception(
+                ApiError.DELETED.exception(
                         "unread records may have been deleted, but there were too many deletions to check");
             case RESTORED ->
-                ErrorReason.OTHER_HISTORY.exception(
+                ApiError.OTHER_HISTORY.exception(
                         "a restore has lost this sequence number, and the last that it kept is ", gap.number());
             case BEYOND_END ->
-                ErrorReason.OTHER_HISTORY.exception(
+                ApiError.OTHER_HISTORY.exception(
                         "this sequence number is from another cluster, since the last one here is ", gap.number());
         };
     }

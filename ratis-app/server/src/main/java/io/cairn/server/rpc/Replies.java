@@ -1,6 +1,7 @@
 package io.cairn.server.rpc;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.api.error.ApiError;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.metrics.SlowRequests;
@@ -222,10 +223,10 @@ public final class Replies {
     /** Returns the outcome, or throws the matching error if it is a rejection. */
     public static Outcome accepted(Outcome outcome) {
         if (outcome instanceof Outcome.Rejected rejected) {
-            throw EtcdError.of(rejected.reason()).exception();
+            throw ApiErrors.of(rejected.reason()).exception();
         }
         if (outcome instanceof Outcome.AlreadyApplied) {
-            throw EtcdError.ALREADY_APPLIED.exception();
+            throw ApiError.ALREADY_APPLIED.exception();
         }
         if (outcome instanceof Outcome.WrongPosition wrong) {
             throw LogErrors.wrongPosition(wrong.log(), wrong.next());

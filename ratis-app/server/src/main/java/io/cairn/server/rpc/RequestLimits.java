@@ -1,6 +1,7 @@
 package io.cairn.server.rpc;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.api.error.ApiError;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -24,8 +25,8 @@ public record RequestLimits(int bytes, int txnOps, int streams) {
      * Checks the size of a request that goes through the Raft log; call it after the request's own validation. Returns
      * null if the request fits.
      */
-    public @Nullable EtcdError checkSize(MessageLite request) {
-        return request.getSerializedSize() > bytes - FRAME_BYTES ? EtcdError.REQUEST_TOO_LARGE : null;
+    public @Nullable ApiError checkSize(MessageLite request) {
+        return request.getSerializedSize() > bytes - FRAME_BYTES ? ApiError.REQUEST_TOO_LARGE : null;
     }
 
     /** Returns the longest body of a JSON request: the longest message in base64, and some text around it. */

@@ -1,6 +1,7 @@
 package io.cairn.server.rpc;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.TooStaleException;
@@ -39,8 +40,8 @@ public record ServiceContext(PeerInfo peer, Proposals proposals, Reads reads, Re
      *
      * @param invalid the result of the request's own validation, which comes before the size limit
      */
-    public boolean rejectIfInvalid(StreamObserver<?> call, @Nullable EtcdError invalid, MessageLite request) {
-        EtcdError error = invalid != null ? invalid : limits.checkSize(request);
+    public boolean rejectIfInvalid(StreamObserver<?> call, @Nullable ApiError invalid, MessageLite request) {
+        ApiError error = invalid != null ? invalid : limits.checkSize(request);
         if (error != null) {
             call.onError(error.exception());
         }

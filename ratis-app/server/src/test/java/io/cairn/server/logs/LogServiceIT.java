@@ -11,6 +11,7 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.api.etcd.AuthEnableRequest;
@@ -49,7 +50,6 @@ import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.budget.TestBudgets;
 import io.cairn.server.rpc.Audit;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.TestServer;
@@ -98,7 +98,7 @@ import org.slf4j.LoggerFactory;
 
 /** The real client port over a real store. */
 class LogServiceIT {
-    private static final String DENIED = wire(EtcdError.PERMISSION_DENIED);
+    private static final String DENIED = wire(ApiError.PERMISSION_DENIED);
 
     @TempDir
     Path directory;
@@ -231,27 +231,27 @@ class LogServiceIT {
     @Test
     void shouldRejectBadInputBeforeTheLogAlsoInTransactions() {
         for (String name : List.of("", "a\0b", "a\nb", "ä".repeat(128))) {
-            assertEquals(wire(EtcdError.LOG_NAME), error(() -> append(name, "x")));
+            assertEquals(wire(ApiError.LOG_NAME), error(() -> append(name, "x")));
             assertEquals(
-                    wire(EtcdError.LOG_NAME),
+                    wire(ApiError.LOG_NAME),
                     error(() -> logs.read(from(1).setLog(name).build())));
             assertEquals(
-                    wire(EtcdError.LOG_NAME),
+                    wire(ApiError.LOG_NAME),
                     error(() -> logs.info(InfoRequest.newBuilder().setLog(name).build())));
-            assertEquals(wire(EtcdError.LOG_NAME), inTxn(RequestOp.newBuilder().setRequestAppend(records(name, "x"))));
+            assertEquals(wire(ApiError.LOG_NAME), inTxn(RequestOp.newBuilder().setRequestAppend(records(name, "x"))));
         }
-        String negative = wire(EtcdError.NEGATIVE);
+        String negative = wire(ApiError.NEGATIVE);
         assertEquals(negative, error(() -> logs.read(from(-1).build())));
         assertEquals(negative, error(() -> logs.read(from(1).setLimit(-1).build())));
         assertEquals(negative, error(() -> logs.read(from(1).setLast(-1).build())));
         assertEquals(
-                wire(EtcdError.PREFIX_POSITION),
+                wire(ApiError.PREFIX_POSITION),
                 error(() -> logs.read(from(1).setPrefix("l").build())));
         assertEquals(
-                wire(EtcdError.LOG_NAME),
+                wire(ApiError.LOG_NAME),
                 inTxn(RequestOp.newBuilder().setRequestMoveCursor(MoveCursorRequest.getDefaultInstance())));
         assertEquals(
-                wire(EtcdError.LOG_NAME),
+                wire(ApiError.LOG_NAME),
                 inTxn(RequestOp.newBuilder().setRequestDeleteLog(DeleteLogRequest.getDefaultInstance())));
         assertEquals(
                 negative,
@@ -263,8 +263,8 @@ class LogServiceIT {
                         .setRequestRetain(RetainRequest.newBuilder()
                                 .setLog("l")
                                 .setRetention(LogRetention.newBuilder().setAgeMs(-1)))));
-        assertEquals(wire(EtcdError.NO_RECORDS), inTxn(RequestOp.newBuilder().setRequestAppend(records("l"))));
-        assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> append("l", "x".repeat(1_572_864))));
+        assertEquals(wire(ApiError.NO_RECORDS), inTxn(RequestOp.newBuilder().setRequestAppend(records("l"))));
+        assertEquals(wire(ApiError.REQUEST_TOO_LARGE), error(() -> append("l", "x".repeat(1_572_864))));
         assertEquals(List.of(), List.copyOf(run.server.peer.proposed));
     }
 
@@ -327,7 +327,7 @@ class LogServiceIT {
                         .findFirst()
                         .orElseThrow());
         assertEquals(
-                "data: {\"code\":11,\"message\":\"cairn: trimmed; the first position of the log l/3 is 2\"}",
+                "data: {\"code\":11,\"message\":\"cairn: trimmed; the first position of the log l/3 is 2\",\"reason\":\"TRIMMED\",\"position\":\"2\"}",
                 lines.next());
         for (String bad : List.of("", "log=l&prefix=l", "log=l&after=x", "log=l&form=1", "log=l&from=1&last=1")) {
             assertEquals(400, get(bad, "Accept", "*/*").statusCode(), bad);
@@ -371,7 +371,7 @@ class LogServiceIT {
                         .setMemberID(FakePeer.MEMBER)
                         .build());
 
-        assertEquals(wire(EtcdError.NO_SPACE), error(() -> append("l", "c")));
+        assertEquals(wire(ApiError.NO_SPACE), error(() -> append("l", "c")));
         logs.trim(TrimRequest.newBuilder().setLog("l").setBefore(2).build());
         assertEquals(List.of("2b"), texts(logs.read(from(0).build())));
     }
@@ -384,7 +384,7 @@ class LogServiceIT {
                     .build();
 
             assertEquals(
-                    wire(EtcdError.REQUEST_TOO_LARGE), error(() -> small.logs().append(tiny)));
+                    wire(ApiError.REQUEST_TOO_LARGE), error(() -> small.logs().append(tiny)));
         }
     }
 
@@ -471,7 +471,7 @@ class LogServiceIT {
         run.server.peer.barrier =
                 CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
 
-        assertEquals(wire(EtcdError.NO_LEADER), error(following::next));
+        assertEquals(wire(ApiError.NO_LEADER), error(following::next));
     }
 
     @Test
@@ -481,7 +481,7 @@ class LogServiceIT {
 
         Following following = followEmpty(1, new Metadata());
         run.server.stop(Duration.ofSeconds(20));
-        assertEquals(wire(EtcdError.STOPPED), error(following::next));
+        assertEquals(wire(ApiError.STOPPED), error(following::next));
     }
 
     @Test
@@ -491,7 +491,7 @@ class LogServiceIT {
                 .forEach(i -> run.server.subscriptions.add(LogSelector.log("other"), Tenant.ADMIN, () -> {}));
 
         assertEquals(
-                EtcdError.TOO_MANY_SUBSCRIBERS.text(),
+                ApiError.TOO_MANY_SUBSCRIBERS.text(),
                 following.create(2, from(1)).next().getError().getMessage());
         append("l", "a");
         assertEquals(List.of("1a"), texts(following.next()));
@@ -593,9 +593,9 @@ class LogServiceIT {
                         .toList());
         callsOn(reader, "secret").forEach(call -> assertEquals(DENIED, error(call)));
         callsOn(reader, "l").subList(0, 4).forEach(write -> assertEquals(DENIED, error(write)));
-        callsOn(logs, "l").forEach(call -> assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(call)));
-        assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> logs.list(ListRequest.getDefaultInstance())));
-        assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(new Following(new Metadata())::any));
+        callsOn(logs, "l").forEach(call -> assertEquals(wire(ApiError.USER_NAME_EMPTY), error(call)));
+        assertEquals(wire(ApiError.USER_NAME_EMPTY), error(() -> logs.list(ListRequest.getDefaultInstance())));
+        assertEquals(wire(ApiError.USER_NAME_EMPTY), error(new Following(new Metadata())::any));
     }
 
     @Test
@@ -612,7 +612,7 @@ class LogServiceIT {
         stream.write(records("w", "b").build());
 
         assertEquals(
-                EtcdError.INVALID_TOKEN.text(),
+                ApiError.INVALID_TOKEN.text(),
                 assertThrows(StatusException.class, stream::read).getStatus().getDescription());
     }
 

@@ -21,6 +21,7 @@ import io.cairn.api.admin.ProbePeersRequest;
 import io.cairn.api.admin.ReadEntriesRequest;
 import io.cairn.api.admin.ReplaceMemberRequest;
 import io.cairn.api.admin.SaveBackupRequest;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.api.etcd.AuthDisableRequest;
@@ -53,7 +54,6 @@ import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.consensus.TooStaleException;
 import io.cairn.server.rpc.Audit;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.WatchClient;
@@ -186,10 +186,10 @@ class AuthorizationIT {
         Channel eve = as("eve");
         put(eve, "e/1");
         get(eve, "e/1");
-        assertEquals(wire(EtcdError.PERMISSION_DENIED), error(() -> put(eve, "a")));
-        assertEquals(wire(EtcdError.PERMISSION_DENIED), error(() -> get(eve, "a")));
-        assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> put(run.server.channel, "e/1")));
-        assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> get(run.server.channel, "e/1")));
+        assertEquals(wire(ApiError.PERMISSION_DENIED), error(() -> put(eve, "a")));
+        assertEquals(wire(ApiError.PERMISSION_DENIED), error(() -> get(eve, "a")));
+        assertEquals(wire(ApiError.USER_NAME_EMPTY), error(() -> put(run.server.channel, "e/1")));
+        assertEquals(wire(ApiError.USER_NAME_EMPTY), error(() -> get(run.server.channel, "e/1")));
         put(as("root"), "a");
     }
 
@@ -202,10 +202,10 @@ class AuthorizationIT {
             get(with(channel, "authorization", token), "e");
             get(with(channel, "authorization", "Bearer " + token), "e");
             assertEquals(
-                    wire(EtcdError.INVALID_TOKEN),
+                    wire(ApiError.INVALID_TOKEN),
                     error(() -> get(with(channel, "authorization", "Basic " + token), "e")));
-            assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> get(channel, "e")));
-            assertEquals(wire(EtcdError.PERMISSION_DENIED), error(() -> get(with(channel, "token", token), "a")));
+            assertEquals(wire(ApiError.USER_NAME_EMPTY), error(() -> get(channel, "e")));
+            assertEquals(wire(ApiError.PERMISSION_DENIED), error(() -> get(with(channel, "token", token), "a")));
         }
     }
 
@@ -222,11 +222,11 @@ class AuthorizationIT {
         eve.status(PeerStatusRequest.getDefaultInstance());
         eve.probePeers(ProbePeersRequest.getDefaultInstance());
         assertEquals(
-                wire(EtcdError.PERMISSION_DENIED),
+                wire(ApiError.PERMISSION_DENIED),
                 error(() ->
                         eve.saveBackup(SaveBackupRequest.getDefaultInstance()).next()));
         assertEquals(
-                wire(EtcdError.USER_NAME_EMPTY),
+                wire(ApiError.USER_NAME_EMPTY),
                 error(() -> patient(AdminGrpc.newBlockingStub(run.server.channel))
                         .probePeers(ProbePeersRequest.getDefaultInstance())));
         for (String user : List.of("eve", "unknown")) {
@@ -274,7 +274,7 @@ class AuthorizationIT {
         loseLeader();
         String token = token("root", "secret-of-root");
         Channel unmarked = with(run.server.channel, "token", token.substring(token.indexOf(':') + 1));
-        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> getLocally(unmarked)));
+        assertEquals(wire(ApiError.INVALID_TOKEN), error(() -> getLocally(unmarked)));
     }
 
     @Test
@@ -285,7 +285,7 @@ class AuthorizationIT {
         run.server.peer.leader = FakePeer.MEMBER;
         run.server.peer.barrier = CompletableFuture.completedFuture(null);
 
-        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> getLocally(eve)));
+        assertEquals(wire(ApiError.INVALID_TOKEN), error(() -> getLocally(eve)));
         getLocally(as("eve"));
     }
 
@@ -319,17 +319,17 @@ class AuthorizationIT {
         AdminGrpc.AdminBlockingStub anonymous = patient(AdminGrpc.newBlockingStub(run.server.channel));
         eve.listSnapshots(ListSnapshotsRequest.getDefaultInstance());
         assertEquals(
-                wire(EtcdError.USER_NAME_EMPTY),
+                wire(ApiError.USER_NAME_EMPTY),
                 error(() -> anonymous.listSnapshots(ListSnapshotsRequest.getDefaultInstance())));
         assertEquals(
-                wire(EtcdError.PERMISSION_DENIED),
+                wire(ApiError.PERMISSION_DENIED),
                 error(() -> eve.createSnapshot(CreateSnapshotRequest.getDefaultInstance())));
         assertEquals(
-                wire(EtcdError.PERMISSION_DENIED),
+                wire(ApiError.PERMISSION_DENIED),
                 error(() ->
                         eve.saveBackup(SaveBackupRequest.getDefaultInstance()).next()));
         assertEquals(
-                wire(EtcdError.PERMISSION_DENIED),
+                wire(ApiError.PERMISSION_DENIED),
                 error(() -> eve.readEntries(ReadEntriesRequest.getDefaultInstance())));
     }
 
@@ -341,7 +341,7 @@ class AuthorizationIT {
                 MemberAddRequest.newBuilder().addPeerURLs("http://h:1").build();
         Channel eve = as("eve");
         assertEquals(
-                wire(EtcdError.PERMISSION_DENIED),
+                wire(ApiError.PERMISSION_DENIED),
                 error(() -> patient(ClusterGrpc.newBlockingStub(eve)).memberAdd(add)));
         assertTrue(run.server.peer.changes.isEmpty());
         patient(ClusterGrpc.newBlockingStub(as("root"))).memberAdd(add);
@@ -357,11 +357,11 @@ class AuthorizationIT {
         enable();
         run.server.peer.tokenKey = () -> null;
         assertEquals(
-                wire(EtcdError.USER_NAME_EMPTY),
+                wire(ApiError.USER_NAME_EMPTY),
                 error(() -> patient(ClusterGrpc.newBlockingStub(run.server.channel))
                         .memberRemove(MemberRemoveRequest.newBuilder().setID(1).build())));
         assertEquals(
-                wire(EtcdError.USER_NAME_EMPTY),
+                wire(ApiError.USER_NAME_EMPTY),
                 error(() -> patient(AdminGrpc.newBlockingStub(run.server.channel))
                         .replaceMember(ReplaceMemberRequest.getDefaultInstance())));
         assertTrue(run.server.peer.changes.isEmpty());
@@ -377,17 +377,17 @@ class AuthorizationIT {
                         .setName("eve")
                         .setPassword("next")
                         .build());
-        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> put(eve, "e")));
-        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> get(eve, "e")));
-        assertEquals(wire(EtcdError.AUTH_FAILED), error(() -> token("eve", "secret-of-eve")));
+        assertEquals(wire(ApiError.INVALID_TOKEN), error(() -> put(eve, "e")));
+        assertEquals(wire(ApiError.INVALID_TOKEN), error(() -> get(eve, "e")));
+        assertEquals(wire(ApiError.AUTH_FAILED), error(() -> token("eve", "secret-of-eve")));
         Channel again = with(run.server.channel, "token", token("eve", "next"));
         put(again, "e");
         auth(root).userDelete(AuthUserDeleteRequest.newBuilder().setName("eve").build());
-        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> put(again, "e")));
+        assertEquals(wire(ApiError.INVALID_TOKEN), error(() -> put(again, "e")));
         auth(root).authDisable(AuthDisableRequest.getDefaultInstance());
         put(again, "a");
         enable();
-        assertEquals(wire(EtcdError.INVALID_TOKEN), error(() -> put(root, "a")));
+        assertEquals(wire(ApiError.INVALID_TOKEN), error(() -> put(root, "a")));
     }
 
     @Test
@@ -402,7 +402,7 @@ class AuthorizationIT {
                 .getToken()
                 .isEmpty());
         assertEquals(
-                wire(EtcdError.INVALID_TOKEN),
+                wire(ApiError.INVALID_TOKEN),
                 error(() -> auth(old).authStatus(AuthStatusRequest.getDefaultInstance())));
         assertTrue(auth(run.server.channel)
                 .authStatus(AuthStatusRequest.getDefaultInstance())
@@ -424,8 +424,8 @@ class AuthorizationIT {
         assertEquals(
                 "UNKNOWN auth: authentication failed, password was given for no password user",
                 error(() -> token("machine", "")));
-        assertEquals(wire(EtcdError.AUTH_FAILED), error(() -> token("eve", "")));
-        assertEquals(wire(EtcdError.AUTH_FAILED), error(() -> token("nobody", "")));
+        assertEquals(wire(ApiError.AUTH_FAILED), error(() -> token("eve", "")));
+        assertEquals(wire(ApiError.AUTH_FAILED), error(() -> token("nobody", "")));
     }
 
     @Test

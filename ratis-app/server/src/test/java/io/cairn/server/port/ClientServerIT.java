@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
 import io.cairn.api.etcd.PutRequest;
@@ -15,7 +16,6 @@ import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.election.ElectionGrpc;
 import io.cairn.api.health.HealthGrpc;
 import io.cairn.server.metrics.PrometheusText;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.Outcome;
@@ -146,7 +146,7 @@ class ClientServerIT {
         CompletableFuture.runAsync(() -> server.close(Duration.ofDays(1))).get(60, TimeUnit.SECONDS);
         for (Ending<?> ending : endings) {
             Status status = ending.status.get(60, TimeUnit.SECONDS);
-            assertEquals(EtcdError.STOPPED.status().toString(), status.toString(), ending.method);
+            assertEquals(ApiError.STOPPED.status().toString(), status.toString(), ending.method);
         }
     }
 
@@ -186,12 +186,9 @@ class ClientServerIT {
     @Test
     void shouldGiveEveryErrorADistinctText() {
         assertEquals(
-                EtcdError.values().length,
-                Arrays.stream(EtcdError.values())
-                        .map(EtcdError::text)
-                        .distinct()
-                        .count());
-        assertEquals("UNKNOWN etcdserver: too many requests", wire(EtcdError.TOO_MANY_REQUESTS));
+                ApiError.values().length,
+                Arrays.stream(ApiError.values()).map(ApiError::text).distinct().count());
+        assertEquals("UNKNOWN etcdserver: too many requests", wire(ApiError.TOO_MANY_REQUESTS));
     }
 
     private void awaitCount(String name) {

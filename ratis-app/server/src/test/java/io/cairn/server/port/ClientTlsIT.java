@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthEnableRequest;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.AuthUserAddRequest;
@@ -18,7 +19,6 @@ import io.cairn.api.etcd.WatchGrpc;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.etcd.WatchResponse;
 import io.cairn.common.concurrent.DaemonThreads;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.testkit.Await;
@@ -223,7 +223,7 @@ class ClientTlsIT {
         put(server.channel, "k");
         for (String user : List.of("eve", "unknown", "")) {
             ManagedChannel channel = server.channel(grpc(certificates.client(user)));
-            assertEquals(TestServer.wire(EtcdError.PERMISSION_DENIED), TestServer.error(() -> put(channel, "k")), user);
+            assertEquals(TestServer.wire(ApiError.PERMISSION_DENIED), TestServer.error(() -> put(channel, "k")), user);
             channel.shutdownNow();
         }
         String token = auth.authenticate(AuthenticateRequest.newBuilder()

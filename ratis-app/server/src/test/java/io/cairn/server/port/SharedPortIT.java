@@ -3,6 +3,7 @@ package io.cairn.server.port;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.AuthUserAddRequest;
 import io.cairn.api.etcd.AuthenticateRequest;
@@ -17,7 +18,6 @@ import io.cairn.api.machine.MachineGrpc;
 import io.cairn.common.Bytes;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.StoreServer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.command.Envelope;
@@ -179,7 +179,7 @@ class SharedPortIT {
     void shouldServeOtherUsersWhileOneOpensAllTheCallsItCan() {
         fillWithIdleCalls(() -> as("eve"));
 
-        assertThat(ended).extracting(Status::getDescription).contains(EtcdError.TOO_MANY_REQUESTS.text());
+        assertThat(ended).extracting(Status::getDescription).contains(ApiError.TOO_MANY_REQUESTS.text());
         assertThat(budgets.connections().used())
                 .isLessThan(budgets.connections().limit() * 3 / 4);
         put(as("bob"), 0);
@@ -197,16 +197,16 @@ class SharedPortIT {
         Await.until("they end", () -> ended.size() >= methods.size());
         assertThat(ended)
                 .extracting(Status::getDescription)
-                .containsOnly(EtcdError.USER_NAME_EMPTY.text())
+                .containsOnly(ApiError.USER_NAME_EMPTY.text())
                 .hasSameSizeAs(methods);
     }
 
     @Test
     void shouldKeepWritesWithoutALoginOutOfTheRaftLogAndTheRequestBudget() {
-        assertThat(TestServer.error(() -> put(connect(), 0))).isEqualTo(TestServer.wire(EtcdError.USER_NAME_EMPTY));
+        assertThat(TestServer.error(() -> put(connect(), 0))).isEqualTo(TestServer.wire(ApiError.USER_NAME_EMPTY));
         int barriers = run.server.peer.barriers.get("linearizable");
         assertThat(TestServer.error(() -> put(connect(), 1 << 20)))
-                .isEqualTo(TestServer.wire(EtcdError.USER_NAME_EMPTY));
+                .isEqualTo(TestServer.wire(ApiError.USER_NAME_EMPTY));
 
         PutRequest inflating = PutRequest.newBuilder()
                 .setKey(ByteString.copyFromUtf8("e"))
@@ -215,7 +215,7 @@ class SharedPortIT {
         assertThat(TestServer.error(() -> patient(KVGrpc.newBlockingStub(connect()))
                         .withCompression("gzip")
                         .put(inflating)))
-                .isEqualTo(TestServer.wire(EtcdError.USER_NAME_EMPTY));
+                .isEqualTo(TestServer.wire(ApiError.USER_NAME_EMPTY));
 
         assertThat(run.server.peer.proposed).isEmpty();
         assertThat(run.server.peer.barriers.get("linearizable"))
@@ -251,7 +251,7 @@ class SharedPortIT {
         assertThat(HttpClient.newHttpClient()
                         .send(put, HttpResponse.BodyHandlers.ofString())
                         .body())
-                .contains(EtcdError.USER_NAME_EMPTY.text());
+                .contains(ApiError.USER_NAME_EMPTY.text());
         assertThat(run.server.peer.barriers).as("it reached no handler").doesNotContainKey("linearizable");
     }
 
@@ -268,7 +268,7 @@ class SharedPortIT {
         follow(as("root"));
 
         Await.until("the others follow", () -> run.server.subscriptions.count() == ofEve + 2);
-        assertThat(ended).extracting(Status::getDescription).containsExactly(EtcdError.TOO_MANY_SUBSCRIBERS.text());
+        assertThat(ended).extracting(Status::getDescription).containsExactly(ApiError.TOO_MANY_SUBSCRIBERS.text());
     }
 
     private void follow(Channel channel) {
@@ -287,6 +287,6 @@ class SharedPortIT {
         run.apply(new EnableAuth(new TokenKey(Bytes.utf8("another key"))));
 
         Await.until("it ends", () -> !ended.isEmpty());
-        assertThat(ended.element().getDescription()).isEqualTo(EtcdError.INVALID_TOKEN.text());
+        assertThat(ended.element().getDescription()).isEqualTo(ApiError.INVALID_TOKEN.text());
     }
 }

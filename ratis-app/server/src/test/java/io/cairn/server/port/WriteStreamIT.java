@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitRequest;
@@ -17,7 +18,6 @@ import io.cairn.consensus.metrics.MetricName;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.LogErrors;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.TestServer;
@@ -184,7 +184,7 @@ class WriteStreamIT {
 
         CompletableFuture<Void> stopped = CompletableFuture.runAsync(() -> server.stop(Await.LONG));
 
-        assertEquals(TestServer.wire(EtcdError.STOPPED), error(idle));
+        assertEquals(TestServer.wire(ApiError.STOPPED), error(idle));
         running.complete(new Outcome.MachineResult(1, Bytes.utf8("2")));
         assertEquals("2", busy.read().getResult().toStringUtf8());
         busy.halfClose();

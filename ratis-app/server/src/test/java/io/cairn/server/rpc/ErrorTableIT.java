@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
 import io.cairn.api.etcd.AuthEnableRequest;
@@ -300,14 +301,14 @@ class ErrorTableIT {
                     t.put(key());
                 }),
                 unavailable("UNKNOWN etcdserver: too many requests", UnavailableException.Reason.TOO_MANY_REQUESTS),
-                outcome(EtcdError.MEMBER_VOTES, new Outcome.Rejected(1, Outcome.Reason.MEMBER_VOTES)),
-                outcome(EtcdError.TAKEOVER_BEGUN, new Outcome.Rejected(1, Outcome.Reason.TAKEOVER_CONFLICT)),
-                unavailable(wire(EtcdError.NOT_FINALIZED), UnavailableException.Reason.NOT_FINALIZED),
-                outcome(EtcdError.MACHINE_SUSPENDED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED)),
-                outcome(EtcdError.MACHINE_CHANGED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_CHANGED)),
+                outcome(ApiError.MEMBER_VOTES, new Outcome.Rejected(1, Outcome.Reason.MEMBER_VOTES)),
+                outcome(ApiError.TAKEOVER_BEGUN, new Outcome.Rejected(1, Outcome.Reason.TAKEOVER_CONFLICT)),
+                unavailable(wire(ApiError.NOT_FINALIZED), UnavailableException.Reason.NOT_FINALIZED),
+                outcome(ApiError.MACHINE_SUSPENDED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_SUSPENDED)),
+                outcome(ApiError.MACHINE_CHANGED, new Outcome.Rejected(1, Outcome.Reason.MACHINE_CHANGED)),
                 outcome(wire(LogErrors.fenced()), new Outcome.Fenced(1)),
                 row(
-                        wire(EtcdError.SHARD),
+                        wire(ApiError.SHARD),
                         t -> t.run.server
                                 .logs()
                                 .read(ReadRequest.newBuilder()
@@ -315,31 +316,31 @@ class ErrorTableIT {
                                         .setShard(LogShard.newBuilder().setCount(2))
                                         .build())),
                 row(
-                        wire(EtcdError.NO_STEP),
+                        wire(ApiError.NO_STEP),
                         t -> t.run.server.logs().claimCursor(ClaimCursorRequest.getDefaultInstance())),
                 row(
-                        wire(EtcdError.PREFIX_POSITION),
+                        wire(ApiError.PREFIX_POSITION),
                         t -> t.run.server
                                 .logs()
                                 .read(ReadRequest.newBuilder()
                                         .setPrefix("l")
                                         .setFrom(1)
                                         .build())),
-                row(wire(EtcdError.DUPLICATE_SUBSCRIBER), t -> t.followTwice()),
-                row(wire(EtcdError.TOO_MANY_SUBSCRIBERS), t -> {
+                row(wire(ApiError.DUPLICATE_SUBSCRIBER), t -> t.followTwice()),
+                row(wire(ApiError.TOO_MANY_SUBSCRIBERS), t -> {
                     Stream.generate(() -> LogSelector.log("l"))
                             .takeWhile(log -> t.run.server.subscriptions.add(log, Tenant.ADMIN, () -> {}) != null)
                             .forEach(log -> {});
                     t.followTwice();
                 }),
-                outcome(EtcdError.ALREADY_APPLIED, new Outcome.AlreadyApplied(1)),
+                outcome(ApiError.ALREADY_APPLIED, new Outcome.AlreadyApplied(1)),
                 row(
-                        wire(EtcdError.IDEMPOTENCY_KEY),
+                        wire(ApiError.IDEMPOTENCY_KEY),
                         t -> t.machine()
                                 .submit(SubmitRequest.newBuilder()
                                         .setIdempotencyKey("k".repeat(129))
                                         .build())),
-                row(wire(EtcdError.COMMAND_COUNT), t -> t.machine().submitAll(SubmitAllRequest.getDefaultInstance())),
+                row(wire(ApiError.COMMAND_COUNT), t -> t.machine().submitAll(SubmitAllRequest.getDefaultInstance())),
                 row("FAILED_PRECONDITION cairn: the cluster has no state machine", t -> {
                     t.run.server.peer.respondWith(new Outcome.Rejected(1, Outcome.Reason.NO_STATE_MACHINE));
                     t.put(key());
@@ -385,10 +386,7 @@ class ErrorTableIT {
                 memberChange(
                         "UNKNOWN etcdserver: re-configuration failed due to not enough started members",
                         Reason.NOT_ENOUGH_STARTED),
-                memberChange("UNAVAILABLE etcdserver: unhealthy cluster", Reason.UNHEALTHY),
-                memberChange(
-                        "UNIMPLEMENTED cairn: the leader runs an older version, which cannot plan a membership change",
-                        Reason.NO_DRY_RUN));
+                memberChange("UNAVAILABLE etcdserver: unhealthy cluster", Reason.UNHEALTHY));
     }
 
     private static Row memberChange(String expected, Reason reason) {
@@ -447,13 +445,18 @@ class ErrorTableIT {
     @Test
     void shouldHaveARowForEveryError() {
         Set<String> known = new TreeSet<>(Set.of(wire(LogErrors.fenced())));
-        Arrays.stream(EtcdError.values()).forEach(error -> known.add(wire(error)));
-        Set<String> provoked = new TreeSet<>(Set.of(wire(EtcdError.CLIENT_API_VERSION)));
+        // The services' own tests provoke the errors whose message continues, and the expiry of a session.
+        Arrays.stream(ApiError.values())
+                .filter(error -> !error.text().endsWith(" ")
+                        && error != ApiError.SESSION_EXPIRED
+                        && error != ApiError.CONNECTION_LOST)
+                .forEach(error -> known.add(wire(error)));
+        Set<String> provoked = new TreeSet<>(Set.of(wire(ApiError.CLIENT_API_VERSION)));
         rows().forEach(row -> provoked.add(row.expected()));
         assertEquals(String.join("\n", known), String.join("\n", provoked));
     }
 
-    private static Row outcome(EtcdError expected, Outcome outcome) {
+    private static Row outcome(ApiError expected, Outcome outcome) {
         return outcome(wire(expected), outcome);
     }
 

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
@@ -86,7 +87,7 @@ class EveryMethodIT {
     void shouldRejectOnALearnerWhatEtcdRejects(MethodDescriptor<?, ?> method) {
         server.peer.role = Role.LISTENER;
         if (!FOR_LEARNERS.contains(method.getBareMethodName())) {
-            assertEquals(wire(EtcdError.LEARNER), end(method, new Metadata(), RawCalls.EMPTY));
+            assertEquals(wire(ApiError.LEARNER), end(method, new Metadata(), RawCalls.EMPTY));
         }
     }
 
@@ -98,7 +99,7 @@ class EveryMethodIT {
         // Each request on a write stream is handled as a separate call.
         boolean writes = Set.of("AppendStream", "SubmitStream").contains(method.getBareMethodName());
         boolean waits = method.getType() == MethodType.BIDI_STREAMING && !writes;
-        assertEquals(waits ? "OK" : wire(EtcdError.NO_LEADER), end(method, headers, RawCalls.EMPTY));
+        assertEquals(waits ? "OK" : wire(ApiError.NO_LEADER), end(method, headers, RawCalls.EMPTY));
     }
 
     @ParameterizedTest
@@ -175,7 +176,7 @@ class EveryMethodIT {
         server.peer.role = Role.LISTENER;
         server.peer.backup =
                 CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.STOPPED));
-        assertEquals(wire(EtcdError.STOPPED), end(MaintenanceGrpc.getSnapshotMethod(), new Metadata(), RawCalls.EMPTY));
+        assertEquals(wire(ApiError.STOPPED), end(MaintenanceGrpc.getSnapshotMethod(), new Metadata(), RawCalls.EMPTY));
     }
 
     static Stream<Object[]> learnerServes() {

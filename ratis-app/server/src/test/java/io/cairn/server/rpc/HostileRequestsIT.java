@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.DeleteRangeRequest;
@@ -111,8 +112,8 @@ class HostileRequestsIT {
                 assertEquals(2, kv().put(request).getHeader().getRevision());
                 assertEquals(0, kv().deleteRange(delete).getDeleted());
             } else {
-                assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> kv().put(request)));
-                assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> kv().deleteRange(delete)));
+                assertEquals(wire(ApiError.REQUEST_TOO_LARGE), error(() -> kv().put(request)));
+                assertEquals(wire(ApiError.REQUEST_TOO_LARGE), error(() -> kv().deleteRange(delete)));
             }
         }
         RangeRequest long1 = RangeRequest.newBuilder()
@@ -139,7 +140,7 @@ class HostileRequestsIT {
         assertEquals(1, kv().range(range.clone().setMinModRevision(-5).build()).getKvsCount());
         assertEquals(0, kv().range(range.clone().setMaxModRevision(-5).build()).getKvsCount());
         assertEquals(
-                wire(EtcdError.COMPACTED),
+                wire(ApiError.COMPACTED),
                 error(() -> kv().txn(TxnRequest.newBuilder()
                         .addSuccess(op(put(ByteString.copyFromUtf8("x"))))
                         .addSuccess(RequestOp.newBuilder()
@@ -147,7 +148,7 @@ class HostileRequestsIT {
                                         RangeRequest.newBuilder().setKey(KEY).setRevision(-2)))
                         .build())));
         assertEquals(
-                wire(EtcdError.COMPACTED),
+                wire(ApiError.COMPACTED),
                 error(() -> kv().compact(
                                 CompactionRequest.newBuilder().setRevision(-1).build())));
         assertEquals(
@@ -157,7 +158,7 @@ class HostileRequestsIT {
                         .hashKV(HashKVRequest.newBuilder().setRevision(-9).build())
                         .getHashRevision());
         assertEquals(
-                wire(EtcdError.LEASE_NOT_FOUND),
+                wire(ApiError.LEASE_NOT_FOUND),
                 error(() -> kv().put(put(KEY).setLease(-1).build())));
         assertEquals(2, run.revision());
     }
@@ -169,7 +170,7 @@ class HostileRequestsIT {
                     LeaseGrantRequest.newBuilder().setID(id).setTTL(60).build();
             assertEquals(id, run.server.lease().leaseGrant(grant).getID());
             assertEquals(
-                    wire(EtcdError.LEASE_EXISTS), error(() -> run.server.lease().leaseGrant(grant)));
+                    wire(ApiError.LEASE_EXISTS), error(() -> run.server.lease().leaseGrant(grant)));
             kv().put(put(KEY).setLease(id).build());
             assertEquals(id, run.all().get(0).lease());
         }
@@ -177,7 +178,7 @@ class HostileRequestsIT {
             LeaseGrantRequest grant =
                     LeaseGrantRequest.newBuilder().setID(7).setTTL(ttl).build();
             assertEquals(
-                    wire(EtcdError.LEASE_TTL_TOO_LARGE),
+                    wire(ApiError.LEASE_TTL_TOO_LARGE),
                     error(() -> run.server.lease().leaseGrant(grant)));
         }
         LeaseGrantRequest shortest =
@@ -213,7 +214,7 @@ class HostileRequestsIT {
             kv().put(put(KEY).build());
             assertEquals(1, watch.next().getEventsCount());
             watch.create(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(Long.MIN_VALUE));
-            assertEquals(EtcdError.COMPACTED.text(), watch.next().getCancelReason());
+            assertEquals(ApiError.COMPACTED.text(), watch.next().getCancelReason());
             watch.create(WatchCreateRequest.newBuilder().setKey(KEY).setStartRevision(Long.MAX_VALUE));
             assertTrue(watch.next().getCreated());
         }

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.BackupFile;
 import io.cairn.api.admin.SaveBackupRequest;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
@@ -260,7 +261,7 @@ class RequestBudgetIT {
             txn.addCompare(Compare.getDefaultInstance());
         }
 
-        assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> server.kv().txn(txn.build())));
+        assertEquals(wire(ApiError.REQUEST_TOO_LARGE), error(() -> server.kv().txn(txn.build())));
     }
 
     @Test

@@ -6,6 +6,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.MachineHealth;
 import io.cairn.api.admin.ProbePeersResponse;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.LeaseGrpc;
@@ -143,7 +144,7 @@ public final class TestServer implements AutoCloseable {
                         context,
                         (query, after, caller, check) -> after.thenApply(view -> {
                             view.close();
-                            throw EtcdError.NO_STATE_MACHINE.exception();
+                            throw ApiError.NO_STATE_MACHINE.exception();
                         })),
                 new LeaseService(context, peer, budgets.renewals()),
                 new LockService(context, peer, pump),
@@ -274,7 +275,7 @@ public final class TestServer implements AutoCloseable {
         return status.getCode() + " " + status.getDescription();
     }
 
-    public static String wire(EtcdError error) {
+    public static String wire(ApiError error) {
         return error.status().getCode() + " " + error.text();
     }
 

@@ -57,7 +57,7 @@ class ArchitectureTest {
     };
     private static final String[] TOOLS = {"io.cairn.tools", "io.cairn.cli"};
     private static final String[] CLIENT = {
-        "io.cairn.client", "io.cairn.api.channel", "io.cairn.api.archive", "io.cairn.tls"
+        "io.cairn.client", "io.cairn.api.channel", "io.cairn.api.archive", "io.cairn.api.error", "io.cairn.tls"
     };
 
     private static JavaClasses product;

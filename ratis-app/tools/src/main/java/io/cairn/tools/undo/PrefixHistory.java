@@ -1,5 +1,6 @@
 package io.cairn.tools.undo;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.DeleteOptions;
@@ -58,7 +59,7 @@ public record PrefixHistory(CairnClient client, String prefix, UndoListener list
         try {
             return call.get();
         } catch (CairnException e) {
-            if ("etcdserver: permission denied".equals(e.getMessage())) {
+            if (ApiError.PERMISSION_DENIED.text().equals(e.getMessage())) {
                 throw new ToolException(
                         e.getMessage() + "; use a --prefix under which you may " + access + " every key", e);
             }

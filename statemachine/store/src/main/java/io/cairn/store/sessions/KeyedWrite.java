@@ -1,6 +1,5 @@
 package io.cairn.store.sessions;
 
-import io.cairn.store.entry.AbortException;
 import io.cairn.store.model.Outcome;
 import org.jspecify.annotations.Nullable;
 

@@ -4,9 +4,9 @@ import static io.cairn.server.rpc.WireBytes.fromWire;
 import static io.cairn.server.rpc.WireBytes.toWire;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthRoleGetResponse;
 import io.cairn.api.etcd.Permission;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.users.AuthView;
 import java.util.List;
 
@@ -34,7 +34,7 @@ public final class AuthRoles {
     static void addPermissions(AuthRoleGetResponse.Builder response, AuthView auth, String role) {
         List<io.cairn.store.model.Permission> permissions = auth.permissionsOf(role);
         if (permissions == null) {
-            throw EtcdError.ROLE_NOT_FOUND.exception();
+            throw ApiError.ROLE_NOT_FOUND.exception();
         }
         if (role.equals(ROOT)) {
             response.addPerm(EVERYTHING);

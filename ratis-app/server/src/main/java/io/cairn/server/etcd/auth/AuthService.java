@@ -4,6 +4,7 @@ import static io.cairn.server.rpc.WireBytes.fromWire;
 
 import com.google.protobuf.Descriptors.FieldDescriptor;
 import com.google.protobuf.Message;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthDisableRequest;
 import io.cairn.api.etcd.AuthDisableResponse;
 import io.cairn.api.etcd.AuthEnableRequest;
@@ -42,7 +43,6 @@ import io.cairn.api.etcd.AuthenticateResponse;
 import io.cairn.common.Bytes;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.command.Command;
@@ -186,7 +186,7 @@ public final class AuthService extends AuthGrpc.AuthImplBase {
             caller.check(view, own ? RequiredPermission.USER : RequiredPermission.ADMIN);
             List<String> roles = view.auth().rolesOf(request.getName());
             if (roles == null) {
-                throw EtcdError.USER_NOT_FOUND.exception();
+                throw ApiError.USER_NOT_FOUND.exception();
             }
             return AuthUserGetResponse.newBuilder()
                     .setHeader(context.header(view.revision()))

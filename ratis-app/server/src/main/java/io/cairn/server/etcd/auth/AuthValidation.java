@@ -1,9 +1,9 @@
 package io.cairn.server.etcd.auth;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthRoleGrantPermissionRequest;
 import io.cairn.api.etcd.Permission;
-import io.cairn.server.rpc.EtcdError;
 import org.jspecify.annotations.Nullable;
 
 /** Validates user and role changes before they reach the Raft log. Null means the request is valid. */
@@ -12,21 +12,21 @@ final class AuthValidation {
 
     private AuthValidation() {}
 
-    static @Nullable EtcdError checkUser(String name) {
-        return name.isEmpty() ? EtcdError.USER_NAME_EMPTY : null;
+    static @Nullable ApiError checkUser(String name) {
+        return name.isEmpty() ? ApiError.USER_NAME_EMPTY : null;
     }
 
-    static @Nullable EtcdError checkRole(String name) {
-        return name.isEmpty() ? EtcdError.ROLE_NAME_EMPTY : null;
+    static @Nullable ApiError checkRole(String name) {
+        return name.isEmpty() ? ApiError.ROLE_NAME_EMPTY : null;
     }
 
     /**
      * Validates a grant. Unlike etcd, which stores a permission of an unknown type that then permits nothing, Cairn
      * rejects such a permission.
      */
-    static @Nullable EtcdError check(AuthRoleGrantPermissionRequest request) {
+    static @Nullable ApiError check(AuthRoleGrantPermissionRequest request) {
         if (!request.hasPerm()) {
-            return EtcdError.PERMISSION_NOT_GIVEN;
+            return ApiError.PERMISSION_NOT_GIVEN;
         }
         Permission permission = request.getPerm();
         ByteString key = permission.getKey();
@@ -35,6 +35,6 @@ final class AuthValidation {
                 || end.equals(OPEN_END)
                 || ByteString.unsignedLexicographicalComparator().compare(key, end) < 0;
         boolean valid = !key.isEmpty() && isRange && permission.getPermType() != Permission.Type.UNRECOGNIZED;
-        return valid ? null : EtcdError.INVALID_AUTH_MANAGEMENT;
+        return valid ? null : ApiError.INVALID_AUTH_MANAGEMENT;
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.server.etcd.auth;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.TooStaleException;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
 import io.cairn.store.model.PasswordHash;
@@ -97,7 +97,7 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens,
                 .matches(requester, user, password, known.password())
                 .thenApply(matches -> {
                     if (!matches || known.password() == null) {
-                        throw EtcdError.AUTH_FAILED.exception();
+                        throw ApiError.AUTH_FAILED.exception();
                     }
                     return new Granted(
                             issuer.issue(known.key(), user, known.password(), known.authRevision()), known.revision());
@@ -107,7 +107,7 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens,
     /** Returns whether a login failed because of the credentials rather than the state of the cluster. */
     static boolean isRejection(@Nullable Throwable failure) {
         return cause(failure) instanceof StatusRuntimeException status
-                && List.of(NO_PASSWORD_USER, UNCONFIRMED_REJECTION, EtcdError.AUTH_FAILED.status())
+                && List.of(NO_PASSWORD_USER, UNCONFIRMED_REJECTION, ApiError.AUTH_FAILED.status())
                         .contains(status.getStatus());
     }
 
@@ -118,7 +118,7 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens,
     private static Credentials credentials(View view, String user) {
         TokenKey key = view.auth().tokenKey();
         if (key == null) {
-            throw EtcdError.AUTH_NOT_ENABLED.exception();
+            throw ApiError.AUTH_NOT_ENABLED.exception();
         }
         if (view.auth().isWithoutPassword(user)) {
             throw NO_PASSWORD_USER.asRuntimeException();

@@ -2,10 +2,10 @@ package io.cairn.server.etcd.auth;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.cairn.api.error.ApiError;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.consensus.Requester;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.model.PasswordHash;
 import io.grpc.Status;
 import java.nio.charset.StandardCharsets;
@@ -62,7 +62,7 @@ public final class Passwords implements AutoCloseable {
             result.completeAsync(work, Runnable::run);
         }
 
-        void fail(EtcdError error) {
+        void fail(ApiError error) {
             result.completeExceptionally(error.exception());
         }
     }
@@ -117,7 +117,7 @@ public final class Passwords implements AutoCloseable {
             rejected = queue.size() > WAITING_MAX ? queue.pollLongest() : null;
         }
         if (rejected != null) {
-            rejected.fail(EtcdError.TOO_MANY_REQUESTS);
+            rejected.fail(ApiError.TOO_MANY_REQUESTS);
         }
         threads.execute(this::drain);
         return job.result();
@@ -141,7 +141,7 @@ public final class Passwords implements AutoCloseable {
             cancelled = queue.removeIf(job -> job.requester().isCancelled());
             next = queue.poll();
         }
-        cancelled.forEach(job -> job.fail(EtcdError.TIMED_OUT));
+        cancelled.forEach(job -> job.fail(ApiError.TIMED_OUT));
         return next;
     }
 

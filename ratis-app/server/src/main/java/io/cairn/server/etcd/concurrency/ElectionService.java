@@ -3,6 +3,7 @@ package io.cairn.server.etcd.concurrency;
 import static io.cairn.server.rpc.WireBytes.fromWire;
 import static io.cairn.server.rpc.WireBytes.toWire;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.election.CampaignRequest;
 import io.cairn.api.etcd.election.CampaignResponse;
 import io.cairn.api.etcd.election.ElectionGrpc;
@@ -18,7 +19,6 @@ import io.cairn.server.etcd.concurrency.Elections.Candidate;
 import io.cairn.server.etcd.kv.KvResponses;
 import io.cairn.server.etcd.lease.LeaseTimes;
 import io.cairn.server.etcd.watch.WatchPump;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.model.KeyValue;
@@ -102,7 +102,7 @@ public final class ElectionService extends ElectionGrpc.ElectionImplBase {
         if (!named) {
             replies.fail(new UntypedCall<>(call), unknown("\"leader\" field must be provided"));
         } else if (leader.getKey().isEmpty()) {
-            replies.fail(new UntypedCall<>(call), EtcdError.EMPTY_KEY.exception());
+            replies.fail(new UntypedCall<>(call), ApiError.EMPTY_KEY.exception());
         }
         return !named || leader.getKey().isEmpty();
     }

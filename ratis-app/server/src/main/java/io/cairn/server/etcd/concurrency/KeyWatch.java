@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.concurrency;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.server.etcd.watch.WatchListener;
 import io.cairn.server.etcd.watch.WatchListener.Rejection;
@@ -7,7 +8,6 @@ import io.cairn.server.etcd.watch.WatchPump;
 import io.cairn.server.etcd.watch.WatchSpec;
 import io.cairn.server.etcd.watch.WatchStream;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.model.Event;
 import java.util.concurrent.CompletableFuture;
@@ -76,10 +76,10 @@ final class KeyWatch implements WatchListener {
     public void rejected(Rejection why, long revision) {
         done.completeExceptionally(
                 switch (why) {
-                    case NO_USER -> EtcdError.USER_NAME_EMPTY.exception();
-                    case LOGGED_OUT -> EtcdError.INVALID_TOKEN.exception();
-                    case DENIED -> EtcdError.PERMISSION_DENIED.exception();
-                    case MACHINE_SUSPENDED -> EtcdError.MACHINE_SUSPENDED.exception();
+                    case NO_USER -> ApiError.USER_NAME_EMPTY.exception();
+                    case LOGGED_OUT -> ApiError.INVALID_TOKEN.exception();
+                    case DENIED -> ApiError.PERMISSION_DENIED.exception();
+                    case MACHINE_SUSPENDED -> ApiError.MACHINE_SUSPENDED.exception();
                     case EMPTY_RANGE, DUPLICATE_ID, NEGATIVE_REVISION, TOO_MANY ->
                         new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS);
                 });

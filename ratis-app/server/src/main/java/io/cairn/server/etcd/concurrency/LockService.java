@@ -3,6 +3,7 @@ package io.cairn.server.etcd.concurrency;
 import static io.cairn.server.rpc.WireBytes.fromWire;
 import static io.cairn.server.rpc.WireBytes.toWire;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.lock.LockGrpc;
 import io.cairn.api.etcd.lock.LockRequest;
 import io.cairn.api.etcd.lock.LockResponse;
@@ -11,7 +12,6 @@ import io.cairn.api.etcd.lock.UnlockResponse;
 import io.cairn.common.Bytes;
 import io.cairn.server.etcd.lease.LeaseTimes;
 import io.cairn.server.etcd.watch.WatchPump;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.statemachine.KeyRange;
@@ -99,7 +99,7 @@ public final class LockService extends LockGrpc.LockImplBase {
     @Override
     public void unlock(UnlockRequest request, StreamObserver<UnlockResponse> call) {
         if (request.getKey().isEmpty()) {
-            replies.fail(new UntypedCall<>(call), EtcdError.EMPTY_KEY.exception());
+            replies.fail(new UntypedCall<>(call), ApiError.EMPTY_KEY.exception());
             return;
         }
         DeleteRange delete = new DeleteRange(KeyRange.single(fromWire(request.getKey())), false);

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.kv;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.CompactionResponse;
 import io.cairn.api.etcd.DeleteRangeRequest;
@@ -16,8 +17,8 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.server.logs.LiteralRetention;
 import io.cairn.server.logs.LogAudit;
 import io.cairn.server.metrics.KvCounts;
+import io.cairn.server.rpc.ApiErrors;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.space.PhysicalCompaction;
@@ -69,8 +70,8 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void range(RangeRequest request, StreamObserver<RangeResponse> call) {
-        EtcdError error = context.peer().isReadReplica() && !request.getSerializable()
-                ? EtcdError.LEARNER
+        ApiError error = context.peer().isReadReplica() && !request.getSerializable()
+                ? ApiError.LEARNER
                 : KvValidation.check(request);
         if (error != null) {
             call.onError(error.exception());
@@ -106,7 +107,7 @@ public final class KvService extends KVGrpc.KVImplBase {
 
     @Override
     public void rangeStream(RangeRequest request, StreamObserver<RangeStreamResponse> call) {
-        EtcdError error = KvValidation.check(request);
+        ApiError error = KvValidation.check(request);
         Status rejected = error != null ? error.status() : RangeStream.check(request);
         if (rejected != null) {
             call.onError(rejected.asRuntimeException());
@@ -147,7 +148,7 @@ public final class KvService extends KVGrpc.KVImplBase {
     @Override
     public void txn(TxnRequest request, StreamObserver<TxnResponse> call) {
         boolean readOnly = TxnValidation.isReadOnly(request);
-        EtcdError error = TxnValidation.check(request, context.limits().txnOps());
+        ApiError error = TxnValidation.check(request, context.limits().txnOps());
         if (error == null && !readOnly) {
             error = context.limits().checkSize(request);
         }
@@ -197,8 +198,8 @@ public final class KvService extends KVGrpc.KVImplBase {
      * compaction may still be deleting rows.
      */
     private CompletableFuture<Outcome> afterDeletion(Caller caller, long revision, Outcome applied) {
-        EtcdError error = applied instanceof Outcome.Rejected rejected ? EtcdError.of(rejected.reason()) : null;
-        if (error != null && error != EtcdError.COMPACTED) {
+        ApiError error = applied instanceof Outcome.Rejected rejected ? ApiErrors.of(rejected.reason()) : null;
+        if (error != null && error != ApiError.COMPACTED) {
             return CompletableFuture.completedFuture(applied);
         }
         return compaction

@@ -1,10 +1,10 @@
 package io.cairn.server.etcd.kv;
 
 import com.google.protobuf.InvalidProtocolBufferException;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.KVGrpc;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.session.SessionGrpc;
-import io.cairn.server.rpc.EtcdError;
 import io.grpc.MethodDescriptor;
 import io.grpc.ServerMethodDefinition;
 import io.grpc.ServerServiceDefinition;
@@ -80,7 +80,7 @@ public final class NestedTxnParser implements MethodDescriptor.PrototypeMarshall
         } catch (StatusRuntimeException e) {
             if (e.getCause() instanceof InvalidProtocolBufferException malformed
                     && String.valueOf(malformed.getMessage()).contains(TOO_DEEP)) {
-                throw EtcdError.TOO_MANY_OPERATIONS.exception();
+                throw ApiError.TOO_MANY_OPERATIONS.exception();
             }
             throw e;
         }

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.kv;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.api.etcd.DeleteRangeResponse;
 import io.cairn.api.etcd.KVGrpc;
@@ -13,8 +14,6 @@ import io.cairn.api.session.SessionGrpc;
 import io.cairn.consensus.Requester;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.ErrorReason;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.space.PhysicalCompaction;
@@ -103,10 +102,10 @@ public final class SessionService implements SessionGrpc.AsyncService, BindableS
 
     private static Outcome orThrow(Outcome outcome) {
         if (outcome instanceof Outcome.SessionExpired) {
-            throw ErrorReason.SESSION_EXPIRED.exception("");
+            throw ApiError.SESSION_EXPIRED.exception("");
         }
         if (outcome instanceof Outcome.AlreadyApplied) {
-            throw EtcdError.ALREADY_APPLIED.exception();
+            throw ApiError.ALREADY_APPLIED.exception();
         }
         return outcome;
     }

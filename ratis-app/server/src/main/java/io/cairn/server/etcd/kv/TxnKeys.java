@@ -1,10 +1,10 @@
 package io.cairn.server.etcd.kv;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
-import io.cairn.server.rpc.EtcdError;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +44,7 @@ final class TxnKeys {
     }
 
     /** Returns the error, or null if valid. The transaction must already have passed the other checks. */
-    static @Nullable EtcdError check(TxnRequest request) {
+    static @Nullable ApiError check(TxnRequest request) {
         if (isSimple(request.getSuccessList()) && isSimple(request.getFailureList())) {
             return null;
         }
@@ -52,7 +52,7 @@ final class TxnKeys {
         if (of(request.getSuccessList(), checks) != null && of(request.getFailureList(), checks) != null) {
             return null;
         }
-        return checks.get() > CHECKS_MAX ? EtcdError.TOO_MANY_OPERATIONS : EtcdError.DUPLICATE_KEY;
+        return checks.get() > CHECKS_MAX ? ApiError.TOO_MANY_OPERATIONS : ApiError.DUPLICATE_KEY;
     }
 
     /**

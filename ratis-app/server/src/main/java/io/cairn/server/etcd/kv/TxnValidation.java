@@ -1,10 +1,10 @@
 package io.cairn.server.etcd.kv;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.server.logs.LogRequests;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.command.CommandWriter;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -26,8 +26,8 @@ final class TxnValidation {
      *     of nested transactions. For example, with a limit of 128, a transaction whose longest list has 100 items
      *     leaves 28 for each list of a transaction nested in it
      */
-    static @Nullable EtcdError check(TxnRequest request, int maxOps) {
-        EtcdError error = checkOps(request, maxOps, 1);
+    static @Nullable ApiError check(TxnRequest request, int maxOps) {
+        ApiError error = checkOps(request, maxOps, 1);
         return error != null ? error : TxnKeys.check(request);
     }
 
@@ -68,26 +68,26 @@ final class TxnValidation {
         return highest;
     }
 
-    private static @Nullable EtcdError checkOps(TxnRequest request, int budget, int depth) {
+    private static @Nullable ApiError checkOps(TxnRequest request, int budget, int depth) {
         int longest =
                 Math.max(request.getCompareCount(), Math.max(request.getSuccessCount(), request.getFailureCount()));
         // Check the depth separately, because a raised max-txn-ops would allow deeper nesting than a Raft log entry can
         // hold.
         if (longest > budget || depth > CommandWriter.MAX_TXN_DEPTH) {
-            return EtcdError.TOO_MANY_OPERATIONS;
+            return ApiError.TOO_MANY_OPERATIONS;
         }
         for (Compare compare : request.getCompareList()) {
             if (compare.getKey().isEmpty()) {
-                return EtcdError.EMPTY_KEY;
+                return ApiError.EMPTY_KEY;
             }
         }
-        EtcdError error = check(request.getSuccessList(), budget - longest, depth);
+        ApiError error = check(request.getSuccessList(), budget - longest, depth);
         return error != null ? error : check(request.getFailureList(), budget - longest, depth);
     }
 
-    private static @Nullable EtcdError check(List<RequestOp> branch, int budgetBelow, int depth) {
+    private static @Nullable ApiError check(List<RequestOp> branch, int budgetBelow, int depth) {
         for (RequestOp op : branch) {
-            EtcdError error = switch (op.getRequestCase()) {
+            ApiError error = switch (op.getRequestCase()) {
                 case REQUEST_RANGE -> KvValidation.check(op.getRequestRange());
                 case REQUEST_PUT -> KvValidation.check(op.getRequestPut());
                 case REQUEST_DELETE_RANGE -> KvValidation.check(op.getRequestDeleteRange());
@@ -98,8 +98,8 @@ final class TxnValidation {
                 case REQUEST_DELETE_LOG -> LogRequests.check(op.getRequestDeleteLog());
                 case REQUEST_MOVE_CURSOR -> LogRequests.check(op.getRequestMoveCursor());
                 case REQUEST_SUBMIT ->
-                    op.getRequestSubmit().getIdempotencyKey().isEmpty() ? null : EtcdError.IDEMPOTENCY_KEY;
-                case REQUEST_NOT_SET -> EtcdError.KEY_NOT_FOUND;
+                    op.getRequestSubmit().getIdempotencyKey().isEmpty() ? null : ApiError.IDEMPOTENCY_KEY;
+                case REQUEST_NOT_SET -> ApiError.KEY_NOT_FOUND;
             };
             if (error != null) {
                 return error;

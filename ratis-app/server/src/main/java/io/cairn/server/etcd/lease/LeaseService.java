@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.lease;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.LeaseGrantRequest;
 import io.cairn.api.etcd.LeaseGrantResponse;
 import io.cairn.api.etcd.LeaseGrpc;
@@ -14,7 +15,6 @@ import io.cairn.api.etcd.LeaseTimeToLiveRequest;
 import io.cairn.api.etcd.LeaseTimeToLiveResponse;
 import io.cairn.server.budget.Budget;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.WireBytes;
@@ -53,7 +53,7 @@ public final class LeaseService extends LeaseGrpc.LeaseImplBase {
     @Override
     public void leaseGrant(LeaseGrantRequest request, StreamObserver<LeaseGrantResponse> call) {
         if (request.getTTL() > TTL_MAX) {
-            call.onError(EtcdError.LEASE_TTL_TOO_LARGE.exception());
+            call.onError(ApiError.LEASE_TTL_TOO_LARGE.exception());
             return;
         }
         long id = request.getID() == 0 ? ids.next() : request.getID();

@@ -1,6 +1,7 @@
 package io.cairn.server.etcd.maintenance;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.Member;
 import io.cairn.api.etcd.MemberAddRequest;
@@ -15,7 +16,6 @@ import io.cairn.api.etcd.MemberUpdateRequest;
 import io.cairn.api.etcd.MemberUpdateResponse;
 import io.cairn.consensus.MemberControl;
 import io.cairn.consensus.MemberControl.MemberChange;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
@@ -70,7 +70,7 @@ public final class ClusterService extends ClusterGrpc.ClusterImplBase {
 
     private boolean rejectIfInvalid(MessageLite request, List<String> urls, StreamObserver<?> call) {
         return context.rejectIfInvalid(
-                call, MemberArguments.areValidUrls(urls) ? null : EtcdError.MEMBER_URLS_INVALID, request);
+                call, MemberArguments.areValidUrls(urls) ? null : ApiError.MEMBER_URLS_INVALID, request);
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.cairn.server.etcd.maintenance;
 
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmResponse;
 import io.cairn.api.etcd.DefragmentRequest;
@@ -22,9 +23,9 @@ import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import io.cairn.consensus.LeaderTransfer;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
+import io.cairn.server.rpc.ApiErrors;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
@@ -113,9 +114,9 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 audit.changed("member " + Long.toHexString(request.getTargetID()) + ": MoveLeader");
                 yield MoveLeaderResponse.getDefaultInstance();
             }
-            case NOT_LEADER -> throw EtcdError.NOT_LEADER.exception();
-            case BAD_TRANSFEREE -> throw EtcdError.BAD_TRANSFEREE.exception();
-            case TIMED_OUT -> throw EtcdError.TRANSFER_TIMED_OUT.exception();
+            case NOT_LEADER -> throw ApiError.NOT_LEADER.exception();
+            case BAD_TRANSFEREE -> throw ApiError.BAD_TRANSFEREE.exception();
+            case TIMED_OUT -> throw ApiError.TRANSFER_TIMED_OUT.exception();
         });
     }
 
@@ -135,11 +136,11 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
             return;
         }
         if (request.getAction() == DowngradeRequest.DowngradeAction.UNRECOGNIZED) {
-            call.onError(EtcdError.UNKNOWN_METHOD.exception());
+            call.onError(ApiError.UNKNOWN_METHOD.exception());
             return;
         }
         boolean wellFormed = VERSION.matcher(request.getVersion()).matches();
-        call.onError((wellFormed ? EtcdError.DOWNGRADE_TARGET : EtcdError.DOWNGRADE_FORMAT).exception());
+        call.onError((wellFormed ? ApiError.DOWNGRADE_TARGET : ApiError.DOWNGRADE_FORMAT).exception());
     }
 
     /**
@@ -180,7 +181,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
                 .setIsLearner(status.getRole() == Role.LISTENER)
                 .setDowngradeInfo(DowngradeInfo.getDefaultInstance());
         if (status.getLeaderId() == 0) {
-            response.addErrors(EtcdError.NO_LEADER.text());
+            response.addErrors(ApiError.NO_LEADER.text());
         }
         view.alarms().forEach(alarm -> response.addErrors(Alarms.text(alarm)));
         return response.build();
@@ -189,7 +190,7 @@ public final class MaintenanceService extends MaintenanceGrpc.MaintenanceImplBas
     private HashKVResponse hash(View view, long revision) {
         HashResult result = view.hash(revision);
         if (result instanceof HashResult.Rejected rejected) {
-            throw EtcdError.of(rejected.reason()).exception();
+            throw ApiErrors.of(rejected.reason()).exception();
         }
         HashResult.Hash hash = (HashResult.Hash) result;
         return HashKVResponse.newBuilder()

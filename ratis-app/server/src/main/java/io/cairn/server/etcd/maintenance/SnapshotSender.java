@@ -2,12 +2,12 @@ package io.cairn.server.etcd.maintenance;
 
 import com.google.protobuf.ByteString;
 import com.google.protobuf.UnsafeByteOperations;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.SnapshotResponse;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
 import io.cairn.server.etcd.snapshotfile.BackupSource.Backup;
 import io.cairn.server.rpc.BackupStreams;
 import io.cairn.server.rpc.BackupStreams.Readiness;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.Streaming;
@@ -33,9 +33,9 @@ final class SnapshotSender implements Streaming {
     private static final int STREAMS_MAX = 4;
 
     private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(
-            EtcdError.STOPPED.status(),
-            EtcdError.TOO_MANY_REQUESTS.status(),
-            EtcdError.TIMED_OUT.status(),
+            ApiError.STOPPED.status(),
+            ApiError.TOO_MANY_REQUESTS.status(),
+            ApiError.TIMED_OUT.status(),
             "; discard this backup");
 
     private final BackupSource backups;

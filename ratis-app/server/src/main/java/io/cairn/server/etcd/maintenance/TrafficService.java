@@ -13,8 +13,8 @@ import io.cairn.api.admin.TimesOfResponse;
 import io.cairn.api.admin.TopRequest;
 import io.cairn.api.admin.TopResponse;
 import io.cairn.api.admin.TrafficGrpc;
+import io.cairn.api.error.ApiError;
 import io.cairn.common.Bytes;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.traffic.TrafficLimits;
 import io.cairn.server.traffic.TrafficMonitor;
@@ -60,7 +60,7 @@ public final class TrafficService extends TrafficGrpc.TrafficImplBase {
     private static HistoryResponse history(HistoryRequest request, View view) {
         long revision = request.getRevision() > 0 ? request.getRevision() : view.revision();
         if (revision < view.compactedRevision()) {
-            throw EtcdError.COMPACTED.exception();
+            throw ApiError.COMPACTED.exception();
         }
         HistoryResponse.Builder history = HistoryResponse.newBuilder();
         for (KeyChange change :

@@ -1,5 +1,6 @@
 package io.cairn.server.etcd.watch;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchCreateRequest.FilterType;
 import io.cairn.api.etcd.WatchRequest;
@@ -7,7 +8,6 @@ import io.cairn.api.etcd.WatchResponse;
 import io.cairn.common.Bytes;
 import io.cairn.server.budget.Spools;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.SpooledStream;
 import io.cairn.server.rpc.WireBytes;
@@ -164,7 +164,7 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
 
     @Override
     public void stopped() {
-        context.replies().fail(call, EtcdError.STOPPED.exception());
+        context.replies().fail(call, ApiError.STOPPED.exception());
     }
 
     @Override
@@ -183,14 +183,14 @@ final class WatchCall implements WatchListener, StreamObserver<WatchRequest> {
     private static String text(Rejection why) {
         return switch (why) {
             // Clients match on these texts, which are in grpc-go's format.
-            case NO_USER -> "rpc error: code = InvalidArgument desc = " + EtcdError.USER_NAME_EMPTY.text();
-            case LOGGED_OUT -> "rpc error: code = Unauthenticated desc = " + EtcdError.INVALID_TOKEN.text();
+            case NO_USER -> "rpc error: code = InvalidArgument desc = " + ApiError.USER_NAME_EMPTY.text();
+            case LOGGED_OUT -> "rpc error: code = Unauthenticated desc = " + ApiError.INVALID_TOKEN.text();
             case MACHINE_SUSPENDED ->
-                "rpc error: code = FailedPrecondition desc = " + EtcdError.MACHINE_SUSPENDED.text();
-            case DENIED -> "rpc error: code = PermissionDenied desc = " + EtcdError.PERMISSION_DENIED.text();
+                "rpc error: code = FailedPrecondition desc = " + ApiError.MACHINE_SUSPENDED.text();
+            case DENIED -> "rpc error: code = PermissionDenied desc = " + ApiError.PERMISSION_DENIED.text();
             case EMPTY_RANGE -> "mvcc: watcher range is empty";
             case DUPLICATE_ID -> "mvcc: duplicate watch ID provided on the WatchStream";
-            case NEGATIVE_REVISION -> EtcdError.COMPACTED.text();
+            case NEGATIVE_REVISION -> ApiError.COMPACTED.text();
             case TOO_MANY -> "cairn: this peer has reached its limit of watches";
         };
     }

@@ -1,12 +1,14 @@
 package io.cairn.server.port.gateway;
 
 import com.google.protobuf.Message;
+import io.cairn.api.error.ApiError;
+import io.cairn.api.error.ErrorTrailers;
 import io.cairn.api.etcd.AuthGrpc;
+import io.cairn.api.log.ErrorDetails;
 import io.cairn.common.Utf8;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.SpoolException;
 import io.cairn.server.port.http.Exchange;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.Origin;
 import io.cairn.store.model.Tenant;
 import io.grpc.CallOptions;
@@ -114,7 +116,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
                             MachineBodies.withKey(request, exchange.request().headers()))
                     .toList();
         } catch (StatusRuntimeException rejected) {
-            end(rejected.getStatus());
+            end(rejected.getStatus(), rejected.getTrailers());
             return;
         }
         context.run(() -> call(channel, requests));
@@ -162,8 +164,8 @@ final class GatewayCall extends ClientCall.Listener<Response> {
     private String body() {
         if (exchange.request().tooLarge() && tenant().equals(Tenant.ANONYMOUS)) {
             throw (exchange.request().headers().contains(HttpHeaderNames.AUTHORIZATION)
-                            ? EtcdError.INVALID_TOKEN
-                            : EtcdError.USER_NAME_EMPTY)
+                            ? ApiError.INVALID_TOKEN
+                            : ApiError.USER_NAME_EMPTY)
                     .exception();
         }
         if (exchange.request().tooLarge()) {
@@ -205,7 +207,7 @@ final class GatewayCall extends ClientCall.Listener<Response> {
 
     @Override
     public void onClose(Status status, Metadata trailers) {
-        end(status);
+        end(status, trailers);
     }
 
     private void then(@Nullable Response message, Runnable step) {
@@ -244,11 +246,11 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         return route.streamsResponses() ? "{\"error\":" + error + "}\n" : error;
     }
 
-    private void end(Status status) {
+    private void end(Status status, @Nullable Metadata trailers) {
         Response last = unaryResponse;
         then(last, () -> {
             try (last) {
-                writeEnd(status, last);
+                writeEnd(status, ErrorTrailers.details(trailers), last);
             } finally {
                 exchange.end();
                 ended.accept(this);
@@ -256,15 +258,15 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         });
     }
 
-    private void writeEnd(Status status, @Nullable Response last) {
+    private void writeEnd(Status status, ErrorDetails details, @Nullable Response last) {
         try {
             if (status.isOk()) {
                 write(status, last == null ? out -> {} : printer(last));
             } else {
-                writeError(status);
+                writeError(status, details);
             }
         } catch (IOException | RuntimeException e) {
-            writeError(failure(e));
+            writeError(failure(e), ErrorDetails.getDefaultInstance());
         }
     }
 
@@ -272,8 +274,8 @@ final class GatewayCall extends ClientCall.Listener<Response> {
         return route.format() == Route.Format.VERBATIM ? out -> MachineBodies.print(response, out) : response::print;
     }
 
-    private void writeError(Status status) {
-        String error = ProtoJson.error(status);
+    private void writeError(Status status, ErrorDetails details) {
+        String error = ProtoJson.error(status, details);
         try {
             write(status, out -> out.append(errorText(error)));
         } catch (IOException impossible) {

@@ -11,6 +11,7 @@ import com.google.protobuf.InvalidProtocolBufferException;
 import com.google.protobuf.Message;
 import com.google.protobuf.util.JsonFormat;
 import io.cairn.api.etcd.RequestOp;
+import io.cairn.api.log.ErrorDetails;
 import io.grpc.Status;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -143,10 +144,21 @@ final class ProtoJson {
 
     /** Returns the error body in etcd's format. */
     static String error(Status status) {
+        return error(status, ErrorDetails.getDefaultInstance());
+    }
+
+    /** Prints an error with its reason and its position, if it has them. The position is a string, like every int64. */
+    static String error(Status status, ErrorDetails details) {
         JsonObject error = new JsonObject();
         error.addProperty("code", status.getCode().value());
         String text = status.getDescription();
         error.addProperty("message", text == null ? status.getCode().name() : text);
+        if (!details.getReason().isEmpty()) {
+            error.addProperty("reason", details.getReason());
+        }
+        if (details.hasPosition()) {
+            error.addProperty("position", Long.toString(details.getPosition()));
+        }
         return error.toString();
     }
 

@@ -8,6 +8,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthDisableRequest;
 import io.cairn.api.etcd.AuthEnableRequest;
 import io.cairn.api.etcd.AuthGrpc;
@@ -32,7 +33,6 @@ import io.cairn.api.etcd.Permission;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.UserAddOptions;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.Store;
@@ -83,10 +83,10 @@ class AuthServiceIT {
     @Test
     void shouldReportThatAuthenticationIsOff() {
         assertEquals(
-                wire(EtcdError.ROOT_NOT_FOUND), error(() -> auth().authEnable(AuthEnableRequest.getDefaultInstance())));
+                wire(ApiError.ROOT_NOT_FOUND), error(() -> auth().authEnable(AuthEnableRequest.getDefaultInstance())));
         assertHeader(auth().authDisable(AuthDisableRequest.getDefaultInstance()).getHeader());
         assertEquals(
-                wire(EtcdError.AUTH_NOT_ENABLED),
+                wire(ApiError.AUTH_NOT_ENABLED),
                 error(() -> auth().authenticate(
                                 AuthenticateRequest.newBuilder().setName("root").build())));
         addUser("u");
@@ -113,14 +113,14 @@ class AuthServiceIT {
                 .setRole("root")
                 .build();
         assertHeader(auth().userRevokeRole(revoke).getHeader());
-        assertEquals(wire(EtcdError.ROLE_NOT_GRANTED), error(() -> auth().userRevokeRole(revoke)));
+        assertEquals(wire(ApiError.ROLE_NOT_GRANTED), error(() -> auth().userRevokeRole(revoke)));
         auth().roleDelete(AuthRoleDeleteRequest.newBuilder().setRole("r").build());
         assertEquals(List.of(), auth().userGet(user("a")).getRolesList());
         AuthUserDeleteRequest delete =
                 AuthUserDeleteRequest.newBuilder().setName("a").build();
         assertHeader(auth().userDelete(delete).getHeader());
-        assertEquals(wire(EtcdError.USER_NOT_FOUND), error(() -> auth().userDelete(delete)));
-        assertEquals(wire(EtcdError.USER_NOT_FOUND), error(() -> auth().userGet(user("a"))));
+        assertEquals(wire(ApiError.USER_NOT_FOUND), error(() -> auth().userDelete(delete)));
+        assertEquals(wire(ApiError.USER_NOT_FOUND), error(() -> auth().userGet(user("a"))));
     }
 
     @Test
@@ -150,23 +150,23 @@ class AuthServiceIT {
     void shouldRejectLikeEtcd() {
         addUser("u");
         auth().roleAdd(role("r"));
-        assertEquals(wire(EtcdError.USER_NAME_EMPTY), error(() -> addUser("")));
-        assertEquals(wire(EtcdError.USER_EXISTS), error(() -> addUser("u")));
-        assertEquals(wire(EtcdError.ROLE_NAME_EMPTY), error(() -> auth().roleAdd(role(""))));
-        assertEquals(wire(EtcdError.ROLE_EXISTS), error(() -> auth().roleAdd(role("r"))));
-        assertEquals(wire(EtcdError.USER_NOT_FOUND), error(() -> changePassword("x", "y")));
-        assertEquals(wire(EtcdError.USER_NOT_FOUND), error(() -> auth().userGrantRole(grant("x", "r"))));
-        assertEquals(wire(EtcdError.ROLE_NOT_FOUND), error(() -> auth().userGrantRole(grant("u", "x"))));
-        assertEquals(wire(EtcdError.ROLE_NOT_FOUND), error(() -> auth().roleGet(get("root"))));
+        assertEquals(wire(ApiError.USER_NAME_EMPTY), error(() -> addUser("")));
+        assertEquals(wire(ApiError.USER_EXISTS), error(() -> addUser("u")));
+        assertEquals(wire(ApiError.ROLE_NAME_EMPTY), error(() -> auth().roleAdd(role(""))));
+        assertEquals(wire(ApiError.ROLE_EXISTS), error(() -> auth().roleAdd(role("r"))));
+        assertEquals(wire(ApiError.USER_NOT_FOUND), error(() -> changePassword("x", "y")));
+        assertEquals(wire(ApiError.USER_NOT_FOUND), error(() -> auth().userGrantRole(grant("x", "r"))));
+        assertEquals(wire(ApiError.ROLE_NOT_FOUND), error(() -> auth().userGrantRole(grant("u", "x"))));
+        assertEquals(wire(ApiError.ROLE_NOT_FOUND), error(() -> auth().roleGet(get("root"))));
         assertEquals(
-                wire(EtcdError.ROLE_NOT_FOUND),
+                wire(ApiError.ROLE_NOT_FOUND),
                 error(() -> auth().roleDelete(
                                 AuthRoleDeleteRequest.newBuilder().setRole("x").build())));
-        assertEquals(wire(EtcdError.ROLE_NOT_FOUND), error(() -> auth().roleRevokePermission(revoke("x", "a", ""))));
+        assertEquals(wire(ApiError.ROLE_NOT_FOUND), error(() -> auth().roleRevokePermission(revoke("x", "a", ""))));
         assertEquals(
-                wire(EtcdError.PERMISSION_NOT_GRANTED), error(() -> auth().roleRevokePermission(revoke("r", "a", ""))));
+                wire(ApiError.PERMISSION_NOT_GRANTED), error(() -> auth().roleRevokePermission(revoke("r", "a", ""))));
         assertEquals(
-                wire(EtcdError.PERMISSION_NOT_GIVEN),
+                wire(ApiError.PERMISSION_NOT_GIVEN),
                 error(() -> auth().roleGrantPermission(AuthRoleGrantPermissionRequest.newBuilder()
                         .setName("x")
                         .build())));
@@ -179,16 +179,16 @@ class AuthServiceIT {
                         .setPermTypeValue(9)
                         .build())) {
             assertEquals(
-                    wire(EtcdError.INVALID_AUTH_MANAGEMENT),
+                    wire(ApiError.INVALID_AUTH_MANAGEMENT),
                     error(() -> auth().roleGrantPermission(grant("r", bad))),
                     bad.toString());
         }
         assertEquals(
-                wire(EtcdError.ROLE_NOT_FOUND),
+                wire(ApiError.ROLE_NOT_FOUND),
                 error(() -> auth().roleGrantPermission(grant("x", permission(Permission.Type.READ, "a", "")))));
-        assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> auth().roleAdd(role("r".repeat(1_572_864)))));
+        assertEquals(wire(ApiError.REQUEST_TOO_LARGE), error(() -> auth().roleAdd(role("r".repeat(1_572_864)))));
         server.peer.role = Role.LISTENER;
-        assertEquals(wire(EtcdError.LEARNER), error(() -> auth().userList(AuthUserListRequest.getDefaultInstance())));
+        assertEquals(wire(ApiError.LEARNER), error(() -> auth().userList(AuthUserListRequest.getDefaultInstance())));
     }
 
     @Test
@@ -213,7 +213,7 @@ class AuthServiceIT {
     void shouldReadUsersAndRolesLinearizably() {
         server.peer.barrier =
                 CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
-        String noLeader = wire(EtcdError.NO_LEADER);
+        String noLeader = wire(ApiError.NO_LEADER);
         assertEquals(noLeader, error(() -> auth().userGet(user("u"))));
         assertEquals(noLeader, error(() -> auth().userList(AuthUserListRequest.getDefaultInstance())));
         assertEquals(noLeader, error(() -> auth().roleGet(get("r"))));

@@ -8,9 +8,9 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import at.favre.lib.crypto.bcrypt.BCrypt;
 import at.favre.lib.crypto.bcrypt.LongPasswordStrategies;
+import io.cairn.api.error.ApiError;
 import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Requester;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.model.PasswordHash;
 import io.grpc.StatusRuntimeException;
 import java.net.InetSocketAddress;
@@ -124,7 +124,7 @@ class PasswordsTest {
         } while (!guess.isCompletedExceptionally() && ++guesses < 2 * Passwords.WAITING_MAX);
         assertTrue(guess.isCompletedExceptionally(), guesses + " passwords wait");
         assertEquals(
-                EtcdError.TOO_MANY_REQUESTS.text(), failure(guess).getStatus().getDescription());
+                ApiError.TOO_MANY_REQUESTS.text(), failure(guess).getStatus().getDescription());
         // This login must not wait behind the queued guesses, which would take minutes to hash.
         assertTrue(passwords
                 .matches(connection(2), "root", "right", hash)
@@ -137,7 +137,7 @@ class PasswordsTest {
     void shouldNotHashForACancelledCall() {
         CompletableFuture<Boolean> login =
                 passwords.matches(new Requester(ClientId.LOCAL, () -> true), "root", "", null);
-        assertEquals(EtcdError.TIMED_OUT.text(), failure(login).getStatus().getDescription());
+        assertEquals(ApiError.TIMED_OUT.text(), failure(login).getStatus().getDescription());
     }
 
     private static Requester connection(int port) {

@@ -3,13 +3,13 @@ package io.cairn.server.etcd.kv;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.HashKVRequest;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.TooStaleException;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.Store;
@@ -114,7 +114,7 @@ class FutureRevisionIT {
     @ParameterizedTest
     @EnumSource
     void shouldRejectARevisionThatIsNotCommitted(Read read) {
-        assertEquals(TestServer.wire(EtcdError.FUTURE_REVISION), TestServer.error(() -> read(read, NEXT)));
+        assertEquals(TestServer.wire(ApiError.FUTURE_REVISION), TestServer.error(() -> read(read, NEXT)));
     }
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.api.etcd.PutRequest;
@@ -13,7 +14,6 @@ import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Outcome.Reason;
@@ -54,8 +54,8 @@ class KvErrorsIT {
             "UNKNOWN etcdserver: internal error, the request changed nothing; see the log of the server";
     private static final Map<Reason, String> REJECTED = Map.ofEntries(
             Map.entry(Reason.NO_STATE_MACHINE, "FAILED_PRECONDITION cairn: the cluster has no state machine"),
-            Map.entry(Reason.MACHINE_SUSPENDED, "FAILED_PRECONDITION " + EtcdError.MACHINE_SUSPENDED.text()),
-            Map.entry(Reason.MACHINE_CHANGED, "FAILED_PRECONDITION " + EtcdError.MACHINE_CHANGED.text()),
+            Map.entry(Reason.MACHINE_SUSPENDED, "FAILED_PRECONDITION " + ApiError.MACHINE_SUSPENDED.text()),
+            Map.entry(Reason.MACHINE_CHANGED, "FAILED_PRECONDITION " + ApiError.MACHINE_CHANGED.text()),
             Map.entry(Reason.KEY_NOT_FOUND, "INVALID_ARGUMENT etcdserver: key not found"),
             Map.entry(Reason.LEASE_NOT_FOUND, "NOT_FOUND etcdserver: requested lease not found"),
             Map.entry(Reason.LEASE_EXISTS, "FAILED_PRECONDITION etcdserver: lease already exists"),
@@ -181,9 +181,9 @@ class KvErrorsIT {
                 .setLease(1)
                 .setIgnoreLease(true)
                 .build();
-        assertEquals(wire(EtcdError.EMPTY_KEY), error(() -> server.kv().put(all)));
+        assertEquals(wire(ApiError.EMPTY_KEY), error(() -> server.kv().put(all)));
         PutRequest both = all.toBuilder().setKey(KEY).build();
-        assertEquals(wire(EtcdError.VALUE_PROVIDED), error(() -> server.kv().put(both)));
+        assertEquals(wire(ApiError.VALUE_PROVIDED), error(() -> server.kv().put(both)));
     }
 
     @Test
@@ -204,7 +204,7 @@ class KvErrorsIT {
     void shouldRejectMessagesOverTheTransportsLimit() {
         int largest = 2_097_152;
         int framing = valueOf(largest - 64).getSerializedSize() - (largest - 64);
-        assertEquals(wire(EtcdError.REQUEST_TOO_LARGE), error(() -> server.kv().put(valueOf(largest - framing))));
+        assertEquals(wire(ApiError.REQUEST_TOO_LARGE), error(() -> server.kv().put(valueOf(largest - framing))));
         assertEquals(
                 "RESOURCE_EXHAUSTED grpc: received message larger than max (2097153 vs. 2097152)",
                 error(() -> server.kv().put(valueOf(largest - framing + 1))));

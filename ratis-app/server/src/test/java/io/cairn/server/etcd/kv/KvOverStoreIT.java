@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.DeleteRangeRequest;
@@ -17,7 +18,6 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.Store;
@@ -127,7 +127,7 @@ class KvOverStoreIT {
                 .addSuccess(rangeOp("a", 3))
                 .build();
         assertEquals(
-                TestServer.wire(EtcdError.FUTURE_REVISION),
+                TestServer.wire(ApiError.FUTURE_REVISION),
                 TestServer.error(() -> server.kv().txn(request)));
         assertEquals(0, range("b").getCount());
         assertEquals(2, range("b").getHeader().getRevision());
@@ -144,11 +144,11 @@ class KvOverStoreIT {
                 .addSuccess(rangeOp("a", -5))
                 .build();
         assertEquals(
-                TestServer.wire(EtcdError.COMPACTED),
+                TestServer.wire(ApiError.COMPACTED),
                 TestServer.error(() -> server.kv().txn(request)));
         TxnRequest readOnly = request.toBuilder().removeSuccess(0).build();
         assertEquals(
-                TestServer.wire(EtcdError.COMPACTED),
+                TestServer.wire(ApiError.COMPACTED),
                 TestServer.error(() -> server.kv().txn(readOnly)));
     }
 
@@ -162,12 +162,12 @@ class KvOverStoreIT {
         assertEquals(3, hash(0).getHashRevision());
         server.kv().compact(CompactionRequest.newBuilder().setRevision(3).build());
         assertEquals(3, hash(0).getCompactRevision());
-        assertEquals(TestServer.wire(EtcdError.COMPACTED), TestServer.error(() -> hash(2)));
-        assertEquals(TestServer.wire(EtcdError.FUTURE_REVISION), TestServer.error(() -> hash(9)));
+        assertEquals(TestServer.wire(ApiError.COMPACTED), TestServer.error(() -> hash(2)));
+        assertEquals(TestServer.wire(ApiError.FUTURE_REVISION), TestServer.error(() -> hash(9)));
         RangeRequest old =
                 RangeRequest.newBuilder().setKey(bytes("a")).setRevision(2).build();
         assertEquals(
-                TestServer.wire(EtcdError.COMPACTED),
+                TestServer.wire(ApiError.COMPACTED),
                 TestServer.error(() -> server.kv().range(old)));
     }
 

@@ -9,6 +9,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.CompactionRequest;
 import io.cairn.api.etcd.CompactionResponse;
 import io.cairn.api.etcd.DeleteRangeRequest;
@@ -23,7 +24,6 @@ import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
 import io.cairn.common.Bytes;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.statemachine.KeyRange;
@@ -196,15 +196,15 @@ class KvServiceIT {
         peer.deleted.complete(null);
         assertEquals(header(8), first.get(60, TimeUnit.SECONDS).getHeader());
         peer.respondWith(new Outcome.Rejected(8, Reason.COMPACTED));
-        assertEquals(wire(EtcdError.COMPACTED), error(() -> server.kv().compact(request)));
+        assertEquals(wire(ApiError.COMPACTED), error(() -> server.kv().compact(request)));
     }
 
     @Test
     void shouldServeOnlyStaleReadsAsALearner() {
         peer.role = Role.LISTENER;
-        assertEquals(wire(EtcdError.LEARNER), error(() -> server.kv().put(put(KEY))));
+        assertEquals(wire(ApiError.LEARNER), error(() -> server.kv().put(put(KEY))));
         RangeRequest fresh = RangeRequest.newBuilder().setKey(KEY).build();
-        assertEquals(wire(EtcdError.LEARNER), error(() -> server.kv().range(fresh)));
+        assertEquals(wire(ApiError.LEARNER), error(() -> server.kv().range(fresh)));
         server.kv().range(fresh.toBuilder().setSerializable(true).build());
         assertTrue(peer.proposed.isEmpty());
     }

@@ -4,9 +4,9 @@ import static io.cairn.server.rpc.TestServer.error;
 import static io.cairn.server.rpc.TestServer.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.model.Outcome;
 import java.util.List;
@@ -29,7 +29,7 @@ class NestedTxnParserIT {
 
     @Test
     void shouldRejectDeeperOnesAsEtcdHoweverDeep() {
-        String expected = wire(EtcdError.TOO_MANY_OPERATIONS);
+        String expected = wire(ApiError.TOO_MANY_OPERATIONS);
         for (int depth : new int[] {130, 149, 150, 151, 400}) {
             assertEquals(expected, error(() -> server.kv().txn(nested(depth))), "depth " + depth);
         }

@@ -8,11 +8,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.RangeStreamResponse;
 import io.cairn.common.Bytes;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.Store;
@@ -136,7 +136,7 @@ class RangeStreamIT {
         apply(new Compact(402));
         StatusRuntimeException compacted =
                 assertThrows(StatusRuntimeException.class, () -> stream.forEachRemaining(chunk -> {}));
-        assertEquals(EtcdError.COMPACTED.text(), compacted.getStatus().getDescription());
+        assertEquals(ApiError.COMPACTED.text(), compacted.getStatus().getDescription());
     }
 
     @Test
@@ -152,11 +152,11 @@ class RangeStreamIT {
         assertEquals(filters, rejection(all().setMaxModRevision(1)));
         assertEquals(filters, rejection(all().setMinCreateRevision(1)));
         assertEquals(filters, rejection(all().setMaxCreateRevision(1)));
-        assertEquals(TestServer.wire(EtcdError.EMPTY_KEY), rejection(all().clearKey()));
-        assertEquals(TestServer.wire(EtcdError.INVALID_SORT_OPTION), rejection(all().setSortOrderValue(9)));
-        assertEquals(TestServer.wire(EtcdError.FUTURE_REVISION), rejection(all().setRevision(99)));
+        assertEquals(TestServer.wire(ApiError.EMPTY_KEY), rejection(all().clearKey()));
+        assertEquals(TestServer.wire(ApiError.INVALID_SORT_OPTION), rejection(all().setSortOrderValue(9)));
+        assertEquals(TestServer.wire(ApiError.FUTURE_REVISION), rejection(all().setRevision(99)));
         server.peer.role = Role.LISTENER;
-        assertEquals(TestServer.wire(EtcdError.LEARNER), rejection(all().setSerializable(true)));
+        assertEquals(TestServer.wire(ApiError.LEARNER), rejection(all().setSerializable(true)));
     }
 
     /** As in etcd, no sort order means key order, regardless of the sort target. */

@@ -6,13 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.Compare;
 import io.cairn.api.etcd.DeleteRangeRequest;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.store.command.CommandWriter;
 import java.util.Arrays;
 import java.util.List;
@@ -22,40 +22,40 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class TxnValidationTest {
-    private static @Nullable EtcdError check(TxnRequest request) {
+    private static @Nullable ApiError check(TxnRequest request) {
         return TxnValidation.check(request, 128);
     }
 
     @Test
     void shouldAllowTheConfiguredNumberOfOperations() {
         assertNull(TxnValidation.check(then(puts(10_000)), 10_000));
-        assertEquals(EtcdError.TOO_MANY_OPERATIONS, TxnValidation.check(then(puts(3)), 2));
+        assertEquals(ApiError.TOO_MANY_OPERATIONS, TxnValidation.check(then(puts(3)), 2));
     }
 
     @Test
     void shouldAllowAsManyOperationsLikeEtcd() {
         assertNull(check(then(puts(128))));
-        assertEquals(EtcdError.TOO_MANY_OPERATIONS, check(then(puts(129))));
+        assertEquals(ApiError.TOO_MANY_OPERATIONS, check(then(puts(129))));
         assertEquals(
-                EtcdError.TOO_MANY_OPERATIONS,
+                ApiError.TOO_MANY_OPERATIONS,
                 check(TxnRequest.newBuilder().addAllFailure(List.of(puts(129))).build()));
         TxnRequest.Builder compares = TxnRequest.newBuilder();
         IntStream.range(0, 129).forEach(i -> compares.addCompare(compare("k")));
-        assertEquals(EtcdError.TOO_MANY_OPERATIONS, check(compares.build()));
+        assertEquals(ApiError.TOO_MANY_OPERATIONS, check(compares.build()));
     }
 
     @Test
     void shouldGiveNestedTransactionsWhatTheirParentLeaves() {
         RequestOp one = txn(then(put("n")));
         assertNull(check(then(concat(puts(126), one))));
-        assertEquals(EtcdError.TOO_MANY_OPERATIONS, check(then(concat(puts(127), one))));
+        assertEquals(ApiError.TOO_MANY_OPERATIONS, check(then(concat(puts(127), one))));
         assertNull(check(then(concat(puts(127), txn(TxnRequest.getDefaultInstance())))));
     }
 
     @Test
     void shouldBoundTheDepth() {
         assertNull(check(nested(129)));
-        assertEquals(EtcdError.TOO_MANY_OPERATIONS, check(nested(130)));
+        assertEquals(ApiError.TOO_MANY_OPERATIONS, check(nested(130)));
     }
 
     /** A nested put is checked once per enclosing transaction, and each check takes time. */
@@ -74,27 +74,27 @@ class TxnValidationTest {
         for (int depth = 10; depth < 40; depth++) {
             request = then(txn(request), put("level " + depth));
         }
-        assertEquals(EtcdError.TOO_MANY_OPERATIONS, TxnValidation.check(request, 200_000));
+        assertEquals(ApiError.TOO_MANY_OPERATIONS, TxnValidation.check(request, 200_000));
     }
 
     @Test
     void shouldCheckOperationsAsIfTheyStoodAlone() {
-        assertEquals(EtcdError.EMPTY_KEY, check(then(put(""))));
-        assertEquals(EtcdError.EMPTY_KEY, check(then(delete("", ""))));
+        assertEquals(ApiError.EMPTY_KEY, check(then(put(""))));
+        assertEquals(ApiError.EMPTY_KEY, check(then(delete("", ""))));
         assertEquals(
-                EtcdError.EMPTY_KEY,
+                ApiError.EMPTY_KEY,
                 check(TxnRequest.newBuilder().addCompare(compare("")).build()));
         RequestOp badSort = RequestOp.newBuilder()
                 .setRequestRange(RangeRequest.newBuilder().setKey(bytes("k")).setSortOrderValue(9))
                 .build();
-        assertEquals(EtcdError.INVALID_SORT_OPTION, check(then(txn(then(badSort)))));
-        assertEquals(EtcdError.KEY_NOT_FOUND, check(then(RequestOp.getDefaultInstance())));
+        assertEquals(ApiError.INVALID_SORT_OPTION, check(then(txn(then(badSort)))));
+        assertEquals(ApiError.KEY_NOT_FOUND, check(then(RequestOp.getDefaultInstance())));
     }
 
     @Test
     void shouldCheckEverythingElseBeforeDuplicates() {
         assertEquals(
-                EtcdError.KEY_NOT_FOUND,
+                ApiError.KEY_NOT_FOUND,
                 check(TxnRequest.newBuilder()
                         .addSuccess(put("a"))
                         .addSuccess(put("a"))
@@ -160,8 +160,8 @@ class TxnValidationTest {
     }
 
     private static void assertDuplicate(RequestOp... branch) {
-        assertEquals(EtcdError.DUPLICATE_KEY, check(then(branch)));
-        assertEquals(EtcdError.DUPLICATE_KEY, check(orElse(branch)));
+        assertEquals(ApiError.DUPLICATE_KEY, check(then(branch)));
+        assertEquals(ApiError.DUPLICATE_KEY, check(orElse(branch)));
     }
 
     private static void assertFine(RequestOp... branch) {
@@ -234,7 +234,7 @@ class TxnValidationTest {
         }
 
         assertNull(TxnValidation.check(deepest, 1000));
-        assertEquals(EtcdError.TOO_MANY_OPERATIONS, TxnValidation.check(around(deepest), 1000));
+        assertEquals(ApiError.TOO_MANY_OPERATIONS, TxnValidation.check(around(deepest), 1000));
     }
 
     private static TxnRequest around(TxnRequest inner) {

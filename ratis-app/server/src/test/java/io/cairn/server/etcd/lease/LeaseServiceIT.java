@@ -5,6 +5,7 @@ import static io.cairn.server.rpc.TestServer.wire;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.LeaseGrantRequest;
 import io.cairn.api.etcd.LeaseGrantResponse;
 import io.cairn.api.etcd.LeaseLeasesRequest;
@@ -15,7 +16,6 @@ import io.cairn.api.etcd.LeaseTimeToLiveResponse;
 import io.cairn.api.etcd.ResponseHeader;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.leases.LeaseGrant;
@@ -93,7 +93,7 @@ class LeaseServiceIT {
         peer.respondWith(new Outcome.Rejected(3, Reason.LEASE_NOT_FOUND));
         assertEquals("NOT_FOUND etcdserver: requested lease not found", error(() -> revoke(1)));
         peer.failWith(new UnavailableException(UnavailableException.Reason.TIMED_OUT));
-        assertEquals(wire(EtcdError.TIMED_OUT), error(() -> revoke(1)));
+        assertEquals(wire(ApiError.TIMED_OUT), error(() -> revoke(1)));
     }
 
     private ResponseHeader revoke(long id) {
@@ -159,7 +159,7 @@ class LeaseServiceIT {
         peer.left = CompletableFuture.completedFuture(OptionalLong.of(41));
         assertEquals(-1, timeToLive(7, true).getTTL(), "revoked since the leader responded");
         peer.left = CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.NO_LEADER));
-        assertEquals(wire(EtcdError.NO_LEADER), error(() -> timeToLive(7, true)));
+        assertEquals(wire(ApiError.NO_LEADER), error(() -> timeToLive(7, true)));
     }
 
     @Test

@@ -165,9 +165,7 @@ class ClusterServiceIT {
                 Reason.UNHEALTHY,
                 "UNAVAILABLE etcdserver: unhealthy cluster",
                 Reason.BAD_TRANSFEREE,
-                "FAILED_PRECONDITION etcdserver: bad leader transferee",
-                Reason.NO_DRY_RUN,
-                "UNIMPLEMENTED cairn: the leader runs an older version, which cannot plan a membership change");
+                "FAILED_PRECONDITION etcdserver: bad leader transferee");
         for (Reason reason : Reason.values()) {
             peer.changeFails = new MemberChangeException(reason, "a detail, which is no part of the text");
             assertEquals(texts.get(reason), error(() -> server.cluster().memberAdd(add("http://h:1"))));

@@ -9,13 +9,13 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.Event;
 import io.cairn.api.etcd.Event.EventType;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchCreateRequest.FilterType;
 import io.cairn.api.etcd.WatchRequest;
 import io.cairn.api.etcd.WatchResponse;
-import io.cairn.server.rpc.EtcdError;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.server.rpc.WatchClient;
@@ -287,10 +287,10 @@ class WatchServiceIT {
         watch.create(all()).next();
         server.pump.close();
         Status end = watch.awaitEnd();
-        assertEquals(EtcdError.STOPPED.text(), end.getDescription());
+        assertEquals(ApiError.STOPPED.text(), end.getDescription());
         assertEquals(Status.Code.UNAVAILABLE, end.getCode());
         assertEquals(
-                EtcdError.STOPPED.text(),
+                ApiError.STOPPED.text(),
                 WatchClient.of(server.channel).awaitEnd().getDescription());
     }
 
@@ -330,7 +330,7 @@ class WatchServiceIT {
     void shouldRejectOnALearner() {
         server.peer.role = Role.LISTENER;
         Status end = WatchClient.of(server.channel).awaitEnd();
-        assertEquals(EtcdError.LEARNER.text(), end.getDescription());
+        assertEquals(ApiError.LEARNER.text(), end.getDescription());
         assertEquals(Status.Code.FAILED_PRECONDITION, end.getCode());
     }
 }

@@ -4,7 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.api.admin.ListSnapshotsRequest;
-import io.cairn.server.rpc.EtcdError;
+import io.cairn.api.error.ApiError;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
@@ -125,7 +125,7 @@ class RestartIT {
             assertEquals(0, leader.exitCode(Await.LONG), "exit code after SIGTERM");
         }
         List<String> messages = writers.errors().stream()
-                .filter(e -> e.contains("etcdserver") || e.contains(EtcdError.STOPPED.text()))
+                .filter(e -> e.contains("etcdserver") || e.contains(ApiError.STOPPED.text()))
                 .toList();
         assertEquals(List.of(), messages, "errors returned by the stopping peer");
         writers.assertExactlyOnce(others.get(0).client(), before);

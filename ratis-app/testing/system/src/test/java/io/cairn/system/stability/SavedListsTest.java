@@ -1,12 +1,12 @@
 package io.cairn.system.stability;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.cli.Cairn;
 import io.cairn.cli.Subcommands;
 import io.cairn.cli.text.Console;
 import io.cairn.consensus.MemberControl.MemberChangeException;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.transport.RpcMethod;
-import io.cairn.server.rpc.ErrorReason;
 import io.cairn.testkit.Checkout;
 import io.cairn.testkit.SavedList;
 import java.io.IOException;
@@ -40,7 +40,8 @@ class SavedListsTest {
     @Test
     void shouldKeepTheErrorsThatClientsRecognize() throws IOException {
         SavedList.read("errors")
-                .assertMatches(Stream.of(ErrorReason.values())
+                .assertMatches(Stream.of(ApiError.values())
+                        .filter(ApiError::hasReason)
                         .map(reason -> reason + " " + reason.exception("*").getMessage())
                         .toList());
     }
