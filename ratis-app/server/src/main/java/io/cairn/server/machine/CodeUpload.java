@@ -20,9 +20,6 @@ record CodeUpload(Store store, Proposals proposals) {
     /** Returns the reason why some member could not run this code, or null if all members can. */
     @Nullable
     String obstacle(MachineFile file) {
-        if (file.needsV11() && !store.status().versions().hasV11()) {
-            return file.code() + " uses the API of Cairn 1.1; upgrade all members, then run `cairn upgrade finalize`";
-        }
         // Allow only half of the limit, because a peer holds both the old and the new jar during a deployment.
         long limit = store.entryLimit().bytes() / 2;
         return file.unpackedBytes() <= limit

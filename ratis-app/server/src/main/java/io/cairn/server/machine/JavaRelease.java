@@ -38,7 +38,7 @@ record JavaRelease(int number) {
     void requireOn(Map<Long, MachineReport> reports, LongFunction<String> names) {
         reports.forEach((member, report) -> {
             int theirs = report.getJavaRelease();
-            if (theirs != 0 && theirs < number) {
+            if (theirs < number) {
                 throw new MachineStateException("the code needs Java " + number + ", but " + names.apply(member)
                         + " runs Java " + theirs + "; upgrade that member, or build the code with --release " + theirs);
             }

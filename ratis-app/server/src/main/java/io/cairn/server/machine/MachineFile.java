@@ -9,7 +9,6 @@ import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.MachineFailure;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.MessageDigest;
@@ -23,33 +22,20 @@ import java.util.Optional;
 import java.util.ServiceConfigurationError;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.regex.Pattern;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipException;
 import java.util.zip.ZipFile;
 
 /** The state machine in a jar or in a single source file, loaded and ready to be stored by a cluster. Immutable. */
 public final class MachineFile {
-    /**
-     * Matches a class file's references to the API that Cairn 1.1 added to the packages that a state machine shares
-     * with its peer. The common name {@code code} is matched as a whole constant, with its tag and length (JVMS 4.4.7).
-     */
-    private static final Pattern API_OF_V11 = Pattern.compile(
-            "io/cairn/(common/Request|statemachine/TypedKeys|json/(RecordCodec|TypedJsonMachine|Json(Command|Query|Timer|Request)))"
-                    + "|\\A(?=.*io/cairn/statemachine/Transaction).*memoryLimit"
-                    + "|\\A(?=.*io/cairn/statemachine/Rejection).*\\(Ljava/lang/Enum;Ljava/lang/String;\\)V"
-                    + "|\\A(?=.*io/cairn/statemachine/Rejection)(?=.*\\(\\)Ljava/util/Optional;).*\\x01\\x00\\x04code",
-            Pattern.DOTALL);
-
     private final MachineCode code;
     private final Bytes packed;
     private final long unpackedBytes;
     private final StateMachine instance;
-    private final boolean needsV11;
+
     private final JavaRelease javaRelease;
 
-    private MachineFile(String checksum, MachineJar jar, boolean needsV11) throws IOException {
-        this.needsV11 = needsV11;
+    private MachineFile(String checksum, MachineJar jar) throws IOException {
         packed = jar.pack();
         // Unpack and instantiate the jar as the peers will, so that a jar that would fail on the peers fails here.
         MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
@@ -72,9 +58,7 @@ public final class MachineFile {
                 throw new IOException("it changed while it was read");
             }
             return new MachineFile(
-                    hex(sha256(content)),
-                    new MachineJar(JsonLibrary.addedTo(own)).declaring(own.keySet()),
-                    usesApiOfV11(own));
+                    hex(sha256(content)), new MachineJar(JsonLibrary.addedTo(own)).declaring(own.keySet()));
         } catch (IOException | ServiceConfigurationError | LinkageError e) {
             String why = String.valueOf(e.getMessage()).replaceAll("\\s+", " ");
             throw new StartRefusedException("cannot load the state machine " + file + ": " + why, e);
@@ -97,11 +81,6 @@ public final class MachineFile {
     /** Returns the jar that the cluster stores. */
     Bytes packed() {
         return packed;
-    }
-
-    /** Returns whether the code uses classes or methods that a peer of Cairn 1.0 lacks. */
-    boolean needsV11() {
-        return needsV11;
     }
 
     /** Returns the problem that {@link MutableFields} finds in the code. Blocks. */
@@ -129,19 +108,6 @@ public final class MachineFile {
 
     long unpackedBytes() {
         return unpackedBytes;
-    }
-
-    /**
-     * Returns whether the application's classes use the API of Cairn 1.1. Cairn's own classes are ignored, because a
-     * jar that has them shaded in does not necessarily use everything that they refer to.
-     */
-    private static boolean usesApiOfV11(Map<String, byte[]> files) {
-        return files.entrySet().stream()
-                .filter(file ->
-                        file.getKey().endsWith(".class") && !file.getKey().startsWith("io/cairn/"))
-                .anyMatch(file -> API_OF_V11
-                        .matcher(new String(file.getValue(), StandardCharsets.ISO_8859_1))
-                        .find());
     }
 
     private static Bytes read(Path file) throws IOException {

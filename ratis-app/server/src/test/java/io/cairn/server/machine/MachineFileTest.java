@@ -1,7 +1,6 @@
 package io.cairn.server.machine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotSame;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -107,7 +106,7 @@ class MachineFileTest {
     @Test
     void shouldRejectCodeThatIsTooNewForAMember() {
         JavaRelease needed = new JavaRelease(21);
-        needed.requireOn(Map.of(1L, onJava(25), 2L, onJava(21), 3L, onJava(0)), id -> "n" + id);
+        needed.requireOn(Map.of(1L, onJava(25), 2L, onJava(21)), id -> "n" + id);
 
         MachineStateException rejected = assertThrows(
                 MachineStateException.class, () -> needed.requireOn(Map.of(2L, onJava(17)), id -> "n" + id));
@@ -187,23 +186,9 @@ class MachineFileTest {
     @Test
     void shouldRejectAJarThatIsTooLargeOnlyWithTheLibrariesThatAPeerAdds() throws Exception {
         Map<String, byte[]> files =
-                MachineSource.compile("A.java", "public class A" + BODY + "io.cairn.json.JsonCodec<String> codec; }");
+                MachineSource.compile("A.java", "public class A" + BODY + "io.cairn.json.RecordCodec<String> codec; }");
         files.put("libraries", new byte[MachineJar.BYTES_MAX - (1 << 20)]);
         assertRefused("with the libraries that a peer adds, it has more than 32 MiB", jar(files));
-    }
-
-    @Test
-    void shouldKnowWhetherAPeerOfCairn10CouldRunTheCode() throws Exception {
-        assertFalse(load("public class A" + BODY + "Object o = new Rejection(\"no\"); }")
-                .needsV11());
-        assertTrue(load("public class A" + BODY + "Object o = new Rejection(Thread.State.NEW, \"no\"); }")
-                .needsV11());
-        assertTrue(load("public class A" + BODY + "Object m(Rejection r) { return r.code(); } }")
-                .needsV11());
-        assertTrue(load("public class A" + BODY + "TypedKeys<String, String> keys; }")
-                .needsV11());
-        assertTrue(load("public class A" + BODY + "long m(Transaction t) { return t.memoryLimit(); } }")
-                .needsV11());
     }
 
     /** If the allocation failed in the JVM itself, the peer would exit. */
