@@ -60,15 +60,28 @@ has_members() {
   fi
 }
 
+# Replaces the stored code, and with it the stored JSON library, with a build against this version.
+new_code_reads_the_data() {
+  expect "a reload" Ledger cairn machine reload
+  expect "a stored value" '^152$' cairn submit '{"Deposit":{"account":"ana","amount":1}}'
+  since 1.1.0 || return 0
+  expect "a typed timer" '"Bill"' cairn machine timers
+  expect "a stored month and enum" '"month":"MARCH","tone":"FIRM"' cairn submit '{"Pay":{"account":"ana"}}'
+  [[ $(cairn machine timers) != *'"Bill"'* ]] || die "the timer was not cancelled"
+}
+
 for file in "$RELEASES"/*.tar.xz; do
   release=$(basename "$file" .tar.xz)
   step "the data directory and the backup of $release"
   mkdir "$work/$release"
   cd "$work/$release"
   tar --extract --file="$file"
-  start n1 data
+  # The comment makes the file differ from the one that the cluster runs.
+  { cat "$RELEASES/typed/Ledger.java" && echo '// This build.'; } >Ledger.java
+  start n1 data --state-machine=Ledger.java
   has_all_data
   has_members
+  new_code_reads_the_data
   ! compgen -G 'data/store/live-*/*.records' || die "a record file was not converted"
   crash n1
   cairn backup restore backups --run-code --name=n1 --data-dir=restored --initial-cluster=$MEMBERS &>n1.log

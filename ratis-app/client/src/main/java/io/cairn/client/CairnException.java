@@ -2,7 +2,6 @@ package io.cairn.client;
 
 import io.cairn.client.internal.RejectionDetail;
 import io.cairn.client.internal.ReportedReason;
-import io.cairn.common.Preview;
 import io.cairn.statemachine.Rejection;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -165,7 +164,6 @@ public final class CairnException extends RuntimeException {
      *
      * @return the code, or empty for a rejection without a code and for other failures
      */
-    @Preview
     public Optional<String> rejectionCode() {
         return kind == Kind.REJECTED ? new Rejection(String.valueOf(getMessage())).code() : Optional.empty();
     }

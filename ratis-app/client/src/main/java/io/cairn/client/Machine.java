@@ -8,7 +8,6 @@ import io.cairn.client.internal.Results;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.common.Preview;
 import io.cairn.common.Request;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -79,13 +78,11 @@ public final class Machine {
      * Like {@link #submit(Bytes)}, but takes a typed command and decodes its result. If the result cannot be decoded,
      * the call fails with INTERNAL, and {@link CairnException#applied()} is YES.
      */
-    @Preview
     public <R> R submit(Request<R> command) {
         return submit(command, "");
     }
 
     /** Like {@link #submit(Request)}, with an idempotency key as in {@link #submit(Bytes, String)}. */
-    @Preview
     public <R> R submit(Request<R> command, String idempotencyKey) {
         return submitSequenced(command, idempotencyKey).value();
     }
@@ -94,7 +91,6 @@ public final class Machine {
      * Like {@link #submit(Request, String)}, but also returns the sequence number of the last record that the command
      * appended.
      */
-    @Preview
     public <R> Sequenced<R> submitSequenced(Request<R> command, String idempotencyKey) {
         return Calls.await(async.submit(command.encoded(), idempotencyKey, true, applied -> decoded(applied, command)));
     }
@@ -130,7 +126,6 @@ public final class Machine {
     }
 
     /** Like {@link #query(Bytes)}, but takes a typed query and decodes its result. */
-    @Preview
     public <R> R query(Request<R> query) {
         return query.decodeResult(query(query.encoded()));
     }
@@ -174,13 +169,11 @@ public final class Machine {
         }
 
         /** See {@link Machine#submit(Request)}. */
-        @Preview
         public <R> CompletableFuture<R> submit(Request<R> command) {
             return submit(command, "");
         }
 
         /** See {@link Machine#submit(Request, String)}. */
-        @Preview
         public <R> CompletableFuture<R> submit(Request<R> command, String idempotencyKey) {
             return submit(
                     command.encoded(),
@@ -190,7 +183,6 @@ public final class Machine {
         }
 
         /** See {@link Machine#submitSequenced(Request, String)}. */
-        @Preview
         public <R> CompletableFuture<Sequenced<R>> submitSequenced(Request<R> command, String idempotencyKey) {
             return submit(command.encoded(), idempotencyKey, false, applied -> decoded(applied, command));
         }
@@ -201,7 +193,6 @@ public final class Machine {
         }
 
         /** See {@link Machine#query(Request)}. */
-        @Preview
         public <R> CompletableFuture<R> query(Request<R> query) {
             return Calls.mapped(query(query.encoded()), query::decodeResult);
         }

@@ -13,7 +13,7 @@ import java.util.concurrent.CompletableFuture;
  *
  * <pre>{@code
  * TypedMachine<Command, Balance> bank =
- *         client.machine().typed(JsonCodec.of(Command.class), JsonCodec.of(Balance.class));
+ *         client.machine().typed(RecordCodec.of(Command.class), RecordCodec.of(Balance.class));
  * Balance left = bank.submit(new Transfer("ana", "bo", 5));
  * }</pre>
  *

@@ -7,7 +7,6 @@ package io.cairn.common;
  *
  * @param <R> the type of the result
  */
-@Preview
 public interface Request<R> {
     /** Returns the bytes that the state machine receives. */
     Bytes encoded();

@@ -6,7 +6,6 @@ import io.cairn.client.Sequenced;
 import io.cairn.client.internal.Results;
 import io.cairn.common.Bytes;
 import io.cairn.common.HostPort;
-import io.cairn.common.Preview;
 import io.cairn.common.Request;
 import io.cairn.common.concurrent.AsyncCalls;
 import io.cairn.common.concurrent.CallbackExecutor;
@@ -163,7 +162,6 @@ public final class CairnPeer implements AutoCloseable {
      * Like {@link #submit(Bytes)}, but takes a typed command and decodes its result. If the result cannot be decoded,
      * the future fails with INTERNAL, and {@link CairnException#applied} is YES.
      */
-    @Preview
     public <R> CompletableFuture<R> submit(Request<R> command) {
         Bytes encoded = command.encoded();
         return submits.run(
@@ -173,7 +171,6 @@ public final class CairnPeer implements AutoCloseable {
     /**
      * Like {@link #submit(Request)}, but also returns the sequence number of the last record that the command appended.
      */
-    @Preview
     public <R> CompletableFuture<Sequenced<R>> submitSequenced(Request<R> command) {
         Bytes encoded = command.encoded();
         return submits.run(
@@ -183,7 +180,6 @@ public final class CairnPeer implements AutoCloseable {
     }
 
     /** Like {@link #query(Bytes)}, but takes a typed query and decodes its result. */
-    @Preview
     public <R> CompletableFuture<R> query(Request<R> query) {
         Bytes encoded = query.encoded();
         return queries.run(() -> open().query(encoded), answered -> query.decodeResult(answered.result()));

@@ -2,7 +2,6 @@ package io.cairn.junit;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.common.Preview;
 import io.cairn.common.Request;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Rejection;
@@ -109,7 +108,6 @@ public final class MachineTester implements AutoCloseable {
      * @throws IllegalArgumentException if the new code's version is lower than that of the current code, or if the
      *     new code keeps state in a field
      */
-    @Preview
     public void deploy(MachineFactory machines) {
         StateMachine next = TracedMachine.deployable(machines.get());
         if (next.version() < latest.version()) {
@@ -123,25 +121,21 @@ public final class MachineTester implements AutoCloseable {
     }
 
     /** Like {@link #submit(Bytes)}, but takes a typed command and decodes its result. */
-    @Preview
     public <R> R submit(Request<R> command) {
         return command.decodeResult(submit(command.encoded()));
     }
 
     /** Like {@link #submitAs(String, Bytes)}, but takes a typed command and decodes its result. */
-    @Preview
     public <R> R submitAs(String user, Request<R> command) {
         return command.decodeResult(submitAs(user, command.encoded()));
     }
 
     /** Like {@link #query(Bytes)}, but takes a typed query and decodes its result. */
-    @Preview
     public <R> R query(Request<R> query) {
         return query.decodeResult(query(query.encoded()));
     }
 
     /** Reads one of the state machine's own keys. */
-    @Preview
     public <K, V> Optional<V> get(TypedKeys<K, V> keys, K name) {
         try (View view = local.view()) {
             return keys.get(view.machineKeys(), name);
@@ -149,7 +143,6 @@ public final class MachineTester implements AutoCloseable {
     }
 
     /** Like {@link #log(String)}, but decodes the records with {@code codec}. */
-    @Preview
     public <V> List<V> log(String name, Codec<V> codec) {
         return log(name).stream().map(codec::decode).toList();
     }

@@ -1,6 +1,5 @@
 package io.cairn.statemachine;
 
-import io.cairn.common.Preview;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -43,7 +42,6 @@ public final class Rejection extends RuntimeException {
      *     underscores
      * @throws IllegalArgumentException if the constant's name does not have this form
      */
-    @Preview
     public Rejection(Enum<?> code, String reason) {
         this(code.name() + ": " + reason);
         if (code().isEmpty()) {
@@ -53,7 +51,6 @@ public final class Rejection extends RuntimeException {
     }
 
     /** Returns the code at the beginning of the reason, or empty if the reason has no code. */
-    @Preview
     public Optional<String> code() {
         Matcher code = CODE.matcher(reason());
         return code.lookingAt() ? Optional.of(code.group(1)) : Optional.empty();

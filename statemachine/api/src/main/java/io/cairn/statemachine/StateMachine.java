@@ -1,7 +1,6 @@
 package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
-import io.cairn.common.Preview;
 
 /**
  * Application code that runs on every peer and executes commands. The state of a state machine is the data that it
@@ -74,7 +73,6 @@ public interface StateMachine {
      * {@code cairn machine activate} call this method for the pending and the failed timers, and reject the code if it
      * throws. The default implementation accepts every timer.
      */
-    @Preview
     default void checkTimer(Bytes id) {}
 
     /**

@@ -1,7 +1,6 @@
 package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
-import io.cairn.common.Preview;
 import java.time.Instant;
 
 /**
@@ -77,7 +76,6 @@ public interface Transaction extends MutableKeys {
      * smallest {@code --memory-limit} in the cluster and is the same on every peer, so rejecting a command that exceeds
      * it is deterministic. Until the upgrade to Cairn 1.1 is finalized, the limit is {@link Long#MAX_VALUE}.
      */
-    @Preview
     default long memoryLimit() {
         return Long.MAX_VALUE;
     }

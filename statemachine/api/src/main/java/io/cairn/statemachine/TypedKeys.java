@@ -2,7 +2,6 @@ package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.common.Preview;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -26,7 +25,6 @@ import java.util.function.BiPredicate;
  * @param <K> the type of the names
  * @param <V> the type of the values
  */
-@Preview
 public record TypedKeys<K, V>(String prefix, Codec<K> names, Codec<V> values) {
     /** Returns the value for the given name, or empty if the key does not exist. */
     public Optional<V> get(Keys keys, K name) {

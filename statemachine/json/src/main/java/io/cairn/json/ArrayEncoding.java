@@ -20,7 +20,7 @@ record ArrayEncoding(Class<?> elementType, CollectionEncoding list) implements E
     @Override
     public Object read(JsonInput in) {
         if (elementType == char.class && in.json().currentToken() == JsonToken.VALUE_STRING) {
-            // JsonCodec stores characters as one string.
+            // Cairn 1.x stored characters as one string.
             return in.json().getString().toCharArray();
         }
         List<?> elements = (List<?>) list.read(in);

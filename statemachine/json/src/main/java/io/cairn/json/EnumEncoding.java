@@ -1,5 +1,7 @@
 package io.cairn.json;
 
+import java.time.DateTimeException;
+import java.time.Month;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -7,7 +9,10 @@ import java.util.Map;
 import java.util.Objects;
 import tools.jackson.core.JsonToken;
 
-/** Writes an enum constant by its name. Also reads the result of {@code toString()}, which {@link JsonCodec} stores. */
+/**
+ * Writes an enum constant by its name. Also reads what Cairn 1.x stored, which is the result of {@code toString()}, or
+ * the number of a {@link Month}.
+ */
 final class EnumEncoding implements Encoding {
     private final Class<?> type;
     private final Map<Object, String> names = new HashMap<>();
@@ -53,8 +58,19 @@ final class EnumEncoding implements Encoding {
 
     @Override
     public Object read(JsonInput in) {
+        if (type == Month.class && in.json().currentToken() == JsonToken.VALUE_NUMBER_INT) {
+            return month(in.json().getIntValue());
+        }
         in.require(JsonToken.VALUE_STRING, "a constant of " + type.getSimpleName());
         return readKey(in.json().getString(), in);
+    }
+
+    private static Month month(int number) {
+        try {
+            return Month.of(number);
+        } catch (DateTimeException e) {
+            throw new IllegalArgumentException("Month has no constant " + number, e);
+        }
     }
 
     @Override

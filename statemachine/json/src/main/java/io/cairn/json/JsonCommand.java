@@ -1,7 +1,7 @@
 package io.cairn.json;
 
 import io.cairn.common.Bytes;
-import io.cairn.common.Preview;
+import io.cairn.common.Request;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 
@@ -10,8 +10,7 @@ import io.cairn.statemachine.Transaction;
  *
  * @param <R> the type of the result, which {@link RecordCodec} must support, or {@link Void} if there is none
  */
-@Preview
-public interface JsonCommand<R> extends JsonRequest<R> {
+public interface JsonCommand<R> extends Request<R> {
     /**
      * Applies this command and returns its result. This method runs on every peer, under the rules of
      * {@link StateMachine#apply}.

@@ -1,7 +1,7 @@
 package io.cairn.json;
 
 import io.cairn.common.Bytes;
-import io.cairn.common.Preview;
+import io.cairn.common.Request;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 
@@ -10,8 +10,7 @@ import io.cairn.statemachine.StateMachine;
  *
  * @param <R> the type of the result, which {@link RecordCodec} must support, or {@link Void} if there is none
  */
-@Preview
-public interface JsonQuery<R> extends JsonRequest<R> {
+public interface JsonQuery<R> extends Request<R> {
     /**
      * Runs this query and returns its result. This method runs on one peer, under the rules of
      * {@link StateMachine#query}.

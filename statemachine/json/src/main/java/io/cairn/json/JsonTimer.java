@@ -1,6 +1,5 @@
 package io.cairn.json;
 
-import io.cairn.common.Preview;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import java.time.Instant;
@@ -20,7 +19,6 @@ import java.time.Instant;
  * new Expire("1A").schedule(transaction, transaction.time().plusSeconds(600));
  * }</pre>
  */
-@Preview
 public interface JsonTimer {
     /**
      * Called when the timer is due. This method runs on every peer, under the rules of {@link StateMachine#onTimer}.

@@ -2,7 +2,6 @@ package io.cairn.json;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.common.Preview;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import tools.jackson.core.JacksonException;
@@ -22,7 +21,6 @@ import tools.jackson.databind.JavaType;
  *
  * @param <V> the type of the values
  */
-@Preview
 public final class RecordCodec<V> implements Codec<V> {
     private final String type;
     private final Encoding encoding;

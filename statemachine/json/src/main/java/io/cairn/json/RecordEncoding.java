@@ -139,13 +139,19 @@ final class RecordEncoding implements Encoding {
                 : new ComponentException(type.getSimpleName() + "." + component + ": " + e.getMessage(), e);
     }
 
-    /** Also reads the result of {@code toString()}, which {@link JsonCodec} stores if a constructor accepts it. */
+    /** Also reads the result of {@code toString()}, which Cairn 1.x stored if a constructor accepts it. */
     @Override
     public Object readKey(String key, JsonInput in) {
-        Optional<Constructor<?>> ofText = key.startsWith("{") ? Optional.empty() : OrderedMaps.textConstructor(type);
-        return ofText.filter(Constructor::trySetAccessible)
-                .map(found -> create(found, key))
-                .orElseGet(() -> in.nested(this, key));
+        Optional<Constructor<?>> ofText = key.startsWith("{") ? Optional.empty() : textConstructor(type);
+        return ofText.map(found -> create(found, key)).orElseGet(() -> in.nested(this, key));
+    }
+
+    /** Returns the constructor whose only parameter is a string. */
+    static Optional<Constructor<?>> textConstructor(Class<?> type) {
+        return Stream.of(type.getDeclaredConstructors())
+                .filter(constructor -> List.of(constructor.getParameterTypes()).equals(List.of(String.class)))
+                .filter(Constructor::trySetAccessible)
+                .findFirst();
     }
 
     private Object create(Constructor<?> with, @Nullable Object... arguments) {

@@ -1,6 +1,7 @@
 package io.cairn.json;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Request;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +39,8 @@ record RequestCodecs(
         return CACHE.get(type);
     }
 
-    static Optional<JavaType> resultType(JavaType request) {
-        return Stream.of(request.findTypeParameters(JsonRequest.class))
+    private static Optional<JavaType> resultType(JavaType request) {
+        return Stream.of(request.findTypeParameters(Request.class))
                 .filter(result -> !result.hasRawClass(Void.class))
                 .findFirst();
     }

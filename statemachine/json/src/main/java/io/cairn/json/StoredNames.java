@@ -44,7 +44,7 @@ final class StoredNames {
 
     /**
      * Returns whether a name that is not a component is skipped. This applies to a component that was removed on purpose,
-     * and to the result of a method such as {@code isEmpty()}, which {@link JsonCodec} stores.
+     * and to the result of a method such as {@code isEmpty()}, which Cairn 1.x stored.
      */
     static boolean isSkipped(Class<?> record, String name) {
         JsonIgnoreProperties removed = record.getAnnotation(JsonIgnoreProperties.class);
@@ -62,7 +62,7 @@ final class StoredNames {
                         && of(method, method.getName()).contains(name);
     }
 
-    /** Rejects the other annotations, because ignoring them would change data that {@link JsonCodec} has stored. */
+    /** Rejects the other annotations, because ignoring them would change data that Cairn 1.x has stored. */
     static void requireSupported(Class<?> type) {
         Stream.of(
                         new AnnotatedElement[] {type},

@@ -1,7 +1,9 @@
 package io.cairn.json;
 
 import io.cairn.common.Bytes;
+import java.util.Map;
 import java.util.Optional;
+import tools.jackson.core.JacksonException;
 
 /** The IDs of a {@link JsonTimer}. */
 final class TimerIds {
@@ -11,22 +13,13 @@ final class TimerIds {
         return RequestCodecs.of(timer.getClass()).named().encode(timer);
     }
 
-    /**
-     * Returns the ID that Cairn 1.1 gave to the timer, if that is different. It used {@link JsonCodec}, which also stores
-     * the results of methods such as {@code isEmpty()}, and the labels of enum constants.
-     */
+    /** Returns the ID that Cairn 1.1 gave to the timer, if that is different. */
     static Optional<Bytes> ofVersion11(JsonTimer timer) {
         try {
-            Bytes json = JsonMapping.write(timer);
             Class<?> type = timer.getClass();
-            return Optional.of(
-                            Variants.isVariant(type)
-                                    ? json
-                                    : Bytes.utf8("{"
-                                            + JsonMapping.write(Variants.nameOf(type))
-                                                    .text() + ":" + json.text() + "}"))
-                    .filter(id -> !id.equals(of(timer)));
-        } catch (IllegalArgumentException neverScheduled) {
+            Object named = Variants.isVariant(type) ? timer : Map.of(Variants.nameOf(type), timer);
+            return Optional.of(Version11Json.write(named)).filter(id -> !id.equals(of(timer)));
+        } catch (JacksonException neverScheduled) {
             Requests.throwIfFatal(neverScheduled);
             return Optional.empty();
         }

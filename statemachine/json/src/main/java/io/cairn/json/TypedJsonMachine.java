@@ -1,7 +1,6 @@
 package io.cairn.json;
 
 import io.cairn.common.Bytes;
-import io.cairn.common.Preview;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
@@ -36,7 +35,6 @@ import java.util.stream.Stream;
  * long visits = client.machine().submit(new Counter.Increment("visits"));
  * }</pre>
  */
-@Preview
 public abstract class TypedJsonMachine implements StateMachine {
     /** The heap that a decoded query may take. Several queries run at the same time, outside the budget of an entry. */
     private static final long QUERY_HEAP_BYTES_MAX = 4 << 20;
@@ -78,7 +76,7 @@ public abstract class TypedJsonMachine implements StateMachine {
 
     @Override
     public final Bytes apply(Bytes command, Transaction transaction) {
-        JsonCommand<?> decoded = (JsonCommand<?>) commands.decode(command, Requests.memoryLimit(transaction));
+        JsonCommand<?> decoded = (JsonCommand<?>) commands.decode(command, transaction.memoryLimit());
         return RequestCodecs.of(decoded.getClass()).encodeResult(decoded.apply(transaction));
     }
 

@@ -3,11 +3,6 @@ package io.cairn.json;
 import com.fasterxml.jackson.annotation.JsonTypeName;
 import java.util.List;
 import java.util.stream.Stream;
-import tools.jackson.core.JsonGenerator;
-import tools.jackson.databind.BeanProperty;
-import tools.jackson.databind.SerializationContext;
-import tools.jackson.databind.ValueSerializer;
-import tools.jackson.databind.jsontype.TypeSerializer;
 
 /**
  * Support for variants. A variant is a class that implements an application's sealed interface. Its JSON is wrapped in
@@ -43,52 +38,5 @@ final class Variants {
     static String nameOf(Class<?> variant) {
         JsonTypeName declared = variant.getAnnotation(JsonTypeName.class);
         return declared == null ? variant.getSimpleName() : declared.value();
-    }
-
-    /**
-     * Makes a serializer always write the variant's name. By default, Jackson writes the name only if the declared type
-     * has variants. If a state machine returns a list, the declared type of its elements is unknown.
-     */
-    @SuppressWarnings("unchecked")
-    static ValueSerializer<?> named(Class<?> type, ValueSerializer<?> serializer) {
-        return isVariant(type) && !(serializer instanceof AlwaysNamed)
-                ? new AlwaysNamed(type, (ValueSerializer<Object>) serializer)
-                : serializer;
-    }
-
-    private static final class AlwaysNamed extends ValueSerializer<Object> {
-        private final Class<?> type;
-        private final ValueSerializer<Object> plain;
-
-        AlwaysNamed(Class<?> type, ValueSerializer<Object> plain) {
-            this.type = type;
-            this.plain = plain;
-        }
-
-        @Override
-        public void resolve(SerializationContext context) {
-            plain.resolve(context);
-        }
-
-        @Override
-        public ValueSerializer<?> createContextual(SerializationContext context, BeanProperty property) {
-            return named(type, plain.createContextual(context, property));
-        }
-
-        @Override
-        public void serialize(Object value, JsonGenerator out, SerializationContext context) {
-            TypeSerializer name = context.findTypeSerializer(context.constructType(type));
-            if (name == null) {
-                plain.serialize(value, out, context);
-            } else {
-                plain.serializeWithType(value, out, context, name);
-            }
-        }
-
-        @Override
-        public void serializeWithType(
-                Object value, JsonGenerator out, SerializationContext context, TypeSerializer name) {
-            plain.serializeWithType(value, out, context, name);
-        }
     }
 }

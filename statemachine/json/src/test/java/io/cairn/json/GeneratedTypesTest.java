@@ -2,9 +2,12 @@ package io.cairn.json;
 
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
@@ -24,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /**
  * Compiles random records and sealed interfaces, and generates random values for them. Each value must survive a round
- * trip through the codec, unless the codec rejects its type.
+ * trip through the codec, unless the codec rejects its type. The codec must also agree with those of the releases.
  */
 @Tag("thorough")
 class GeneratedTypesTest {
@@ -78,6 +81,12 @@ class GeneratedTypesTest {
         values.put("UUID", () -> "new UUID(" + random.nextLong() + "L, " + random.nextLong() + "L)");
         values.put("Bytes", () -> "Bytes.copyOf(new byte[] {" + one("", "0", "-1, 2, 3, 4") + "})");
         values.put("DayOfWeek", () -> "DayOfWeek.of(" + random.nextInt(1, 8) + ")");
+        values.put("Month", () -> "Month.of(" + random.nextInt(1, 13) + ")");
+        values.put("Labelled", () -> "Labelled." + one("NEW", "HELD"));
+        values.put("Short", () -> "(short) " + random.nextInt());
+        values.put("java.net.URI", () -> "java.net.URI.create(\"" + one("", "a:b", "/a%20b?c") + "\")");
+        values.put("Currency", () -> "Currency.getInstance(\"" + one("EUR", "JPY") + "\")");
+        values.put("ZoneOffset", offset);
         values.put("Instant", instant);
         values.put("Duration", () -> "Duration.ofNanos(" + random.nextLong() + "L)");
         values.put("Period", () -> "Period.of(" + random.nextInt(-2, 3) + ", 13, " + random.nextInt(40) + ")");
@@ -185,26 +194,64 @@ class GeneratedTypesTest {
                     assertKept(declared, values);
                 } else {
                     assertThrows(
-                            IllegalArgumentException.class, () -> JsonCodec.of(declared), type.name + ", seed " + seed);
+                            IllegalArgumentException.class,
+                            () -> RecordCodec.of(declared),
+                            type.name + ", seed " + seed);
                 }
             }
         }
     }
 
-    private <V> void assertKept(Class<V> type, Object[] values) {
-        JsonCodec<V> codec = JsonCodec.of(type).strict();
+    private <V> void assertKept(Class<V> type, Object[] values) throws ReflectiveOperationException {
+        RecordCodec<V> codec = RecordCodec.of(type);
         for (Object value : values) {
             Bytes json = codec.encode(type.cast(value));
             V back = assertDoesNotThrow(() -> codec.decode(json), json.text() + ", seed " + seed);
             assertEquals(value, back, "seed " + seed);
             assertEquals(json, codec.encode(back), "seed " + seed);
+            assertReadsWhatWasStored(type, type.cast(value));
+            assertSameOutcomeAsInVersion12(type, type.cast(value));
         }
+    }
+
+    private <V> void assertReadsWhatWasStored(Class<V> type, V value) {
+        Bytes ofVersion11 = ReleasedLibrary.V11.codec("JsonCodec", type).encode(value);
+        assertEquals(ofVersion11.text(), Version11Json.write(value).text(), "seed " + seed);
+        assertEquals(value, RecordCodec.of(type).decode(ofVersion11), "seed " + seed);
+
+        Codec<V> oldest = ReleasedLibrary.V10.codec("JsonCodec", type);
+        Bytes ofVersion10;
+        try {
+            ofVersion10 = oldest.encode(value);
+            if (!oldest.decode(ofVersion10).equals(value)) {
+                return;
+            }
+        } catch (RuntimeException lostByThatRelease) {
+            return;
+        }
+        assertEquals(value, RecordCodec.of(type).decode(ofVersion10), "seed " + seed);
+    }
+
+    /** Peers of an embedded state machine would diverge if they wrote other bytes, or rejected other commands. */
+    private <V> void assertSameOutcomeAsInVersion12(Class<V> type, V value) throws ReflectiveOperationException {
+        Codec<V> codec = RecordCodec.of(type);
+        Codec<V> released = ReleasedLibrary.V12.codec("RecordCodec", type);
+        Bytes json = codec.encode(value);
+        assertEquals(released.encode(value).text(), json.text(), "seed " + seed);
+
+        long needed = 0;
+        for (long step = 1 << 20; step > 0; step /= 2) {
+            needed += ReleasedLibrary.fits(codec, json, needed + step - 1) ? 0 : step;
+        }
+        assertTrue(ReleasedLibrary.fits(released, json, needed), "seed " + seed);
+        assertFalse(ReleasedLibrary.fits(released, json, needed - 1), "seed " + seed);
     }
 
     private URLClassLoader compile(Path directory) throws Exception {
         Path source = Files.writeString(directory.resolve("Types.java"), """
             import io.cairn.common.Bytes; import java.math.*; import java.time.*; import java.util.*; import java.util.stream.*;
             public class Types {
+                enum Labelled { NEW, HELD; public String toString() { return "state " + ordinal(); } }
                 @SuppressWarnings("unchecked")
                 static <K, V> Map<K, V> map(Object... pairs) {
                     Map<K, V> map = new HashMap<>();

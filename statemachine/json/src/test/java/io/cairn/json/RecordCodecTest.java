@@ -189,6 +189,13 @@ class RecordCodecTest {
         return RecordCodec.of((Class<V>) value.getClass()).encode(value).text();
     }
 
+    @SuppressWarnings("unchecked")
+    private static <V> Bytes ofVersion11(V value) {
+        return ReleasedLibrary.V11
+                .codec("JsonCodec", (Class<V>) value.getClass())
+                .encode(value);
+    }
+
     private static <V> V read(Class<V> type, String json) {
         return RecordCodec.of(type).decode(Bytes.utf8(json));
     }
@@ -201,7 +208,7 @@ class RecordCodecTest {
     @ParameterizedTest
     @MethodSource("values")
     void shouldWriteWhatVersion11WroteAndReadIt(Object value) {
-        assertEquals(JsonMapping.write(value).text(), json(value));
+        assertEquals(ofVersion11(value).text(), json(value));
         assertEquals(value, read(value.getClass(), json(value)));
     }
 
@@ -225,7 +232,7 @@ class RecordCodecTest {
         Parcel parcel = new Parcel(1, State.HELD);
 
         assertEquals("{\"grams\":1,\"state\":\"HELD\"}", json(parcel));
-        assertEquals(parcel, read(Parcel.class, JsonMapping.write(parcel).text()));
+        assertEquals(parcel, read(Parcel.class, ofVersion11(parcel).text()));
         assertEquals(Alike.SECOND, read(Alike.class, json(Alike.SECOND)));
         assertFails("no constant alike", () -> read(Alike.class, "\"alike\""));
     }
@@ -318,8 +325,7 @@ class RecordCodecTest {
 
     @Test
     void shouldReadAnnotatedMethodsAndCharactersOfVersion11() {
-        Renamed read = RecordCodec.of(Renamed.class)
-                .decode(JsonCodec.of(Renamed.class).encode(new Renamed(3, "ab".toCharArray())));
+        Renamed read = RecordCodec.of(Renamed.class).decode(ofVersion11(new Renamed(3, "ab".toCharArray())));
         assertEquals("3ab", read.x() + new String(read.letters()));
     }
 
@@ -403,5 +409,28 @@ class RecordCodecTest {
 
         assertEquals(List.of(old, "{\"Expire\":{\"state\":\"HELD\"}}"), cancelled);
         assertThrows(Rejection.class, () -> machine.checkTimer(Bytes.utf8("{\"Expire\":{}}")));
+    }
+
+    record Cancel(long order) implements JsonCommand<Void> {
+        Cancel {
+            if (order < 0) {
+                throw new Rejection("no such order");
+            }
+        }
+
+        @Override
+        public Void apply(Transaction transaction) {
+            return null;
+        }
+    }
+
+    @Test
+    void shouldPassOnTheRejectionOfAConstructor() {
+        TypedJsonMachine orders = new TypedJsonMachine(Cancel.class) {};
+
+        assertEquals(
+                "no such order",
+                assertThrows(Rejection.class, () -> orders.apply(Bytes.utf8("{\"order\":-1}"), transaction))
+                        .reason());
     }
 }

@@ -23,7 +23,7 @@ import java.util.stream.Stream;
 final class JsonLibrary {
     /** One class from each jar. The jar's other classes are in the package of that class, or below it. */
     private static final List<String> CLASSES = List.of(
-            "io.cairn.json.JsonMachine",
+            "io.cairn.json.RecordCodec",
             "tools.jackson.databind.ObjectMapper",
             "tools.jackson.core.JsonParser",
             "com.fasterxml.jackson.annotation.JsonTypeInfo");
@@ -58,7 +58,7 @@ final class JsonLibrary {
 
     /**
      * Returns the files of a state machine, together with the library's files if the state machine uses the library.
-     * Skips any jar of the library that the state machine already includes.
+     * Skips any jar of the library that the state machine already includes. That may be another version with other classes.
      */
     static SortedMap<String, byte[]> addedTo(Map<String, byte[]> own) throws IOException {
         SortedMap<String, byte[]> all = new TreeMap<>(own);
@@ -68,8 +68,10 @@ final class JsonLibrary {
                         .find())) {
             for (Map.Entry<String, Path> jar : locations().entrySet()) {
                 String path = MachineClassLoader.pathOf(jar.getKey());
-                if (!own.containsKey(path)) {
-                    copy(jar.getValue(), path.substring(0, path.lastIndexOf('/')), all);
+                String directory = path.substring(0, path.lastIndexOf('/'));
+                if (own.keySet().stream()
+                        .noneMatch(file -> file.startsWith(directory + '/') && MachineJar.isClass(file))) {
+                    copy(jar.getValue(), directory, all);
                 }
             }
         }

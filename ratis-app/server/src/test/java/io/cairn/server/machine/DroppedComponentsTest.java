@@ -6,7 +6,6 @@ import com.fasterxml.jackson.annotation.JsonAlias;
 import com.fasterxml.jackson.annotation.JsonIgnoreProperties;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
-import io.cairn.json.JsonCodec;
 import io.cairn.json.RecordCodec;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -29,6 +28,10 @@ class DroppedComponentsTest {
 
     record OuterRenamed(String customer, Renamed inner) {}
 
+    private static Codec<?> lenient(Class<?> type) {
+        return RecordCodec.of(type).ignoringUnknown();
+    }
+
     private static Optional<String> dropped(String stored, Codec<?> running, Codec<?> next) {
         return DroppedComponents.first(Bytes.utf8(stored), running, next);
     }
@@ -37,33 +40,28 @@ class DroppedComponentsTest {
     void shouldFindARenamedComponent() {
         Optional<String> customer = Optional.of("customer");
 
-        assertEquals(customer, dropped(STORED, JsonCodec.of(Holder.class), JsonCodec.of(Renamed.class)));
-        assertEquals(customer, dropped(STORED, JsonCodec.of(Aliased.class), JsonCodec.of(Renamed.class)));
-        assertEquals(
-                customer,
-                dropped(
-                        STORED,
-                        RecordCodec.of(Holder.class),
-                        RecordCodec.of(Renamed.class).ignoringUnknown()));
+        assertEquals(customer, dropped(STORED, lenient(Holder.class), lenient(Renamed.class)));
+        assertEquals(customer, dropped(STORED, lenient(Aliased.class), lenient(Renamed.class)));
+        assertEquals(customer, dropped(STORED, RecordCodec.of(Holder.class), lenient(Renamed.class)));
         assertEquals(
                 customer,
                 dropped(
                         "{\"customer\":\"x\",\"inner\":" + STORED + "}",
-                        JsonCodec.of(Outer.class),
-                        JsonCodec.of(OuterRenamed.class)));
+                        lenient(Outer.class),
+                        lenient(OuterRenamed.class)));
     }
 
     @Test
     void shouldAcceptAnAliasAnAdditionAndADeclaredRemoval() {
-        assertEquals(Optional.empty(), dropped(STORED, JsonCodec.of(Holder.class), JsonCodec.of(Aliased.class)));
-        assertEquals(Optional.empty(), dropped(STORED, JsonCodec.of(Holder.class), JsonCodec.of(Extended.class)));
+        assertEquals(Optional.empty(), dropped(STORED, lenient(Holder.class), lenient(Aliased.class)));
+        assertEquals(Optional.empty(), dropped(STORED, lenient(Holder.class), lenient(Extended.class)));
         assertEquals(Optional.empty(), dropped(STORED, RecordCodec.of(Holder.class), RecordCodec.of(Removed.class)));
     }
 
     @Test
     void shouldIgnoreAComponentThatTheRunningCodeSkipsToo() {
-        assertEquals(Optional.empty(), dropped(STORED, JsonCodec.of(Renamed.class), JsonCodec.of(Renamed.class)));
-        assertEquals(Optional.empty(), dropped(STORED, RecordCodec.of(Removed.class), JsonCodec.of(Renamed.class)));
+        assertEquals(Optional.empty(), dropped(STORED, lenient(Renamed.class), lenient(Renamed.class)));
+        assertEquals(Optional.empty(), dropped(STORED, RecordCodec.of(Removed.class), lenient(Renamed.class)));
     }
 
     @Test

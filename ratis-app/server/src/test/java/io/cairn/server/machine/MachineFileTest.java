@@ -184,6 +184,20 @@ class MachineFileTest {
     }
 
     @Test
+    void shouldAddNothingToAnotherVersionOfTheJsonLibrary() throws Exception {
+        byte[] own = {1};
+        Map<String, byte[]> files = JsonLibrary.addedTo(Map.of(
+                "A.class", Bytes.utf8("io/cairn/json/JsonCodec").toByteArray(), "io/cairn/json/JsonCodec.class", own));
+
+        assertEquals(
+                List.of("io/cairn/json/JsonCodec.class"),
+                files.keySet().stream()
+                        .filter(path -> path.startsWith("io/cairn/json/"))
+                        .toList());
+        assertTrue(files.containsKey("tools/jackson/core/JsonParser.class"));
+    }
+
+    @Test
     void shouldRejectAJarThatIsTooLargeOnlyWithTheLibrariesThatAPeerAdds() throws Exception {
         Map<String, byte[]> files =
                 MachineSource.compile("A.java", "public class A" + BODY + "io.cairn.json.RecordCodec<String> codec; }");

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
 import io.cairn.consensus.StartRefusedException;
-import io.cairn.json.JsonCodec;
 import io.cairn.json.JsonCommand;
 import io.cairn.json.RecordCodec;
 import io.cairn.json.TypedJsonMachine;
@@ -183,7 +182,7 @@ class MutableFieldsTest {
         private static final Set<Size> SIZES = EnumSet.allOf(Size.class);
         private static final List<Object> FIXED = List.of(Pattern.compile("a"), Collections.emptyList(), Map.of());
 
-        private final JsonCodec<Order> codec = JsonCodec.of(Order.class);
+        private final RecordCodec<Order> codec = RecordCodec.of(Order.class);
         private final transient AtomicLong metric = new AtomicLong();
         private int limit = 10;
 

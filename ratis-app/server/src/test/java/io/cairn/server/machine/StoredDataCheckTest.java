@@ -23,7 +23,7 @@ class StoredDataCheckTest {
         import io.cairn.common.*; import io.cairn.json.*; import io.cairn.statemachine.*;
         public class Seats implements StateMachine {
             public record Holder(%s, boolean paid) {}
-            final TypedKeys<String, Holder> seats = new TypedKeys<>("seat/", Codec.STRING, JsonCodec.of(Holder.class));
+            final TypedKeys<String, Holder> seats = new TypedKeys<>("seat/", Codec.STRING, RecordCodec.of(Holder.class).ignoringUnknown());
             public Bytes apply(Bytes command, Transaction transaction) {
                 seats.put(transaction, "7", new Holder("ana", true));
                 transaction.put(Bytes.utf8("total"), command);
