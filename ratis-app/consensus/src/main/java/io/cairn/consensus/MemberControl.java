@@ -120,9 +120,7 @@ public interface MemberControl {
             /** Too few voters are in sync, so the cluster could lose its quorum. */
             UNHEALTHY,
             /** The target of a leadership transfer is not in sync, or has a slow disk. Never sent to another peer. */
-            BAD_TRANSFEREE,
-            /** The leader runs a build without dry runs. Never sent to another peer. */
-            NO_DRY_RUN
+            BAD_TRANSFEREE
         }
 
         private final Reason reason;

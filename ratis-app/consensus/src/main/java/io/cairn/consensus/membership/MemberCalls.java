@@ -20,7 +20,6 @@ import io.cairn.protocol.MemberChangeRequest;
 import io.cairn.protocol.MemberChangeResponse;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
-import io.cairn.protocol.Refusal;
 import io.cairn.store.cluster.ClusterState;
 import java.time.Duration;
 import java.util.List;
@@ -115,13 +114,8 @@ public record MemberCalls(
 
     private CompletableFuture<MemberChangeResponse> sendWithRetries(MemberChangeRequest change, long deadline) {
         return send(change).thenApply(PeerResponse::getMemberChange).exceptionallyCompose(failure -> {
-            if (!(cause(failure) instanceof PeerRefusalException refusal) || clock.nanoTime() - deadline > 0) {
+            if (!(cause(failure) instanceof PeerRefusalException) || clock.nanoTime() - deadline > 0) {
                 return CompletableFuture.failedFuture(cause(failure));
-            }
-            if (change.hasDryRun() && refusal.reason() == Refusal.Reason.INVALID) {
-                // A leader of version 1.0.0 does not know the dry-run field, and finds no change in the request.
-                return CompletableFuture.failedFuture(
-                        new MemberChangeException(MemberChangeException.Reason.NO_DRY_RUN));
             }
             Executor later = task -> scheduler.schedule(RETRY_INTERVAL, task);
             return CompletableFuture.supplyAsync(() -> change, later).thenCompose(c -> sendWithRetries(c, deadline));

@@ -160,18 +160,6 @@ class MemberCallsTest {
         assertEquals("n2 is down", plan.refusal().detail());
     }
 
-    /** Version 1.0.0 skips the unknown field, finds no change, and rejects the request as invalid. */
-    @Test
-    void shouldShowAnOlderLeaderNoChangeThatItCouldExecute() {
-        reject(Refusal.Reason.INVALID);
-        Throwable failure = assertThrows(CompletionException.class, members.plan(REMOVE)::join)
-                .getCause();
-        assertEquals(MemberChangeException.Reason.NO_DRY_RUN, ((MemberChangeException) failure).reason());
-        assertEquals(
-                MemberChangeRequest.getDefaultInstance(),
-                sent.remove().toBuilder().clearDryRun().build());
-    }
-
     @Test
     void shouldNotWaitToApplyItsOwnRemoval() {
         respond(1_000_000, "");
