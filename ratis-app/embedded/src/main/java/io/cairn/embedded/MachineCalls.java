@@ -78,15 +78,15 @@ final class MachineCalls {
         if (outcome instanceof Outcome.Failed failed) {
             Throwable thrown = failed.cause();
             return thrown instanceof Rejection rejection
-                    ? Errors.ofLocalPeer(ApiError.REJECTED, true, rejection.reason(), null)
+                    ? Errors.ofLocalPeer(ApiError.REJECTED.name(), true, rejection.reason(), null)
                     : Errors.ofLocalPeer(
-                            ApiError.MACHINE_FAILED,
+                            ApiError.MACHINE_FAILED.name(),
                             true,
                             "the state machine failed: " + MachineFailure.describe(thrown),
                             thrown);
         }
         Outcome.Reason reason = ((Outcome.Rejected) outcome).reason();
-        return Errors.ofLocalPeer(ApiErrors.of(reason), true, "the command was not applied: " + reason, null);
+        return Errors.ofLocalPeer(ApiErrors.of(reason).name(), true, "the command was not applied: " + reason, null);
     }
 
     private CairnException failed(Throwable failure) {
@@ -108,6 +108,6 @@ final class MachineCalls {
 
     private static CairnException unavailable(UnavailableException.Reason reason, boolean writes) {
         return Errors.ofLocalPeer(
-                ApiErrors.of(reason), writes, "the peer could not complete the call: " + reason, null);
+                ApiErrors.of(reason).name(), writes, "the peer could not complete the call: " + reason, null);
     }
 }

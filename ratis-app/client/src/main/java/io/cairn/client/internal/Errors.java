@@ -64,8 +64,13 @@ public final class Errors {
         return new CairnException(kind, applied, message(status, text, sent, endpoint), status.getCause());
     }
 
-    /** Creates the exception for an error of a peer in this process, which is known not to be etcd. */
-    public static CairnException ofLocalPeer(ApiError error, boolean write, String message, @Nullable Throwable cause) {
+    /**
+     * Creates the exception for an error of a peer in this process, which is known not to be etcd.
+     *
+     * @param name the name of an {@link ApiError}, of which the peer has its own copy because this client is shaded
+     */
+    public static CairnException ofLocalPeer(String name, boolean write, String message, @Nullable Throwable cause) {
+        ApiError error = ApiError.valueOf(name);
         Applied applied = switch (error.effect()) {
             case NONE, NONE_EXCEPT_ON_ETCD -> Applied.NO;
             case UNKNOWN -> write ? Applied.UNKNOWN : Applied.NO;

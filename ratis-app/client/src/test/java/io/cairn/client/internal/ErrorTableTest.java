@@ -19,7 +19,7 @@ class ErrorTableTest {
     @EnumSource(value = ApiError.class, names = "NOT_SENT", mode = EnumSource.Mode.EXCLUDE)
     void shouldReportAnErrorAlikeOverTheNetworkAndInProcess(ApiError error) {
         CairnException remote = received(error.exception());
-        CairnException local = Errors.ofLocalPeer(error, true, "", null);
+        CairnException local = Errors.ofLocalPeer(error.name(), true, "", null);
 
         assertEquals(local.kind(), remote.kind());
         assertEquals(

@@ -8,7 +8,7 @@ public interface KeyedWrite {
     /**
      * Returns the outcome of the user's first write with the same key, or null if there was none or this write has no key.
      *
-     * @throws AbortException if the key was used for a different write
+     * @throws io.cairn.store.entry.AbortException if the key was used for a different write
      */
     @Nullable
     Outcome firstOutcome(IdempotencyKeys keys, String user, long revision);
