@@ -14,7 +14,7 @@ import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Envelope;
 import io.cairn.store.keys.Compare;
-import io.cairn.store.keys.Put;
+import io.cairn.store.keys.Range;
 import io.cairn.store.keys.Txn;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.DedupEntry;
@@ -114,7 +114,8 @@ class BatchRulesTest {
 
     @Test
     void shouldUndoOnlyTheCommandThatFails() {
-        Put broken = new Put(Bytes.utf8("x"), null, 0, false, false, false);
+        // Without a sort target, the range fails with a NullPointerException.
+        Range broken = new Range(KeyRange.all(), 0, 0, Range.Order.ASCEND, null, false, false, 0, 0, 0, 0);
         Txn txn = new Txn(List.of(), List.of(put("a", "lost"), put("b", "lost"), broken), List.of());
         List<Outcome> outcomes = fixture.apply(put("a", "1"), txn, put("c", "3"), put("d", "4"));
         assertEquals(new Outcome.Rejected(2, Outcome.Reason.INTERNAL), outcomes.get(1));

@@ -158,7 +158,7 @@ class AppendQueuesTest {
             for (AppendRequest request : requests) {
                 if (request.getExpected() != 0 && request.getExpected() != position) {
                     return CompletableFuture.failedFuture(
-                            new CairnException(Kind.WRONG_POSITION, Applied.NO, "next is " + position, null));
+                            new CairnException(Kind.WRONG_POSITION, "next is " + position, position));
                 }
                 if (request.getRecordsList().contains(ByteString.copyFromUtf8("bad"))) {
                     return CompletableFuture.failedFuture(new CairnException(Kind.REJECTED, Applied.NO, "bad", null));

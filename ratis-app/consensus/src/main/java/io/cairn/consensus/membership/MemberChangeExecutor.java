@@ -16,7 +16,6 @@ import io.cairn.consensus.raft.RefusedException;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.protocol.RemovedRequest;
-import io.cairn.store.cluster.AddMember;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.cluster.MemberCommand;
 import io.cairn.store.cluster.SetVacancy;
@@ -220,9 +219,7 @@ public record MemberChangeExecutor(
             if (outcome instanceof Outcome.Rejected rejected) {
                 throw refusal(command, rejected.reason());
             }
-            if (command instanceof AddMember add) {
-                LOG.info("{} {} at {} may join", add.learner() ? "learner" : "member", hex(add.id()), add.peerUrls());
-            }
+            LOG.info("committed {}", command);
         });
     }
 

@@ -208,6 +208,7 @@ class JoinServiceTest {
     private void haveReadReplica() {
         have(N1, N2, N3, LEARNER);
         apply(named(PLACE, "n4"), Requester.CLUSTER);
+        health.run(ScriptedHealth.LIMITS.gone());
     }
 
     /** Runs the steps of a peer with an empty directory, and returns the response to the last. */
@@ -249,7 +250,9 @@ class JoinServiceTest {
         invite(false);
         have(N1, N2, N3, LEARNER);
         raft.reconfigures = true;
+        health.run(ScriptedHealth.LIMITS.gone());
         handle(request("n4", 32, "h:4", Step.LISTEN));
+        health.run(ScriptedHealth.LIMITS.gone());
         assertFalse(rejoin("n4", NEW, "h:4").getLearner());
         assertConfigured(N1, N2, N3, new Participant(NEW, "h:4", true));
     }

@@ -87,6 +87,7 @@ class LeaderTransfersTest {
     @Test
     void shouldNotTransferToAVoterWithAMuchSlowerDisk() {
         syncMillis = 700;
+        health.run(ScriptedHealth.LIMITS.tick());
         assertEquals("2 has a much slower disk than the leader: a sync takes at least 700 ms", refusal());
     }
 
@@ -95,6 +96,7 @@ class LeaderTransfersTest {
     void shouldTransferToAVoterWhoseDiskIsFastOrNotMuchSlower(long leaderMillis, long voterMillis) {
         health.sync = Duration.ofMillis(leaderMillis);
         syncMillis = voterMillis;
+        health.run(ScriptedHealth.LIMITS.tick());
         moves.transfer(2);
         time.advance(Duration.ZERO);
         assertEquals(List.of(2L), raft.transferred);

@@ -124,7 +124,7 @@ public final class FakePeer
     /** The token key if authentication is enabled; it is disabled by default. */
     public volatile Supplier<@Nullable TokenKey> tokenKey = () -> null;
 
-    public volatile Function<Command, CompletableFuture<Outcome>> onPropose = command -> new CompletableFuture<>();
+    public volatile Function<Envelope, CompletableFuture<Outcome>> onPropose = command -> new CompletableFuture<>();
     public volatile Function<Object, Object> onRead = what -> new Outcome.Range(REVISION, List.of(), false, 0);
     public volatile List<MemberProgress> standings = List.of();
     public volatile CompletableFuture<Void> barrier = CompletableFuture.completedFuture(null);
@@ -164,7 +164,7 @@ public final class FakePeer
         Command command = sent.command();
         requesters.put(command, requester);
         proposed.add(command);
-        return onPropose.apply(command);
+        return onPropose.apply(sent);
     }
 
     @Override

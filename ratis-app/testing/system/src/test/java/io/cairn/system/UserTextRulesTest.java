@@ -40,7 +40,7 @@ class UserTextRulesTest {
             entry("CommandLoop.java", "only the scripts write its input"),
             entry("DeadLetter.java", "text that Cairn has encoded"),
             entry("DroppedComponents.java", "JSON that a codec has encoded"),
-            entry("Errors.java", "a message for people"),
+            entry("ErrorTrailers.java", "a message for people"),
             entry("MachineBodies.java", "output, not input"),
             entry("MachineJar.java", "a class name that Cairn has encoded"),
             entry("PeerConnection.java", "a message for people"),

@@ -77,6 +77,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 
 class BatchCodecTest {
@@ -443,8 +444,10 @@ class BatchCodecTest {
         byte[] tag = BatchCodec.encode(new Batch(1, 1, 1, 1, List.of(Envelope.of(new Compact(1)))));
         tag[tag.length - 2] = 99;
         assertThrows(UnknownCommandException.class, () -> BatchCodec.decode(tag));
-        byte[] rangeAsCommand = tag.clone();
-        rangeAsCommand[tag.length - 2] = 3;
+        CommandWriter range = new CommandWriter();
+        IntStream.range(0, tag.length - 2).forEach(i -> range.writeByte(tag[i]));
+        Range.of(KeyRange.all()).write(range);
+        byte[] rangeAsCommand = range.toArray();
         assertThrows(UnknownCommandException.class, () -> BatchCodec.decode(rangeAsCommand));
     }
 

@@ -168,7 +168,7 @@ class SharesOfUsersTest {
 
         List<Outcome> outcomes = fixture.apply(Stream.generate(() -> by("ana", Fixture.append("a", 0, "x")))
                 .limit(2000)
-                .toArray(Command[]::new));
+                .toList());
         fixture.timeMillis += 1000;
         fixture.apply(new Tick());
 
@@ -211,7 +211,7 @@ class SharesOfUsersTest {
         for (int entry = 0; entry < 40; entry++) {
             fixture.apply(Stream.generate(() -> by("ana", new OpenSession(8)))
                     .limit(1000)
-                    .toArray(Command[]::new));
+                    .toList());
         }
 
         assertThat(fixture.applyOne(by("bob", Fixture.put("b", "")).with(new RequestId(slot, 7, 1))))
@@ -223,7 +223,7 @@ class SharesOfUsersTest {
         upgrade();
         fixture.apply(IntStream.range(0, 1000)
                 .mapToObj(i -> by("ana", Fixture.put("a" + i, "")))
-                .toArray(Command[]::new));
+                .toList());
         Compare all = new Compare(
                 KeyRange.prefix(Bytes.utf8("a")), Compare.Result.GREATER, Compare.Target.VERSION, 0, Bytes.EMPTY);
         Txn scan = new Txn(Collections.nCopies(100, all), List.of(), List.of());

@@ -53,7 +53,7 @@ class KvOverStoreIT {
         store = Store.open(directory, StoreOptions.DEFAULTS);
         Participant self = new Participant(FakePeer.MEMBER, "127.0.0.1:2380", true);
         store.applyConfiguration(new EntryId(1, ++index), new Configuration(List.of(self), List.of()));
-        server.peer.onPropose = this::apply;
+        server.peer.onPropose = sent -> apply(sent.command());
         server.peer.views = store::view;
     }
 

@@ -48,8 +48,8 @@ class LeaseServiceIT {
     }
 
     private void grantAsRequested() {
-        peer.onPropose = command -> {
-            LeaseGrant grant = (LeaseGrant) command;
+        peer.onPropose = sent -> {
+            LeaseGrant grant = (LeaseGrant) sent.command();
             Lease lease = new Lease(grant.id(), grant.ttlSeconds(), 9);
             return CompletableFuture.completedFuture(new Outcome.Granted(12, lease));
         };

@@ -55,7 +55,9 @@ final class StoredConstants {
 
     private static String name(Enum<?> constant) {
         Class<?> type = constant.getDeclaringClass();
-        return type.getCanonicalName().replace(type.getPackageName() + ".", "") + "." + constant.name();
+        String name = type.getCanonicalName().replace(type.getPackageName() + ".", "") + "." + constant.name();
+        // The saved list names these enums after the operations that contain them.
+        return name.startsWith("Compare.") || name.startsWith("Range.") ? "Operation." + name : name;
     }
 
     /** Returns the string literals of the classes that reject a write with a message, which the session stores. */
