@@ -93,6 +93,7 @@ read_arguments() {
 }
 
 choose_machine() {
+  [[ -f $1 || $1 != [\~\$]* ]] || die "--state-machine: ~ and variables are not expanded in '$1'; write the full path" 2
   [[ -f $1 ]] || die "--state-machine: there is no file '$1'" 2
   machine=$(realpath --no-symlinks -- "$1")
 }

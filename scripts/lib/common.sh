@@ -14,6 +14,15 @@ else
 fi
 readonly CAIRN_DIST
 
+# A file of variables with Windows line ends leaves a carriage return in each value.
+for variable in "${!CAIRN_@}"; do
+  if [[ ${!variable} == *$'\r' ]]; then
+    printf 'cairn: %s ends with a carriage return; save the file that sets it with Unix line ends\n' "$variable" >&2
+    exit 2
+  fi
+done
+unset variable
+
 CAIRN_DATA=${CAIRN_DATA:-$CAIRN_HOME/data}
 if [[ $CAIRN_DATA == [\~\$\"\']* && ! -e $CAIRN_DATA ]]; then
   printf 'cairn: CAIRN_DATA is %q, but ~, variables and quotes are not expanded there; write the full path\n' "$CAIRN_DATA" >&2

@@ -66,6 +66,7 @@ step "an unusable data directory names its variable"
 expect_failure "a file" 'set CAIRN_DATA' env CAIRN_DATA="$dir/release/data" "$dir/start-cluster.sh"
 # shellcheck disable=SC2088 # as a service manager passes it
 expect_failure "a tilde" 'CAIRN_DATA is .* not expanded' env CAIRN_DATA='~/data' "$dir/stop-cluster.sh"
+expect_failure "a Windows line end" 'CAIRN_DATA ends with a carriage return' env CAIRN_DATA="$dir/data"$'\r' "$dir/stop-cluster.sh"
 
 step "a message repeats no control characters"
 expect_failure "an escape" "unknown peer 'n[?]c'" "$dir/stop-cluster.sh" $'n\ec'

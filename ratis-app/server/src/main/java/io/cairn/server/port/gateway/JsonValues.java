@@ -42,7 +42,7 @@ final class JsonValues {
             return null;
         }
         if (text.charAt(at) != '{') {
-            throw ProtoJson.malformed("an object must begin at character " + at);
+            throw ProtoJson.malformed("the text at character " + at + " is not a JSON object");
         }
         int start = at;
         at = end(start);
