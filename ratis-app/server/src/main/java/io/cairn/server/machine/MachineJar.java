@@ -180,7 +180,10 @@ record MachineJar(SortedMap<String, byte[]> files) {
             }
         }
         if (found.isEmpty() && unloadable != null) {
-            throw new LinkageError("it has no state machine that can be loaded: " + unloadable, unloadable);
+            String advice = String.valueOf(unloadable.getMessage()).startsWith("io/cairn/")
+                    ? "; it was built for another version of Cairn, so see the upgrade notes in CHANGELOG.md"
+                    : "";
+            throw new LinkageError("it has no state machine that can be loaded: " + unloadable + advice, unloadable);
         }
         return found;
     }

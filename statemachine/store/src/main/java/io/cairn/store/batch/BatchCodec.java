@@ -85,7 +85,11 @@ public final class BatchCodec {
             out.writeByte(id.pipelined() ? PIPELINED_REQUEST : REQUEST);
             out.writeVarint(id.slot()).writeFixed64(id.nonce()).writeVarint(id.sequence());
         }
+        int actions = out.actions();
         sent.command().write(out);
+        if (out.actions() == actions) {
+            throw new IllegalStateException(sent.command().getClass().getSimpleName() + " has written no tag");
+        }
     }
 
     public static Batch decode(byte[] bytes) throws MalformedBatchException {

@@ -12,6 +12,7 @@ import io.cairn.store.command.Operation;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.command.Terms;
 import io.cairn.store.command.Trait;
+import io.cairn.store.model.ClusterVersion;
 import java.io.IOException;
 import java.util.HexFormat;
 import java.util.List;
@@ -29,6 +30,12 @@ class FrozenCommandsTest {
 
     /** Range reads occur only in transactions. */
     private static final int RANGE = 3;
+
+    /** The tags that version 1.2.0 reads. */
+    private static final Set<Integer> RELEASED_TAGS = Set.of(
+            1, 2, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 20, 21, 22, 23, 24, 25, 26, 27, 28, 30, 31, 32, 33, 34, 35, 37,
+            38, 40, 41, 50, 51, 52, 60, 61, 62, 63, 64, 65, 66, 67, 68, 69, 70, 71, 72, 73, 74, 75, 76, 80, 81, 82, 83,
+            84, 85, 86, 87, 90, 91, 92);
 
     private static final Map<RequiredPermission, String> PERMISSIONS = Map.of(
             RequiredPermission.USER,
@@ -63,6 +70,17 @@ class FrozenCommandsTest {
         assertTrue(frozen.removeAll(Set.of(11, 51, 52)));
 
         assertEquals(new TreeSet<>(BatchCodec.TAGS.numbers()), frozen);
+    }
+
+    /** A peer of the last release cannot read a new tag, so the command must wait for the next cluster version. */
+    @ParameterizedTest
+    @MethodSource("commands")
+    void shouldNameANewClusterVersionForANewTag(FrozenBytes frozen) throws MalformedBatchException {
+        Envelope sent = BatchCodec.decode(HexFormat.of().parseHex(HEADER + frozen.hex()))
+                .commands()
+                .get(0);
+
+        assertTrue(RELEASED_TAGS.contains(frozen.bytes()[0] & 0xFF) || sent.clusterVersion() > ClusterVersion.V1_2);
     }
 
     private static String rules(Envelope sent) {
