@@ -343,14 +343,6 @@ class ClusterCommandsIT {
         assertEquals(Set.of("change", "steps", "before", "during", "after", "allowed", "refusal"), json.keySet());
     }
 
-    @Test
-    void shouldReportThatAnOlderPeerCannotPlan() {
-        CommandLineRun run = at(0, "member", "promote", "n1", "--plan");
-        assertEquals(1, run.exitCode());
-        assertTrue(
-                run.err().startsWith("Error: nothing was changed: --plan needs a Cairn later than 1.0.0"), run.err());
-    }
-
     @ParameterizedTest
     @ValueSource(
             strings = {

@@ -96,46 +96,6 @@ public final class Cursor implements Follower {
             return failures >= ConsumerReport.BLOCKING_FAILURES;
         }
 
-        /** Creates the state of a cursor with one shard and no dead letters. */
-        public Info(
-                String name,
-                String logs,
-                boolean isPrefix,
-                long after,
-                long lag,
-                boolean lagIncomplete,
-                Optional<Instant> oldest,
-                Optional<String> error,
-                boolean holdsRetention) {
-            this(
-                    name,
-                    logs,
-                    isPrefix,
-                    after,
-                    lag,
-                    lagIncomplete,
-                    oldest,
-                    error,
-                    holdsRetention,
-                    1,
-                    0,
-                    0,
-                    Duration.ZERO);
-        }
-
-        /** Creates the state of a cursor, with {@code holdsRetention} set to true. */
-        public Info(
-                String name,
-                String logs,
-                boolean isPrefix,
-                long after,
-                long lag,
-                boolean lagIncomplete,
-                Optional<Instant> oldest,
-                Optional<String> error) {
-            this(name, logs, isPrefix, after, lag, lagIncomplete, oldest, error, true);
-        }
-
         static Info of(CursorSummary wire) {
             CursorName cursor = wire.getCursor();
             return new Info(

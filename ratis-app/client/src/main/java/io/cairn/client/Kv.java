@@ -126,12 +126,7 @@ public final class Kv {
      * @param position the position of the first record
      * @param sequence the sequence number of the last record, as in {@link Sequenced#sequence}
      */
-    public record AppendResult(Header header, long position, long sequence) implements OpResult {
-        /** Creates a result without a sequence number. */
-        public AppendResult(Header header, long position) {
-            this(header, position, Sequenced.UNKNOWN);
-        }
-    }
+    public record AppendResult(Header header, long position, long sequence) implements OpResult {}
 
     /**
      * The result of {@link Op#trim}.
@@ -156,12 +151,7 @@ public final class Kv {
      * @param sequence the sequence number of the last record that the command appended, as in
      *     {@link Sequenced#sequence}
      */
-    public record SubmitResult(Header header, Bytes result, long sequence) implements OpResult {
-        /** Creates a result without a sequence number. */
-        public SubmitResult(Header header, Bytes result) {
-            this(header, result, Sequenced.UNKNOWN);
-        }
-    }
+    public record SubmitResult(Header header, Bytes result, long sequence) implements OpResult {}
 
     /**
      * The result of a transaction.

@@ -85,7 +85,7 @@ final class MemberAddCommand extends MembershipChange {
         requireSupport(client);
         return new PlanOutput(
                 "add " + name() + (learner ? " as a learner" : "") + (spare ? ", and mark it as a spare" : ""),
-                dryRun(client, PlannedChange.add(name(), peerUrls, learner)));
+                client.members().plan(PlannedChange.add(name(), peerUrls, learner)));
     }
 
     @Override

@@ -40,7 +40,7 @@ abstract class MemberChange extends MembershipChange {
     @Override
     final PlanOutput plan(CairnClient client) {
         long id = id(client);
-        MemberPlan plan = dryRun(client, planned(id));
+        MemberPlan plan = client.members().plan(planned(id));
         return new PlanOutput(verb + " " + Peers.label(client, id), plan);
     }
 

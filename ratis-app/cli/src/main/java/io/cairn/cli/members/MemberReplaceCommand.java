@@ -76,9 +76,8 @@ final class MemberReplaceCommand extends MembershipChange {
         long leaving = Peers.memberId(client, onlyArg());
         MemberList list = client.members().list();
         requireUnusedName(list);
-        MemberPlan plan = dryRun(
-                client,
-                known(list)
+        MemberPlan plan = client.members()
+                .plan(known(list)
                         .map(learner -> PlannedChange.replace(leaving, learner.id()))
                         .orElseGet(() -> PlannedChange.addReplacement(newName(), newUrls(), leaving)));
         // The command waits for the new member to catch up, so a member that is not in sync yet is not an error.

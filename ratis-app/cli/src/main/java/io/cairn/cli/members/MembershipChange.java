@@ -3,13 +3,8 @@ package io.cairn.cli.members;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
-import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
-import io.cairn.client.CairnException;
-import io.cairn.client.CairnException.Kind;
-import io.cairn.client.admin.MemberPlan;
-import io.cairn.client.admin.PlannedChange;
 import io.cairn.common.PeerName;
 import java.util.ArrayList;
 import java.util.List;
@@ -42,19 +37,6 @@ abstract class MembershipChange extends ClientCommand {
         }
         change(client);
         return ExitCode.OK;
-    }
-
-    /** Requests the plan for a change from the leader, without making the change. */
-    static MemberPlan dryRun(CairnClient client, PlannedChange change) {
-        try {
-            return client.members().plan(change);
-        } catch (CairnException e) {
-            if (e.kind() == Kind.UNIMPLEMENTED) {
-                throw new CliException("nothing was changed: --plan needs a Cairn later than 1.0.0 at the endpoint and"
-                        + " on the leader (" + e.getMessage() + ")");
-            }
-            throw e;
-        }
     }
 
     private int show(PlanOutput shown) {

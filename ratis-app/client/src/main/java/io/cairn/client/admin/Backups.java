@@ -310,14 +310,6 @@ public final class Backups {
     }
 
     private static List<Schedule> schedules(PeerStatusResponse status) {
-        if (status.getBackupSchedulesCount() == 0 && status.getBackupIntervalMs() > 0) {
-            throw new CairnException(
-                    CairnException.Kind.UNIMPLEMENTED,
-                    CairnException.Applied.NO,
-                    "cairn: backups are scheduled, but " + status.getName() + " runs Cairn " + status.getCairnVersion()
-                            + ", which cannot list the schedules; upgrade it",
-                    null);
-        }
         return status.getBackupSchedulesList().stream().map(Schedule::of).toList();
     }
 

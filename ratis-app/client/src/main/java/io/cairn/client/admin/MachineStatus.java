@@ -43,20 +43,6 @@ public record MachineStatus(
         members = List.copyOf(members);
     }
 
-    /** Creates a confirmed status without failed timers. */
-    public MachineStatus(
-            String name,
-            int version,
-            String inactive,
-            List<Code> code,
-            Optional<Suspension> suspension,
-            List<Member> members,
-            Optional<DroppedTimer> droppedTimer,
-            long keys,
-            long timers) {
-        this(name, version, inactive, code, suspension, members, droppedTimer, keys, timers, 0, true);
-    }
-
     /**
      * A build of the state machine's code that the cluster has stored.
      *

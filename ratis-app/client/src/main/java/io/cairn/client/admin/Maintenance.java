@@ -84,11 +84,6 @@ public final class Maintenance {
             warnings = List.copyOf(warnings);
         }
 
-        /** Creates a result without warnings. */
-        public Upgrade(VersionInfo before, VersionInfo after, List<String> obstacles) {
-            this(before, after, obstacles, List.of());
-        }
-
         static Upgrade of(FinalizeUpgradeResponse wire) {
             return new Upgrade(
                     VersionInfo.of(wire.getBefore()),

@@ -182,8 +182,7 @@ public final class Members {
     /**
      * Performs a dry run of a membership change. The leader checks the change exactly as it would check a real one, but
      * changes nothing. If the leader would reject the change, the returned plan contains the error. An unknown member
-     * or an invalid URL fails the call instead. The call fails with UNIMPLEMENTED against etcd, and if the peer or the
-     * leader runs version 1.0.0.
+     * or an invalid URL fails the call instead. The call fails with UNIMPLEMENTED against etcd.
      */
     public MemberPlan plan(PlannedChange change) {
         return Calls.await(async.plan(change));

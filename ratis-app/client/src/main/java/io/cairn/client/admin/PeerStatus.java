@@ -278,16 +278,11 @@ public record PeerStatus(
      * @param replayedEntries the number of entries that the peer applied until it had caught up
      * @param took the time from opening the data directory until the peer had caught up
      * @param phases the duration of each startup phase, in order and by name, for example {@code store} or
-     *     {@code catch_up}. The map is empty for a peer of version 1.0.0.
+     *     {@code catch_up}.
      */
     public record Startup(long snapshotIndex, long replayedEntries, Duration took, Map<String, Duration> phases) {
         public Startup {
             phases = Collections.unmodifiableMap(new LinkedHashMap<>(phases));
-        }
-
-        /** Creates a report without phases. */
-        public Startup(long snapshotIndex, long replayedEntries, Duration took) {
-            this(snapshotIndex, replayedEntries, took, Map.of());
         }
 
         private static Startup of(io.cairn.api.admin.Startup wire) {

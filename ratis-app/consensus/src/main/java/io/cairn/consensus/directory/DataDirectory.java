@@ -98,10 +98,13 @@ public final class DataDirectory implements AutoCloseable {
         try {
             Files.createDirectories(path);
             requireNoForeignFiles(path);
-            new IdentityFile(path).requireReleasedFormat();
+            IdentityFile file = new IdentityFile(path);
+            if (file.exists()) {
+                // A directory of an unknown format must stay as it is, without even a lock file.
+                read(file, path);
+            }
             FileChannel lockFile = lock(path);
             try {
-                IdentityFile file = new IdentityFile(path);
                 Identity stored = file.exists() ? existingIdentity(file, path, name, token) : newIdentity(name, token);
                 Identity incremented = stored.nextIncarnation();
                 file.write(incremented);

@@ -30,7 +30,7 @@ public final class DirectoryReset {
         if (!Files.isDirectory(directory) || !isOfPeer(directory)) {
             throw new StartRefusedException(directory + " holds no data of a peer; nothing was changed");
         }
-        new IdentityFile(directory).requireReleasedFormat();
+
         // A lock file that root created here would be inaccessible to the user that the peer runs as.
         FileChannel lock = Files.exists(directory.resolve(DataDirectory.LOCK)) ? DataDirectory.lock(directory) : null;
         try (lock) {

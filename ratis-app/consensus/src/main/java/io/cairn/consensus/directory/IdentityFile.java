@@ -16,7 +16,6 @@ import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Properties;
-import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.zip.CRC32C;
 
@@ -29,9 +28,6 @@ public final class IdentityFile {
 
     private static final String FORMAT = "4";
 
-    /** The formats of the builds that were never released. */
-    private static final Set<String> UNRELEASED_FORMATS = Set.of("format=1", "format=2", "format=3");
-
     private final Path file;
 
     public IdentityFile(Path dataDirectory) {
@@ -40,18 +36,6 @@ public final class IdentityFile {
 
     public boolean exists() {
         return Files.exists(file);
-    }
-
-    /** Rejects the directory of an unreleased build. Any other problem is left to {@link #read}. */
-    void requireReleasedFormat() throws IOException, StartRefusedException {
-        if (exists()
-                && Files.readAllLines(file, StandardCharsets.ISO_8859_1).stream()
-                        .anyMatch(UNRELEASED_FORMATS::contains)) {
-            throw new StartRefusedException(
-                    "the data directory " + file.getParent()
-                            + " is from an unreleased build, and nothing was changed. Run"
-                            + " `cairn backup save DIR` with that build, restore the backup with Cairn 1.0.0, which converts it, and then upgrade");
-        }
     }
 
     Identity read() throws IOException, StartRefusedException {

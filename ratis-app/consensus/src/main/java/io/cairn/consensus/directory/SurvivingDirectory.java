@@ -33,7 +33,7 @@ public final class SurvivingDirectory implements AutoCloseable {
             throw new StartRefusedException(
                     path + " is not the data directory of a peer: it has no file named identity");
         }
-        file.requireReleasedFormat();
+
         FileChannel lockFile = lock(path);
         try {
             return new SurvivingDirectory(path, file.read(), lockFile);

@@ -2,14 +2,11 @@ package io.cairn.consensus.health;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.peer.PeerCalls;
-import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
-import io.cairn.protocol.Refusal;
 import io.cairn.store.model.Configuration;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Measures how long this follower would take to send a leader's load to a majority without the leader. It sends the
@@ -53,19 +50,12 @@ record LinkTest(long ownId, long leader, Configuration members, PeerCalls calls,
         CompletableFuture<?>[] pings = members.voterIds().stream()
                 .filter(voter -> voter != ownId && voter != leader)
                 .map(voter -> calls.ping(voter, bytes, limits.electionTimeout()).whenComplete((pong, failure) -> {
-                    if (hasResponded(failure) && reached.add(voter) && members.isMajority(reached)) {
+                    if (failure == null && reached.add(voter) && members.isMajority(reached)) {
                         majority.complete(true);
                     }
                 }))
                 .toArray(CompletableFuture[]::new);
         CompletableFuture.allOf(pings).whenComplete((all, failure) -> majority.complete(false));
         return majority;
-    }
-
-    /** Version 1.0.0 rejects a ping as an unknown call, which also shows that the ping has arrived. */
-    private static boolean hasResponded(@Nullable Throwable failure) {
-        return failure == null
-                || failure.getCause() instanceof PeerRefusalException refusal
-                        && refusal.reason() == Refusal.Reason.NOT_READY;
     }
 }

@@ -28,8 +28,7 @@
  * <h2>A dry run uses the real planner</h2>
  *
  * <p>{@code ChangePlanner} turns each change into steps, and checks the quorum after each step. The leader then
- * executes the steps, or returns them for {@code --plan}. The command line has no rules of its own that could differ. A
- * dry run is a separate request type, because a peer of version 1.0.0 would ignore a new flag and make the change.
+ * executes the steps, or returns them for {@code --plan}. The command line has no rules of its own that could differ.
  *
  * <h2>A removed peer stops permanently</h2>
  *

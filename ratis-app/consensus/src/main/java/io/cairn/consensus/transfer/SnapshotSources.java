@@ -75,10 +75,7 @@ final class SnapshotSources {
                 .toList();
     }
 
-    /**
-     * Returns whether a ping timed out. Other failures do not count, because they are quick and because version 1.0.0
-     * rejects pings.
-     */
+    /** Returns whether a ping timed out. Other failures do not count, because they are quick. */
     private static boolean isTimeout(@Nullable Throwable failure) {
         return failure != null && (failure instanceof SocketTimeoutException || isTimeout(failure.getCause()));
     }

@@ -17,7 +17,7 @@ import java.util.concurrent.TimeUnit;
  * type (1), the id (4) and the body. Also sends keep-alives and closes a silent connection.
  */
 final class FrameCodec extends ByteToMessageDecoder {
-    /** "CAIRN/2\n" in ASCII. Unreleased builds sent version 1, and must not form a cluster with this build. */
+    /** "CAIRN/2\n" in ASCII.  */
     static final long PREFACE = 0x434149524E2F320AL;
 
     static final int HEADER_BYTES = 9;

@@ -16,6 +16,6 @@ public enum RpcMethod {
     REQUEST_VOTE,
     INSTALL_SNAPSHOT,
     START_ELECTION,
-    /** An empty request with an empty response, which measures the network. Version 1.0.0 responds with a failure. */
+    /** An empty request with an empty response, which measures the network.  */
     PING
 }

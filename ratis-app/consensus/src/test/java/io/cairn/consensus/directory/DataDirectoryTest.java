@@ -216,13 +216,13 @@ class DataDirectoryTest {
     }
 
     @Test
-    void shouldRejectTheDirectoryOfAnUnreleasedBuildWithoutTouchingIt() throws Exception {
+    void shouldRejectAnUnknownFormatWithoutTouchingTheDirectory() throws Exception {
         Path identity = Files.createDirectory(folder.resolve("n1")).resolve(IdentityFile.NAME);
         Files.writeString(identity, "name=n1\nformat=1\n");
 
         String message = refusal("n1", "t");
 
-        assertTrue(message.matches(".* unreleased build, and nothing was changed.* with Cairn 1.0.0, .*"), message);
+        assertTrue(message.contains("it has format '1', but this Cairn reads 4"), message);
         assertEquals(List.of(IdentityFile.NAME), DurableFiles.names(folder.resolve("n1")));
         assertEquals("name=n1\nformat=1\n", Files.readString(identity));
     }

@@ -106,14 +106,6 @@ class LateVoterIT {
                 reply -> reply.setLastEntry(TermIndex.valueOf(0, -1).toProto()));
     }
 
-    /**
-     * A leader sets the shutdown flag in its reply if the candidate is a learner whose promotion was never committed.
-     */
-    @Test
-    void shouldNotShutDownBecauseAReplyDemandsIt() throws Exception {
-        assertElectedDespite(reply -> reply.setShouldShutdown(true));
-    }
-
     private void assertElectedDespite(UnaryOperator<RequestVoteReplyProto.Builder> change) throws Exception {
         ScriptedPeer voter = new ScriptedPeer() {
             @Override

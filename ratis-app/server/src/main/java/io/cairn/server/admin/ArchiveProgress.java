@@ -127,7 +127,7 @@ public final class ArchiveProgress {
             if (schedule.continuous() && (progress == null || progress.index() < index)) {
                 return Optional.of("the continuous backup " + schedule.label()
                         + (progress == null
-                                ? " has not reported since this peer started, or reads from a peer of version 1.0"
+                                ? " has not reported since this peer started"
                                 : " has archived only up to entry " + progress.index())
                         + ". Wait for it or restart it. To abandon its archive instead, run: cairn backup unschedule "
                         + ShellWord.of(schedule.label()));

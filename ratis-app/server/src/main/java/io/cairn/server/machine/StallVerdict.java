@@ -22,8 +22,6 @@ enum StallVerdict {
         if (reports.any(report -> report.getPassed() >= index)) {
             return PASS;
         }
-        // A learner of version 1.0.0 does not wait for the voters, so it may yet pass the entry.
-        boolean mayPass = reports.any(report -> !report.getAwaitsVoters() && report.getStalled() != index);
-        return reports.allVoters(report -> report.getStalled() == index) && !mayPass ? SKIP : WAIT;
+        return reports.allVoters(report -> report.getStalled() == index) ? SKIP : WAIT;
     }
 }

@@ -18,8 +18,6 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 
 /** This peer is voter 1. Voter 2 responds immediately, and member 3 does not. */
 class MachineReportsTest {
@@ -65,17 +63,16 @@ class MachineReportsTest {
                 StallVerdict.of(INDEX, query(members(true), report -> false).join()));
     }
 
-    @ParameterizedTest
-    @CsvSource({"true, SKIP", "false, WAIT"})
-    void shouldWaitForALearnerThatRunsEntriesWithoutWaitingForTheVoters(boolean awaitsVoters, StallVerdict verdict) {
+    @Test
+    void shouldNotWaitForALearnerThatHasNotReachedTheEntry() {
         third.complete(PeerResponse.newBuilder()
                 .setResponder(3)
-                .setMachineReport(MachineReport.newBuilder().setAwaitsVoters(awaitsVoters))
+                .setMachineReport(MachineReport.getDefaultInstance())
                 .build()
                 .toByteArray());
 
         assertEquals(
-                verdict,
+                StallVerdict.SKIP,
                 StallVerdict.of(INDEX, query(members(false), report -> false).join()));
     }
 

@@ -11,7 +11,6 @@ import io.cairn.tools.restore.BackupVerifier;
 import io.cairn.tools.restore.Staging;
 import io.cairn.tools.restore.VerifiedBackup;
 import io.cairn.tools.storage.BackupStore;
-import io.cairn.tools.storage.BackupText;
 import io.cairn.tools.storage.DirectoryBackups;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.Scrub;
@@ -164,9 +163,7 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
     private Result save(String endpoint, BackupStore target, Transfer transfer, boolean stale) throws IOException {
         requireRocksDb();
         BackupSaved saved = receive(endpoint, target, transfer);
-        if (stale) {
-            BackupText.labelStale(saved.directory());
-        }
+
         VerifiedBackup verified = verify(saved.directory());
         BackupStore.Added added = target.add(saved.directory(), listener::info);
         return new Result(saved, verified.named(added.path()), added.uploadedFiles(), added.uploadedBytes(), stale);

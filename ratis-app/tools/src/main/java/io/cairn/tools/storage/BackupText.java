@@ -1,6 +1,5 @@
 package io.cairn.tools.storage;
 
-import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.CheckedText;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.tools.ToolListener;
@@ -10,7 +9,6 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * A text file of a backup: lines of a key, a space and a value, then a line with their checksum. See
@@ -74,23 +72,6 @@ public record BackupText(List<String> lines) {
     /** Returns whether this is the state of a backup that is labelled as stale. */
     boolean isStale() {
         return value("stale").isPresent();
-    }
-
-    /**
-     * Labels the backup in this directory as stale, unless it already has the label. Peers that run Cairn 1.0 do not
-     * write the label.
-     */
-    public static void labelStale(Path backup) throws IOException {
-        Path file = backup.resolve(STATE);
-        Optional<BackupText> state = decode(Files.readAllBytes(file)).filter(text -> !text.isStale());
-        if (state.isPresent()) {
-            DurableFiles.replace(
-                    file,
-                    ".new",
-                    new BackupText(Stream.concat(state.get().lines.stream(), Stream.of("stale 1"))
-                                    .toList())
-                            .encode());
-        }
     }
 
     /** Warns if the path is the directory of a backup that is labelled as stale. */

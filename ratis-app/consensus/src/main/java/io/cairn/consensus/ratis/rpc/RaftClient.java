@@ -2,7 +2,6 @@ package io.cairn.consensus.ratis.rpc;
 
 import io.cairn.consensus.transport.Payload;
 import io.cairn.consensus.transport.PeerTransport;
-import io.cairn.consensus.transport.RemoteFailureException;
 import io.cairn.consensus.transport.RpcMethod;
 import java.io.IOException;
 import java.time.Duration;
@@ -40,10 +39,7 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
         });
     }
 
-    /**
-     * Completes when the peer's port has responded. An error response counts too, because version 1.0.0 responds to
-     * pings with an error.
-     */
+    /** Completes when the peer's port has responded. */
     CompletableFuture<Void> ping(RaftPeerId to, Duration timeout) {
         String address = addresses.get(to);
         if (address == null) {
@@ -51,12 +47,7 @@ record RaftClient(PeerTransport transport, Map<RaftPeerId, String> addresses, Pe
         }
         return transport
                 .send(address, RpcMethod.PING, Payload.of(new byte[0]), timeout)
-                .handle((response, failure) -> {
-                    if (failure != null && !(failure instanceof RemoteFailureException)) {
-                        throw new CompletionException(failure);
-                    }
-                    return null;
-                });
+                .thenAccept(response -> {});
     }
 
     /** See {@link PeerTransport#sendOneWay}. */

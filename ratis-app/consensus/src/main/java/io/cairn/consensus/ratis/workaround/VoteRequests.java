@@ -115,12 +115,9 @@ public final class VoteRequests {
     /**
      * Returns the reply as Ratis should count it. Ratis ignores the vote of a peer whose log is empty, in case that
      * peer has lost its disk. In Cairn, a peer that has lost its disk gets a new id, so this method clears the voter's
-     * last entry to make the vote count. The shutdown flag is cleared too. A leader of version 1.0.0 sets it for a
-     * candidate that is not a voter, although that candidate may be a learner whose promotion was abandoned.
-     */
+     * last entry to make the vote count. */
     private RequestVoteReplyProto count(RequestVoteRequestProto request, RequestVoteReplyProto reply) {
-        RequestVoteReplyProto.Builder counted =
-                reply.toBuilder().clearLastEntry().clearShouldShutdown();
+        RequestVoteReplyProto.Builder counted = reply.toBuilder().clearLastEntry();
         if (request.getPreVote() && elections.order().yields(request)) {
             counted.getServerReplyBuilder().setSuccess(false);
         } else if (!request.getPreVote() && reply.getServerReply().getSuccess()) {
