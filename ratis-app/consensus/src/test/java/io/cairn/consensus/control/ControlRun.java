@@ -190,7 +190,7 @@ final class ControlRun {
 
     private long term() {
         return commands.cluster().hosts.values().stream()
-                .mapToLong(host -> host.term)
+                .mapToLong(host -> host.log.term())
                 .max()
                 .orElseThrow();
     }

@@ -1,13 +1,10 @@
 package io.cairn.consensus.control;
 
-import io.cairn.store.command.Command;
-import io.cairn.store.model.Configuration;
-import io.cairn.store.model.Outcome;
+import io.cairn.consensus.raftmodel.ModelRaftLog;
 import io.cairn.store.state.StoreMetadata;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
-import java.util.concurrent.CompletableFuture;
+import java.util.HashMap;
+import java.util.Map;
 
 /** The machine of one member: its faults, its network link, and the state that survives a crash. */
 final class Host {
@@ -15,15 +12,6 @@ final class Host {
     private static final long QUEUE_NANOS_MAX = 400_000_000;
 
     private static final int SMALL_MESSAGE_BYTES = 200;
-
-    /** An entry of the Raft log, which has either a configuration or a command. */
-    record LogEntry(
-            long term,
-            int bytes,
-            Configuration configuration,
-            Command command,
-            CompletableFuture<Outcome> applied,
-            long origin) {}
 
     final long id;
     final Resource disk = new Resource(Duration.ofMillis(2));
@@ -52,10 +40,7 @@ final class Host {
     boolean diskFull;
     boolean failsTermWrite;
 
-    final List<LogEntry> log = new ArrayList<>();
-    long term;
-    long vote;
-    int flushed;
+    final ModelRaftLog log = new ModelRaftLog();
     int applied;
     StoreMetadata state = StoreMetadata.EMPTY;
 
@@ -64,6 +49,9 @@ final class Host {
 
     /** When the link has sent what is queued on it, on the cluster's clock. */
     private long sentNanos;
+
+    /** When the last ordered message to each host arrives. */
+    private final Map<Long, Long> arrivalNanos = new HashMap<>();
 
     Host(long id) {
         this.id = id;
@@ -80,6 +68,14 @@ final class Host {
             queued = Math.max(sentNanos - nowNanos, to.nanos(bytes - to.burstBytes));
         }
         return delay.plusNanos(Math.max(0, queued));
+    }
+
+    /** Like {@link #transmit}, but the message does not overtake an earlier one on its connection. */
+    Duration transmitInOrder(Host to, int bytes, long nowNanos) {
+        Duration alone = transmit(to, bytes, nowNanos);
+        return alone == null
+                ? null
+                : Duration.ofNanos(arrivalNanos.merge(to.id, nowNanos + alone.toNanos(), Math::max) - nowNanos);
     }
 
     private long nanos(long bytes) {

@@ -6,10 +6,12 @@ import io.cairn.consensus.health.HealthLimits;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.DedupTable;
 import io.cairn.store.cluster.PublishMember;
+import io.cairn.store.command.Command;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import io.cairn.store.model.Outcome;
 import io.cairn.store.state.StoreMetadata;
-import java.io.IOException;
+import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -32,12 +34,18 @@ final class ModelCluster {
 
     /** Shared, because filling in a stack trace for each call would take most of a run's time. */
     @SuppressWarnings("StaticAssignmentOfThrowable")
-    private static final CompletionException FAILED = new CompletionException(new IOException("no response"));
+    private static final CompletionException FAILED =
+            new CompletionException(new SocketTimeoutException("no response"));
+
+    /** @param applied completes when the origin has applied the command */
+    record Proposal(Command command, CompletableFuture<Outcome> applied, long origin) {}
 
     final SimulatedTime time = new SimulatedTime();
     final Scheduler world = time.newScheduler();
     final Random random;
     final Map<Long, Host> hosts = new TreeMap<>();
+    final Configuration initialMembers;
+    final List<Proposal> proposals = new ArrayList<>();
     final Clients clients = new Clients(this);
 
     /** What has happened to the leadership and the voters, and the responses to the operator. */
@@ -54,19 +62,20 @@ final class ModelCluster {
                         .mapToObj(id -> new Participant(id, Long.toString(id), id <= voterCount))
                         .toList(),
                 List.of());
+        initialMembers = members;
         ClusterMetadata metadata = ClusterMetadata.NONE.with(members);
         for (long id : members.memberIds()) {
             metadata = new PublishMember(id, "n" + id, List.of("http://h:" + id), List.of()).change(metadata);
         }
         for (long id : members.memberIds()) {
             Host host = new Host(id);
-            host.log.add(new Host.LogEntry(0, 0, members, null, null, 0));
+
             host.state = StoreMetadata.EMPTY.with(metadata, DedupTable.NONE);
             hosts.put(id, host);
             start(host);
         }
         voters = names(members.voterIds());
-        hosts.get(1L).peer.campaign();
+        hosts.get(1L).peer.elections.campaign();
         time.advance(Duration.ofMillis(4000 + random.nextInt(1000)));
         events.clear();
     }
@@ -109,14 +118,20 @@ final class ModelCluster {
         return ids.stream().sorted().map(id -> "n" + id).collect(Collectors.joining(" "));
     }
 
-    /** Calls another peer. The response arrives on the caller's process. */
+    /** Calls another peer. The response arrives on the given thread of the caller. */
     <R> CompletableFuture<R> call(
-            ModelPeer caller, long to, int bytes, Duration timeout, Function<ModelPeer, CompletableFuture<R>> handler) {
+            Host caller,
+            Scheduler thread,
+            long to,
+            int bytes,
+            boolean ordered,
+            Duration timeout,
+            Function<ModelPeer, CompletableFuture<R>> handler) {
         Host callee = hosts.get(to);
         CompletableFuture<R> result = new CompletableFuture<>();
-        Future<?> timer = caller.process.schedule(timeout, () -> result.completeExceptionally(FAILED));
+        Future<?> timer = thread.schedule(timeout, () -> result.completeExceptionally(FAILED));
         BiConsumer<R, Throwable> respond =
-                (response, failure) -> caller.process.schedule(callee.transmit(caller.host, 0, nanos()), () -> {
+                (response, failure) -> thread.schedule(callee.transmit(caller, 0, nanos()), () -> {
                     timer.cancel(false);
                     if (failure == null) {
                         result.complete(response);
@@ -124,7 +139,9 @@ final class ModelCluster {
                         result.completeExceptionally(FAILED);
                     }
                 });
-        Duration there = callee.firewalled ? null : caller.host.transmit(callee, bytes, nanos());
+        Duration there = callee.firewalled
+                ? null
+                : ordered ? caller.transmitInOrder(callee, bytes, nanos()) : caller.transmit(callee, bytes, nanos());
         if (there != null) {
             world.schedule(there, () -> {
                 if (callee.peer == null) {

@@ -25,9 +25,10 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.function.Function;
+import java.util.stream.LongStream;
 
 /** One process, from startup to crash. Wires the real control loop to the model as {@code ControlComponents} does. */
-final class ModelPeer extends ModelRaft implements LocalSignals {
+final class ModelPeer extends HostedRaft implements LocalSignals {
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(7);
 
     final HealthMonitor monitor;
@@ -86,7 +87,13 @@ final class ModelPeer extends ModelRaft implements LocalSignals {
         CompletableFuture<Void> sent = new CompletableFuture<>();
         host.calls.use(process, () -> sent.complete(null));
         return sent.thenCompose(now -> cluster.call(
-                this, Long.parseLong(address), request.length, timeout, callee -> callee.service.handle(request)));
+                host,
+                process,
+                Long.parseLong(address),
+                request.length,
+                false,
+                timeout,
+                callee -> callee.service.handle(request)));
     }
 
     /** Sends a command to the leader, and completes when this peer has applied it. It may never complete. */
@@ -96,8 +103,8 @@ final class ModelPeer extends ModelRaft implements LocalSignals {
         Function<ModelPeer, CompletableFuture<Boolean>> append = leader -> {
             CompletableFuture<Boolean> appended = new CompletableFuture<>();
             leader.runOnEventLoop(() -> {
-                if (leader.leads() && leader.term() == term && leader.leading.acceptsEntries()) {
-                    leader.leading.append(new Host.LogEntry(term, bytes, null, command, applied, host.id));
+                if (leader.term() == term && leader.acceptsEntries()) {
+                    leader.append(new ModelCluster.Proposal(command, applied, host.id), bytes);
                 } else {
                     applied.cancel(false);
                 }
@@ -111,7 +118,7 @@ final class ModelPeer extends ModelRaft implements LocalSignals {
             append.apply(this);
         } else {
             proposalBytes += bytes;
-            cluster.call(this, leader(), bytes, REQUEST_TIMEOUT, append)
+            cluster.call(host, process, leader(), bytes, false, REQUEST_TIMEOUT, append)
                     .whenComplete((done, failure) -> proposalBytes -= bytes);
         }
         return applied;
@@ -130,8 +137,8 @@ final class ModelPeer extends ModelRaft implements LocalSignals {
     @Override
     public long entryBytes() {
         return leads()
-                ? host.log.subList(host.applied, host.log.size()).stream()
-                        .mapToLong(Host.LogEntry::bytes)
+                ? LongStream.range(host.applied, raftLog.next())
+                        .map(index -> bytes(raftLog.get(index)))
                         .sum()
                 : 0;
     }

@@ -1,5 +1,6 @@
 package io.cairn.consensus.simulation;
 
+import io.cairn.consensus.raftmodel.ModelRaftLog;
 import io.cairn.store.model.EntryId;
 
 /** The state that survives the crash of a peer. */
@@ -14,8 +15,6 @@ final class Disk {
 
     final ModelRaftLog raftLog = new ModelRaftLog();
     long incarnation;
-    long term;
-    int vote;
 
     /** The newest snapshot. */
     Snapshot snapshot = new Snapshot(EntryId.START, MemoryState.Contents.EMPTY);

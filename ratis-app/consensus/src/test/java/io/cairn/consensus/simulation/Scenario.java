@@ -1,5 +1,6 @@
 package io.cairn.consensus.simulation;
 
+import io.cairn.consensus.raftmodel.ModelRaftLog;
 import io.cairn.consensus.snapshot.SnapshotPolicy;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -44,10 +45,8 @@ record Scenario(
     /** The bytes that each entry adds to the size of the Raft log. This approximates an entry of the workload. */
     static final int ENTRY_BYTES = 64;
 
-    static final int SEGMENT_ENTRIES = 8;
-
     static Scenario draw(SplittableRandom random) {
-        long segmentBytes = SEGMENT_ENTRIES * ENTRY_BYTES;
+        long segmentBytes = ModelRaftLog.SEGMENT_ENTRIES * ENTRY_BYTES;
         SnapshotPolicy policy = new SnapshotPolicy(
                 oneOf(random, 8, 8, 9, 10) * segmentBytes,
                 segmentBytes,

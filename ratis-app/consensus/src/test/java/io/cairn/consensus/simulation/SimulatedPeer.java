@@ -59,12 +59,11 @@ final class SimulatedPeer {
     final PeerService service;
     final PeerCalls calls;
     final Replicators replicators;
-    final ModelRaft raft;
+    final SimulatedRaft raft;
     final ModelSnapshots snapshots;
     final Proposer proposer;
     final LinearizableReads reads;
     final Applier applier;
-    final ModelFollower follower;
 
     SimulatedPeer(int id, World world, Network network, Checker checker, Disk disk, Runnable elected) {
         this.id = id;
@@ -86,7 +85,7 @@ final class SimulatedPeer {
                 CatchUpCosts.PREFER_LOG,
                 Duration.ofNanos(1000L * Scenario.ELECTION_TIMEOUT_MICROS),
                 world.time);
-        raft = new ModelRaft(this, from, elected);
+        raft = new SimulatedRaft(this, from, elected);
         snapshots = new ModelSnapshots(this, from);
 
         ProposerIdentity identity = new ProposerIdentity(id, ++disk.incarnation, world.random.nextLong());
@@ -99,7 +98,6 @@ final class SimulatedPeer {
                 progress.appliedIndex(), readIndex, () -> false, slow, world.time, thread, Runnable::run);
         applier = new Applier(
                 state, identity, progress, new Applier.Listeners(proposer, waking(loop), raft::commit), this::fail);
-        follower = new ModelFollower(this);
     }
 
     private Proposer proposer(ProposerIdentity identity, SlowRequests slow, StepLoop loop) {

@@ -1,7 +1,6 @@
-package io.cairn.consensus.simulation;
+package io.cairn.consensus.raftmodel;
 
 import io.cairn.consensus.ratis.convert.RaftIds;
-import io.cairn.consensus.ratis.workaround.InstallRequests;
 import io.cairn.consensus.ratis.workaround.LeaderRequests;
 import io.cairn.consensus.ratis.workaround.RaftCallQueue;
 import io.cairn.store.model.EntryId;
@@ -22,53 +21,33 @@ import org.apache.ratis.server.raftlog.RaftLog;
 
 /**
  * Models how Ratis 3.3.0 handles a leader's requests, including the quirks that Cairn guards against. The guards in
- * front of it, {@link RaftCallQueue}, {@link LeaderRequests} and {@link InstallRequests}, are real. Indices count from 0.
+ * front of it, {@link RaftCallQueue} and {@link LeaderRequests}, are real. Indices count from 0.
  */
-final class ModelFollower implements LeaderRequests.Follower {
+public final class ModelFollower implements LeaderRequests.Follower {
     private static final long NONE = RaftLog.INVALID_LOG_INDEX;
-    private static final int THREAD_SWITCH_MICROS = 200;
+    /** If false, other requests can overtake a heartbeat, which tests that the leader does not rely on the queue. */
+    public boolean queuesHeartbeats = true;
 
-    /**
-     * The probability that a heartbeat stalls. It is much higher than the probability of other stalls, because few
-     * requests wait for a heartbeat.
-     */
-    private static final double HEARTBEAT_STALLS = 0.2;
-
-    private final SimulatedPeer peer;
-    private final ModelRaft raft;
-    private final ModelRaftLog raftLog;
     final RaftCallQueue queue;
     final LeaderRequests requests;
-    private final InstallRequests installs;
+    private final ModelRaft raft;
+    private final ModelRaftLog raftLog;
+    private int syncs;
 
-    /** Version 1.0.0 passes every heartbeat straight to Ratis, and a leader must cope with that during an upgrade. */
-    private final boolean firstVersion;
-
-    ModelFollower(SimulatedPeer peer) {
-        this.peer = peer;
-        this.firstVersion = peer.world.random.nextBoolean();
-        this.raft = peer.raft;
-        this.raftLog = peer.disk.raftLog;
-        this.queue = new RaftCallQueue(task -> peer.later(THREAD_SWITCH_MICROS, task));
+    ModelFollower(ModelRaft raft) {
+        this.raft = raft;
+        this.raftLog = raft.raftLog;
+        this.queue = new RaftCallQueue(task -> raft.switchThread(false, task));
         this.requests = new LeaderRequests(queue, this);
-        this.installs = new InstallRequests(peer.progress.purgeLimit(), peer.snapshots.fetcher, raft::install);
-    }
-
-    void leaderChanged(long term) {
-        installs.leaderChanged(term);
     }
 
     CompletableFuture<AppendEntriesReplyProto> heartbeat(AppendEntriesRequestProto request) {
-        return firstVersion ? append(request) : requests.heartbeat(request);
+        return queuesHeartbeats ? requests.heartbeat(request) : append(request);
     }
 
-    CompletableFuture<AppendEntriesReplyProto> receive(AppendEntriesRequestProto request) {
-        return requests.append(request).whenComplete((reply, failure) -> {
-            if (failure == null
-                    && reply.getMatchIndex() > request.getPreviousLog().getIndex() + request.getEntriesCount()) {
-                peer.record(Event.APPENDS_JOINED, () -> "up to " + (reply.getMatchIndex() + 1));
-            }
-        });
+    /** Returns whether a leader's entries are waiting for the disk. */
+    public boolean isSyncing() {
+        return syncs > 0;
     }
 
     @Override
@@ -102,7 +81,7 @@ final class ModelFollower implements LeaderRequests.Follower {
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
-        int leader = sender(request.getServerRequest());
+        long leader = sender(request.getServerRequest());
         AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()
                 .setTerm(raft.term())
                 .setFollowerCommit(raft.commitIndex())
@@ -121,11 +100,14 @@ final class ModelFollower implements LeaderRequests.Follower {
         }
         CompletableFuture<AppendEntriesReplyProto> result = new CompletableFuture<>();
         // Ratis finishes on another thread and outside its lock, so a request from another leader may run in between.
-        boolean stalls = request.getEntriesCount() == 0 && peer.world.fault(HEARTBEAT_STALLS);
-        Runnable finish = () -> peer.later(
-                stalls ? Scenario.STALL_MICROS : THREAD_SWITCH_MICROS, () -> result.complete(succeed(request, reply)));
+        Runnable finish =
+                () -> raft.switchThread(request.getEntriesCount() == 0, () -> result.complete(succeed(request, reply)));
         if (write(request.getEntriesList())) {
-            raft.sync(finish);
+            syncs++;
+            raft.sync(() -> {
+                syncs--;
+                finish.run();
+            });
         } else {
             finish.run();
         }
@@ -146,8 +128,7 @@ final class ModelFollower implements LeaderRequests.Follower {
 
     private boolean contains(TermIndex entry) {
         EntryId entryId = RaftIds.entryId(entry);
-        return entry.equals(raftLog.termIndex(entry.getIndex()))
-                || entryId.equals(peer.applier.purgeLimit().reported());
+        return entry.equals(raftLog.termIndex(entry.getIndex())) || entryId.equals(raft.snapshot());
     }
 
     /**
@@ -161,10 +142,9 @@ final class ModelFollower implements LeaderRequests.Follower {
                 continue;
             }
             if (own != null) {
-                peer.record(Event.TRUNCATION, () -> "from " + Checker.entryId(own));
-                raftLog.truncate(entry.getIndex());
+                raft.truncate(entry.getIndex());
             }
-            raftLog.append(entry);
+            raft.write(entry);
             written = true;
         }
         return written;
@@ -179,7 +159,7 @@ final class ModelFollower implements LeaderRequests.Follower {
         raft.commitUpTo(commit);
         // Ratis reports the commit index that it received, even if it has committed less because a sync is pending.
         long reported = raft.commitIndex() > before ? commit : before;
-        peer.checker.reported(peer.id, reported);
+        raft.onCommitReported(reported);
         long match = count == 0 ? NONE : request.getEntries(count - 1).getIndex();
         return reply.setResult(AppendResult.SUCCESS)
                 .setServerReply(RaftRpcReplyProto.newBuilder().setSuccess(true))
@@ -195,10 +175,10 @@ final class ModelFollower implements LeaderRequests.Follower {
             throw new IOException("rejected a snapshot install from a leader of an older term");
         }
         raft.follow(sender(request.getServerRequest()), request.getLeaderTerm());
-        return installs.handle(request);
+        return raft.install(request);
     }
 
-    private static int sender(RaftRpcRequestProto header) {
-        return (int) RaftIds.id(RaftPeerId.valueOf(header.getRequestorId()));
+    private static long sender(RaftRpcRequestProto header) {
+        return RaftIds.id(RaftPeerId.valueOf(header.getRequestorId()));
     }
 }

@@ -1,4 +1,4 @@
-package io.cairn.consensus.simulation;
+package io.cairn.consensus.raftmodel;
 
 import java.lang.reflect.Proxy;
 import java.util.function.BiFunction;

@@ -1,4 +1,4 @@
-package io.cairn.consensus.simulation;
+package io.cairn.consensus.raftmodel;
 
 import java.util.ArrayList;
 import java.util.List;
@@ -7,7 +7,14 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.protocol.TermIndex;
 
 /** Models Ratis' log: segments that end when they are full or the term changes, and are purged only whole. */
-final class ModelRaftLog {
+public final class ModelRaftLog {
+    public static final int SEGMENT_ENTRIES = 8;
+
+    /** The current term. Ratis stores it and the vote next to the segments. */
+    long term;
+
+    long vote;
+
     private final List<LogEntryProto> entries = new ArrayList<>();
 
     /** The first index of each segment. The last segment is open. */
@@ -16,25 +23,29 @@ final class ModelRaftLog {
     private long start;
     private long synced = -1;
 
-    long start() {
+    public long term() {
+        return term;
+    }
+
+    public long start() {
         return start;
     }
 
-    long next() {
+    public long next() {
         return start + entries.size();
     }
 
-    long synced() {
+    public long synced() {
         return synced;
     }
 
     /** Null if the log does not have it. */
-    LogEntryProto get(long index) {
+    public LogEntryProto get(long index) {
         return index < start || index >= next() ? null : entries.get((int) (index - start));
     }
 
     /** Null if the log does not have it. */
-    TermIndex termIndex(long index) {
+    public TermIndex termIndex(long index) {
         LogEntryProto entry = get(index);
         return entry == null ? null : TermIndex.valueOf(entry);
     }
@@ -45,28 +56,28 @@ final class ModelRaftLog {
         }
         if (entries.isEmpty()
                 || get(next() - 1).getTerm() != entry.getTerm()
-                || next() - segments.get(segments.size() - 1) >= Scenario.SEGMENT_ENTRIES) {
+                || next() - segments.get(segments.size() - 1) >= SEGMENT_ENTRIES) {
             segments.add(next());
         }
         entries.add(entry);
     }
 
     /** Makes the entries up to the index durable, and passes each newly durable entry to the consumer. */
-    void sync(long index, Consumer<LogEntryProto> durable) {
+    public void sync(long index, Consumer<LogEntryProto> durable) {
         while (synced < index) {
             durable.accept(get(++synced));
         }
     }
 
     /** Removes the entry at the index and all later ones. */
-    void truncate(long index) {
+    public void truncate(long index) {
         entries.subList((int) (index - start), entries.size()).clear();
         segments.removeIf(first -> first >= index);
         synced = Math.min(synced, index - 1);
     }
 
     /** Removes the closed segments that end at or before the index. */
-    void purge(long index) {
+    public void purge(long index) {
         while (segments.size() > 1 && segments.get(1) <= index + 1) {
             segments.remove(0);
             entries.subList(0, (int) (segments.get(0) - start)).clear();
@@ -76,7 +87,7 @@ final class ModelRaftLog {
     }
 
     /** Drops all entries, and continues after a snapshot. */
-    void skipTo(long index) {
+    public void skipTo(long index) {
         entries.clear();
         segments.clear();
         start = index + 1;
