@@ -36,8 +36,8 @@ class DivergenceResolverTest {
 
     private DivergenceResolver divergenceResolver(boolean restartsItself) {
         return new DivergenceResolver(
-                (command, requester) -> {
-                    steps.add(command);
+                (sent, requester) -> {
+                    steps.add(sent.command());
                     return CompletableFuture.completedFuture(new Outcome.Published(1));
                 },
                 (what, cause) -> steps.add(((FailStop.DivergedFromMajorityException) cause).majority()),
