@@ -246,6 +246,9 @@ public enum ApiError {
     private final Kind kind;
     private final Effect effect;
 
+    @SuppressWarnings("ImmutableEnumChecker") // A status never changes.
+    private final Status status;
+
     ApiError(Code code, String text) {
         this(code, text, Kind.of(code), Effect.of(code));
     }
@@ -255,6 +258,7 @@ public enum ApiError {
         this.text = text;
         this.kind = kind;
         this.effect = effect;
+        this.status = code.toStatus().withDescription(text);
     }
 
     /**
@@ -287,8 +291,9 @@ public enum ApiError {
         return effect;
     }
 
+    /** Returns the same instance each time, so that a status can be compared with it. */
     public Status status() {
-        return code.toStatus().withDescription(text);
+        return status;
     }
 
     public StatusRuntimeException exception() {
