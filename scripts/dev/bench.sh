@@ -10,7 +10,9 @@
 #   restart    recovery after all servers or one follower were killed, compared with etcd and ZooKeeper
 #   transfer   recovery of a wiped peer, a backup and a restore with 1 GiB of records, compared with a plain copy
 #   logs       appends, and the latency until a subscriber has a record, compared with Kafka and NATS JetStream
-#   embedded   commands of an embedded cluster, compared with SOFAJRaft and Aeron Cluster
+#   jobs       consumers, a log for each of 100,000 entities, replays, and a state machine with state, compared with
+#              Kafka and JetStream
+#   embedded   commands that increment one of 100,000 counters in an embedded cluster, compared with SOFAJRaft and Aeron Cluster
 #   zookeeper  puts and gets, compared with ZooKeeper
 #   small      puts, transactions and gets with 1 to 1,000 clients, compared with etcd (as are the following groups)
 #   size       large values
@@ -18,6 +20,8 @@
 #   million    a million keys: disk usage, reads, a snapshot and recovery
 #   flood      the latency of a quiet client while another client floods the leader
 # Further groups, which run only if you name them:
+#   wide       the jobs with a million entities and keys, and records of 64 B
+#   bulky      the jobs with 10,000 entities and keys, and records of 4 KiB
 #   distance   puts and a follower's catch-up, with a round-trip time of 50 ms between peers, compared with etcd
 #   age        ranges and lists of overwritten keys, and the first key after many were deleted, compared with etcd
 #   api        watches, leases and other calls, compared with etcd
@@ -139,6 +143,40 @@ group_logs() {
   row "append of 16 KiB of JSON, 256 in flight" rate append_json 16384 256
   take_turns
 }
+
+# compare_jobs ENTITIES BYTES RECORDS: the last number is the length of the log that is replayed and consumed.
+compare_jobs() {
+  each start_jobs
+  each fill_jobs $(($1 / shrink)) "$2" $(($3 / shrink))
+  each job append "$warm_seconds"
+  row "append to one of the entities, 1,000 in flight" rate job append
+  row "replay of one log" rate job replay
+  row "replay of all entities in commit order" rate job replay-entities
+  row "consume with a stored position" rate job consume
+  take_turns
+  (
+    without nats
+    row "consume and append one record for each, exactly once" rate job transform
+    take_turns
+  )
+  without kafka
+  each job load "$warm_seconds"
+  row "load one entity, one at a time" rate job load
+  take_turns
+  without nats
+  each job fill-keys
+  row "command that reads and writes a key, 1,000 in flight" rate job command
+  row "query that reads a key, 1,000 in flight" rate job query
+  row "asynchronous put, 1,000 in flight" rate job put
+  row "asynchronous get, 1,000 in flight" rate job get
+  take_turns
+}
+
+group_jobs() { compare_jobs 100000 256 1000000; }
+
+group_wide() { compare_jobs 1000000 64 1000000; }
+
+group_bulky() { compare_jobs 10000 4096 50000; }
 
 group_bytes() {
   local settle_seconds=60 written="written for each byte appended"
@@ -403,6 +441,7 @@ run_group() (
   trap drop_clusters EXIT
   trap 'exit 130' INT TERM
   local -A others=([failover]="etcd zookeeper kafka nats" [zookeeper]=zookeeper [logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper"
+    [jobs]="kafka nats" [wide]="kafka nats" [bulky]="kafka nats"
     [transfer]=" " [idle]=" " [steady]=" " [warmup]=" ")
   read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
@@ -423,7 +462,7 @@ for argument; do
       ;;
   esac
 done
-((${#groups[@]} > 0)) || groups=(failover lasting restart transfer logs small flood million size start zookeeper embedded)
+((${#groups[@]} > 0)) || groups=(failover lasting restart transfer logs jobs small flood million size start zookeeper embedded)
 
 require_clusters
 require_generator

@@ -98,6 +98,25 @@ amplification() {
 # read_cost SYSTEM RECORDS: measures reading a log with that many records.
 read_cost() { order "$1-client" read "$2"; }
 
+# ---- Whole jobs ----
+
+readonly JOB_SOURCES=$CAIRN_HOME/scripts/dev/bench/jobs
+
+# start_jobs SYSTEM: starts the system's three servers and its client.
+start_jobs() {
+  local class_path="$LOG_LIBRARIES/*" main=${1^}
+  [[ $1 == cairn || $1 == base ]] || require_log_libraries
+  CAIRN_STATE_MACHINE=$JOB_SOURCES/Counters.java start_cluster "$1"
+  [[ $1 != cairn && $1 != base ]] || class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=Cairn
+  start_driver "$1-client" "$class_path" "$JOB_SOURCES/JobLoad.java" "$JOB_SOURCES/${main}Jobs.java" "${ENDPOINTS[$1]}"
+}
+
+# fill_jobs SYSTEM ENTITIES BYTES RECORDS
+fill_jobs() { order "$1-client" fill "${@:2}"; }
+
+# job SYSTEM NAME [SECONDS]
+job() { order "$1-client" "$2" "${3:-$seconds}"; }
+
 # ---- Embedded clusters ----
 
 # start_embedded SYSTEM

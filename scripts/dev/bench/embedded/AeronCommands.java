@@ -14,6 +14,8 @@ import io.aeron.driver.MediaDriver;
 import io.aeron.driver.ThreadingMode;
 import io.aeron.logbuffer.Header;
 import java.nio.file.Path;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
@@ -26,8 +28,8 @@ import org.agrona.concurrent.IdleStrategy;
 import org.agrona.concurrent.UnsafeBuffer;
 
 /**
- * Three nodes of Aeron Cluster, whose service does nothing, and whose archives sync what they record. The argument is
- * their directory.
+ * Three nodes of Aeron Cluster, whose service keeps its counters on the heap, and whose archives sync what they
+ * record. The argument is their directory.
  */
 final class AeronCommands implements CommandLoad.Leader {
     private static final int NODES = 3;
@@ -95,7 +97,7 @@ final class AeronCommands implements CommandLoad.Leader {
         ClusteredServiceContainer.launch(new ClusteredServiceContainer.Context()
                 .aeronDirectoryName(driver)
                 .clusterDir(directory.resolve("cluster").toFile())
-                .clusteredService(new Acknowledger()));
+                .clusteredService(new Counters()));
     }
 
     @Override
@@ -126,7 +128,8 @@ final class AeronCommands implements CommandLoad.Leader {
         return client.offer(new UnsafeBuffer(call.command()), 0, call.command().length) > 0;
     }
 
-    private static final class Acknowledger implements ClusteredService {
+    private static final class Counters implements ClusteredService {
+        private final Map<Integer, Long> counters = new HashMap<>();
         private IdleStrategy idle;
 
         @Override
@@ -137,6 +140,7 @@ final class AeronCommands implements CommandLoad.Leader {
         @Override
         public void onSessionMessage(
                 ClientSession session, long time, DirectBuffer command, int offset, int length, Header header) {
+            counters.merge(command.getInt(offset), 1L, Long::sum);
             while (session.offer(command, offset, Integer.BYTES) < 0) {
                 idle.idle();
             }

@@ -1,4 +1,5 @@
 import java.io.PrintStream;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -21,6 +22,10 @@ import java.util.concurrent.atomic.LongAdder;
  * standard input and prints a line of results.
  */
 final class CommandLoad {
+    /** A command begins with the number of the counter that it increments, in this many bytes. */
+    static final int KEY_BYTES = Integer.BYTES;
+
+    private static final int COUNTERS = 100_000;
     private static final int COMMAND_BYTES = 256;
     private static final int TIMEOUT_SECONDS = 10;
 
@@ -83,6 +88,7 @@ final class CommandLoad {
         while (System.nanoTime() - endNanos < 0) {
             byte[] command = new byte[COMMAND_BYTES];
             ThreadLocalRandom.current().nextBytes(command);
+            ByteBuffer.wrap(command).putInt(ThreadLocalRandom.current().nextInt(COUNTERS));
             long start = System.nanoTime();
             try {
                 leader.submit(command).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);

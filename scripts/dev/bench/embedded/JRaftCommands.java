@@ -12,12 +12,14 @@ import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Three nodes of SOFAJRaft with its default settings, without snapshots, whose state machine does nothing. The argument
- * is their directory.
+ * Three nodes of SOFAJRaft with its default settings, without snapshots, whose state machine keeps its counters on
+ * the heap. The argument is their directory.
  */
 final class JRaftCommands {
     private static final String PEERS = "127.0.0.1:24380,127.0.0.1:25380,127.0.0.1:26380";
@@ -44,10 +46,12 @@ final class JRaftCommands {
         options.setRaftMetaUri(directory.resolve("meta").toString());
         // This is the default. It is set explicitly because the comparison depends on it.
         options.getRaftOptions().setSync(true);
+        Map<Integer, Long> counters = new HashMap<>();
         options.setFsm(new StateMachineAdapter() {
             @Override
             public void onApply(Iterator entries) {
                 for (; entries.hasNext(); entries.next()) {
+                    counters.merge(entries.getData().duplicate().getInt(), 1L, Long::sum);
                     if (entries.done() != null) {
                         entries.done().run(Status.OK());
                     }
