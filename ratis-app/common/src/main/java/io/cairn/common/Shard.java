@@ -31,9 +31,14 @@ public record Shard(int index, int count) {
 
     /** Returns the shard that a log belongs to. */
     public static Shard of(String log, int count) {
+        return new Shard(Integer.remainderUnsigned(hash(log), count), count);
+    }
+
+    /** Returns the hash of a log's name, as an unsigned number. */
+    public static int hash(String log) {
         CRC32C hash = new CRC32C();
         hash.update(log.getBytes(StandardCharsets.UTF_8));
-        return new Shard((int) (hash.getValue() % count), count);
+        return (int) hash.getValue();
     }
 
     public boolean contains(String log) {

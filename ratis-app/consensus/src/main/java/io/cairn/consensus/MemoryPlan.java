@@ -43,6 +43,12 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
     /** The heap that Ratis uses per Raft log entry to remember where the entry is stored. */
     private static final int LOG_INDEX_ENTRY_BYTES = 256;
 
+    /**
+     * The largest size of a Raft log segment. Purging deletes whole files, so small segments keep the Raft log close to
+     * the size that is needed.
+     */
+    public static final long SEGMENT_BYTES_MAX = 8L << 20;
+
     /** The heap that the leader uses to track the deadline of one lease. */
     private static final int LEASE_BYTES = 192;
 
@@ -165,7 +171,7 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
 
     /** Returns the size of a Raft log segment. Ratis keeps three on the heap. */
     public long raftLogSegmentBytes() {
-        return Long.highestOneBit(bytes(Share.LOG_SEGMENTS) / 3);
+        return Math.min(SEGMENT_BYTES_MAX, Long.highestOneBit(bytes(Share.LOG_SEGMENTS) / 3));
     }
 
     /** Returns the maximum number of leases in the cluster. */
@@ -207,8 +213,13 @@ public record MemoryPlan(long limitBytes, long heapBytes) {
         return Math.max(4 * MIB, limitBytes / Math.max(6, 32 * LIMIT_DEFAULT / limitBytes));
     }
 
-    /** Returns the budget for the store's cache of ranges that were read. */
+    /** Returns the part of the store's cache that holds ranges that were read. */
     public long rangeCacheBytes() {
-        return bytes(Share.RANGE_CACHE);
+        return Math.min(bytes(Share.RANGE_CACHE), storeCacheBytes() / 4);
+    }
+
+    /** Returns the budget for the store's cache of log heads, state machine keys and other rows that writes look up. It gets what the segments and the ranges leave of their shares. */
+    public long rowCacheBytes() {
+        return bytes(Share.LOG_SEGMENTS) - 3 * raftLogSegmentBytes() + bytes(Share.RANGE_CACHE) - rangeCacheBytes();
     }
 }

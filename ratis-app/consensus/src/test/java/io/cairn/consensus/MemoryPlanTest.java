@@ -24,7 +24,7 @@ class MemoryPlanTest {
         long writes = plan.proposalBytes() + plan.batchBytes() + plan.entryBytes();
         long raftLog = 256 * plan.logEntries() + 3 * plan.raftLogSegmentBytes();
         long watches = 512 * plan.watches() + plan.watchKeyBytes() + 3 * plan.watchWindowBytes();
-        long others = 192 * plan.leases() + 768 * plan.subscribers() + plan.rangeCacheBytes();
+        long others = 192 * plan.leases() + 768 * plan.subscribers() + plan.rangeCacheBytes() + plan.rowCacheBytes();
 
         long total = port + writes + raftLog + watches + others;
         assertTrue(total + SPARE_BYTES <= plan.heapBytes(), total / MIB + " MiB");

@@ -24,7 +24,8 @@ final class LiveStore implements ReplicatedState.Factory {
     static StoreOptions options(MemoryPlan memory) {
         long cache = memory.storeCacheBytes();
         return new StoreOptions(cache, Math.min(cache, StoreOptions.DEFAULT_MEMTABLE_BYTES))
-                .withRangeCacheUpTo(memory.rangeCacheBytes());
+                .withRangeCacheUpTo(memory.rangeCacheBytes())
+                .withRowCache(memory.rowCacheBytes());
     }
 
     @Override

@@ -21,6 +21,7 @@ import io.cairn.store.keys.Txn;
 import io.cairn.store.keys.TxnPlan;
 import io.cairn.store.leases.Leases;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.logs.ShardIndex;
 import io.cairn.store.machine.MachineRows;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
@@ -63,6 +64,7 @@ public final class PinnedView implements View {
     private final Access access;
     private final MachineState machineState;
     private final KeyRows keys;
+    private final ShardIndex shardIndex;
     private final AtomicBoolean closed = new AtomicBoolean();
 
     /** Takes ownership of one reference to the RocksDB snapshot, which the caller has already retained. */
@@ -72,6 +74,7 @@ public final class PinnedView implements View {
         this.access = published.access();
         this.machineState = published.machine();
         this.keys = published.keys();
+        this.shardIndex = published.shardIndex();
     }
 
     @Override
@@ -182,7 +185,7 @@ public final class PinnedView implements View {
 
     @Override
     public LogView logs() {
-        return new LogView(() -> rows().userData());
+        return new LogView(() -> rows().userData(), shardIndex);
     }
 
     @Override

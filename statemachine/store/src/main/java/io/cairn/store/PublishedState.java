@@ -3,6 +3,7 @@ package io.cairn.store;
 import io.cairn.store.engine.ReadSnapshot;
 import io.cairn.store.keys.KeyCaches;
 import io.cairn.store.keys.KeyRows;
+import io.cairn.store.logs.ShardIndex;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.CheckStatus;
@@ -16,7 +17,13 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /** The state that is visible to readers: a RocksDB snapshot and its metadata. */
-record PublishedState(ReadSnapshot pin, KeyCaches caches, StoreMetadata metadata, Access access, MachineState machine)
+record PublishedState(
+        ReadSnapshot pin,
+        KeyCaches caches,
+        ShardIndex shardIndex,
+        StoreMetadata metadata,
+        Access access,
+        MachineState machine)
         implements StoreStatus {
     KeyRows keys() {
         return new KeyRows(pin.rows(), caches, metadata.revision(), metadata.compactedRevision());

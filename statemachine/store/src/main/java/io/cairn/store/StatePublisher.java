@@ -40,7 +40,7 @@ final class StatePublisher {
         PublishedState now = published;
         if (now != null && entryId.index() > now.metadata().lastEntry().index()) {
             published = new PublishedState(
-                    now.pin(), now.caches(), now.metadata().at(entryId), now.access(), now.machine());
+                    now.pin(), now.caches(), now.shardIndex(), now.metadata().at(entryId), now.access(), now.machine());
         }
     }
 

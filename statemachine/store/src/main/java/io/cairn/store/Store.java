@@ -14,14 +14,17 @@ import io.cairn.store.engine.Database;
 import io.cairn.store.engine.ReadSnapshot;
 import io.cairn.store.engine.RecentChecksums;
 import io.cairn.store.engine.RowBatch;
+import io.cairn.store.engine.RowCache;
 import io.cairn.store.engine.RowChanges;
 import io.cairn.store.engine.Rows;
 import io.cairn.store.entry.EntryLimit;
 import io.cairn.store.keys.ClockStalls;
 import io.cairn.store.keys.KeyCaches;
+import io.cairn.store.keys.KeyRows;
 import io.cairn.store.keys.RevisionTimes;
 import io.cairn.store.logs.LogListener;
 import io.cairn.store.logs.Sequences;
+import io.cairn.store.logs.ShardIndex;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.machine.MachineRows;
@@ -67,6 +70,9 @@ import org.slf4j.LoggerFactory;
 public final class Store implements ReplicatedState {
     private static final Logger LOG = LoggerFactory.getLogger(Store.class);
 
+    /** The part of the row cache that goes to the {@link ShardIndex}. */
+    private static final int SHARD_INDEX_DIVISOR = 8;
+
     private final LiveDatabase database;
     private final long entryBytesMax;
     private final StatePublisher publisher = new StatePublisher();
@@ -75,9 +81,11 @@ public final class Store implements ReplicatedState {
     private final RecentChecksums machineChecksums = new RecentChecksums();
     private final ReadOptions lookups = new ReadOptions();
 
-    // These two belong to the live database, and are replaced with it.
+    // These belong to the live database, and are replaced with it.
     private BatchWriter writer;
     private KeyCaches caches;
+    private ShardIndex shardIndex;
+    private volatile RowCache rowCache;
 
     /** The metadata in the database. It differs from the published metadata only in the ID of the last entry. */
     private StoreMetadata metadata;
@@ -132,6 +140,9 @@ public final class Store implements ReplicatedState {
     private void reload(StoreMetadata loaded) {
         writer = new BatchWriter(database.get());
         caches = new KeyCaches(database.options());
+        shardIndex = new ShardIndex(database.options().rowCacheBytes() / SHARD_INDEX_DIVISOR);
+        rowCache = new RowCache(
+                database.options().rowCacheBytes() - database.options().rowCacheBytes() / SHARD_INDEX_DIVISOR);
         metadata = loaded;
         access = Access.of(stored().meta(), metadata.versions());
         entryLimit = readEntryLimit();
@@ -265,9 +276,11 @@ public final class Store implements ReplicatedState {
 
     /** Returns the state that the next entry reads. */
     private State latest() {
-        return pending == null
-                ? new State(publisher.current().keys())
-                : pending.state().state();
+        if (pending != null) {
+            return pending.state().state();
+        }
+        KeyRows keys = publisher.current().keys();
+        return new State(rowCache.over(keys.stored()), keys);
     }
 
     /**
@@ -371,6 +384,7 @@ public final class Store implements ReplicatedState {
         writer.commit(state, metadata, after);
         if (state != null) {
             caches.apply(state.keys());
+            rowCache.follow(state.rows());
         }
         CrashPoint.ENTRY_WRITTEN.reached();
         if (machineAfter.isDiverged() && !machine.isDiverged()) {
@@ -408,7 +422,7 @@ public final class Store implements ReplicatedState {
     }
 
     private void publish(ReadSnapshot snapshot, StoreMetadata visible) {
-        publisher.publish(new PublishedState(snapshot, caches, visible, access, machine));
+        publisher.publish(new PublishedState(snapshot, caches, shardIndex, visible, access, machine));
     }
 
     /** Sets the listener for new revisions and compactions, replacing any previous one. */
@@ -470,6 +484,11 @@ public final class Store implements ReplicatedState {
     /** Returns the {@link MachineRows#checksum} after each entry that has a running checksum. */
     public RecentChecksums machineChecksums() {
         return machineChecksums;
+    }
+
+    /** Returns how many rows the entries have looked up in RocksDB since the database was opened, other than keys and records. */
+    public long rowLookups() {
+        return rowCache.misses();
     }
 
     /** See {@link MachineDriver#isStalled}. This call is cheap. */

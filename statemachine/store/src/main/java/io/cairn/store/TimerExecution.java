@@ -46,6 +46,7 @@ final class TimerExecution {
             UserDataRows.FAILED_TIMER,
             UserDataRows.LOG_EXPIRY,
             UserDataRows.LOG_SWEEP,
+            UserDataRows.LOG_WAKE,
             UserDataRows.IDEMPOTENCY_EXPIRY,
             UserDataRows.HOLD);
 
@@ -90,7 +91,11 @@ final class TimerExecution {
         RestorePause paused = RestorePause.of(table);
         long expiry = Math.min(
                 paused.expiry() ? Timers.NEVER : Timers.nextDue(table, UserDataRows.LOG_EXPIRY),
-                Math.min(Timers.nextDue(table, UserDataRows.LOG_SWEEP), IdempotencyKeys.nextExpiry(table)));
+                Math.min(
+                        Math.min(
+                                Timers.nextDue(table, UserDataRows.LOG_SWEEP),
+                                Timers.nextDue(table, UserDataRows.LOG_WAKE)),
+                        IdempotencyKeys.nextExpiry(table)));
         if (paused.timers() || machine.obstacle() != null) {
             return expiry;
         }
@@ -117,6 +122,7 @@ final class TimerExecution {
             return;
         }
         RestorePause paused = RestorePause.of(state.rows().userData());
+        expire(logs.wakes(), nowMillis, logs::wake);
         if (!paused.expiry()) {
             expire(logs.expiries(), nowMillis, logs::expire);
         }

@@ -56,6 +56,10 @@ public final class Fixture implements AutoCloseable {
         this(Store.open(directory, OPTIONS, entryBytesMax));
     }
 
+    public Fixture(Path directory, StoreOptions options) throws IOException {
+        this(Store.open(directory, options));
+    }
+
     private Fixture(Store opened) {
         store = opened;
         index = store.lastEntry().index();

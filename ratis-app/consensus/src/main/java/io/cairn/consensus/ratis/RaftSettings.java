@@ -21,11 +21,6 @@ import org.apache.ratis.util.TimeDuration;
 
 /** Every Ratis setting that differs from its default, with the reason. */
 final class RaftSettings {
-    /**
-     * The largest size of a Raft log segment. Purging deletes whole files, so small segments keep the Raft log close to
-     * the size that is needed.
-     */
-    static final long SEGMENT_BYTES = 8L << 20;
 
     private RaftSettings() {}
 
@@ -36,7 +31,7 @@ final class RaftSettings {
         RaftServerConfigKeys.setStorageDir(p, List.of(options.directory().toFile()));
         p.set(RaftConfigKeys.Rpc.TYPE_KEY, RaftRpcType.class.getName());
         elections(p, options.electionTimeout());
-        log(p, Math.min(SEGMENT_BYTES, options.memory().raftLogSegmentBytes()));
+        log(p, options.memory().raftLogSegmentBytes());
         replication(p);
         snapshots(p);
         return p;

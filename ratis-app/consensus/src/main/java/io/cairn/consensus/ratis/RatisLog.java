@@ -1,6 +1,7 @@
 package io.cairn.consensus.ratis;
 
 import io.cairn.common.concurrent.DaemonThreads;
+import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.Role;
 import io.cairn.consensus.raft.HeartbeatPermit;
 import io.cairn.consensus.raft.LeaderRaftLog;
@@ -62,7 +63,7 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     public static final int ENTRY_BYTES_MAX = RaftLogFiles.ENTRY_BYTES_MAX - (1 << 20);
 
     /** The largest size of a Raft log segment. The file of the open segment has this size too. */
-    public static final long SEGMENT_BYTES = RaftSettings.SEGMENT_BYTES;
+    public static final long SEGMENT_BYTES = MemoryPlan.SEGMENT_BYTES_MAX;
 
     /** A Ratis configuration and its converted form, cached because every read round and peer call needs it. */
     private record Converted(RaftConfiguration from, Configuration to) {}

@@ -1,11 +1,13 @@
 package io.cairn.server.logs;
 
+import com.google.protobuf.CodedOutputStream;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.StoredRecord;
 import io.cairn.server.rpc.ResponseWriter;
-import io.cairn.server.rpc.WireBytes;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.LogSelector;
+import java.io.IOException;
+import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 import java.util.function.Predicate;
 
@@ -53,7 +55,7 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
     @Override
     public boolean test(LogView.LogRecord record) {
         String name = logs.isPrefix() ? record.log() : "";
-        long size = (long) record.value().length() + name.length();
+        long size = (long) record.bytes().remaining() + name.length();
         int seen = records + skipped;
         if (seen == limit || seen > 0 && bytes + size > BYTES_MAX) {
             return false;
@@ -64,17 +66,33 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
             return true;
         }
         counter.accept(size);
-        out.add(
-                ReadResponse.RECORDS_FIELD_NUMBER,
-                StoredRecord.newBuilder()
-                        .setLog(name)
-                        .setPosition(record.position())
-                        .setSequence(record.sequence())
-                        .setTimeMs(record.timeMillis())
-                        .setValue(WireBytes.toWire(record.value()))
-                        .build());
+        out.add(ReadResponse.RECORDS_FIELD_NUMBER, encodedSize(record, name), fields -> encode(record, name, fields));
         records++;
         return true;
+    }
+
+    /** Writes a {@link StoredRecord} without building one, straight from the bytes of its chunk. */
+    private static void encode(LogView.LogRecord record, String name, CodedOutputStream out) throws IOException {
+        out.writeInt64(StoredRecord.POSITION_FIELD_NUMBER, record.position());
+        out.writeInt64(StoredRecord.TIME_MS_FIELD_NUMBER, record.timeMillis());
+        ByteBuffer value = record.bytes();
+        out.writeByteArray(
+                StoredRecord.VALUE_FIELD_NUMBER,
+                value.array(),
+                value.arrayOffset() + value.position(),
+                value.remaining());
+        out.writeInt64(StoredRecord.SEQUENCE_FIELD_NUMBER, record.sequence());
+        if (!name.isEmpty()) {
+            out.writeString(StoredRecord.LOG_FIELD_NUMBER, name);
+        }
+    }
+
+    private static int encodedSize(LogView.LogRecord record, String name) {
+        return CodedOutputStream.computeInt64Size(StoredRecord.POSITION_FIELD_NUMBER, record.position())
+                + CodedOutputStream.computeInt64Size(StoredRecord.TIME_MS_FIELD_NUMBER, record.timeMillis())
+                + CodedOutputStream.computeByteBufferSize(StoredRecord.VALUE_FIELD_NUMBER, record.bytes())
+                + CodedOutputStream.computeInt64Size(StoredRecord.SEQUENCE_FIELD_NUMBER, record.sequence())
+                + (name.isEmpty() ? 0 : CodedOutputStream.computeStringSize(StoredRecord.LOG_FIELD_NUMBER, name));
     }
 
     boolean isEmpty() {

@@ -4,8 +4,8 @@
  *
  * <h2>A subscriber that keeps up is served from memory</h2>
  *
- * <p>Each published state keeps the few small rows that its entry wrote ({@code RecentRows}). The next entry finds its
- * session and the head of its log there, and a subscriber finds the new record, so neither opens an iterator. A
+ * <p>Each published state keeps the few small rows that its entry wrote ({@code RecentRows}). A subscriber finds the
+ * head of its log and the new record there, and opens no iterator. A
  * subscriber acknowledges only every 16 KiB, because an acknowledgement costs as much as a small page. Together, these
  * two measures raised the throughput of a single writer with one subscriber by 18%.
  *

@@ -38,6 +38,20 @@ public final class ResponseWriter implements AutoCloseable {
         write(() -> out.writeMessage(field, value));
     }
 
+    /** Writes the fields of a message. */
+    public interface Fields {
+        void writeTo(CodedOutputStream out) throws IOException;
+    }
+
+    /** Adds a message of exactly this many bytes. */
+    public void add(int field, int bytes, Fields value) {
+        write(() -> {
+            out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+            out.writeUInt32NoTag(bytes);
+            value.writeTo(out);
+        });
+    }
+
     public void add(int field, ByteString value) {
         write(() -> out.writeBytes(field, value));
     }

@@ -128,6 +128,7 @@ final class MemoryScriptIT {
         assertRow(plans, "connections and streams, MiB", plan -> plan.connectionBytes() / MIB);
         assertRow(plans, "applying one Raft log entry, MiB", plan -> plan.entryBytes() / MIB);
         assertRow(plans, "the store's cache, MiB", plan -> plan.storeCacheBytes() / MIB);
+        assertRow(plans, "the cache of rows for writes, MiB", plan -> plan.rowCacheBytes() / MIB);
         assertRow(
                 plans,
                 "RocksDB's memtable, MiB",

@@ -9,6 +9,9 @@ import org.rocksdb.Snapshot;
 
 /** A RocksDB snapshot that many views share; keeps its database open until the last view is closed. */
 public final class ReadSnapshot {
+    /** The size at which RocksDB stops a lookup of several rows. */
+    private static final long PREFETCH_BYTES_MAX = 1 << 20;
+
     private final Database database;
     private final Snapshot snapshot;
     private final long sequence;
@@ -36,7 +39,7 @@ public final class ReadSnapshot {
         this.database = database;
         this.snapshot = database.rocks().getSnapshot();
         this.sequence = snapshot.getSequenceNumber();
-        this.options = new ReadOptions().setSnapshot(snapshot);
+        this.options = new ReadOptions().setSnapshot(snapshot).setValueSizeSoftLimit(PREFETCH_BYTES_MAX);
         this.hints = hints;
         this.chain = chain == null ? new ScanHintsCache.Chain(hints) : chain;
         this.deletedRuns = deletedRuns;

@@ -7,12 +7,11 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Caches the rows of the meta and user data families that the last entry wrote, if their total size is at most {@link
- * #BYTES_MAX}. The next entry usually reads the same session and the same log's head, and subscribers of a log read the
- * record that was just appended. Immutable.
+ * Caches the user data rows that the last write changed, if their total size is at most {@link #BYTES_MAX}. The
+ * subscribers of a log read its head and the record that was just appended. Immutable.
  */
 final class RecentRows {
-    static final RecentRows NONE = new RecentRows(Map.of(), Map.of());
+    static final RecentRows NONE = new RecentRows(Map.of());
 
     /**
      * The maximum size of the cached rows. It is small because each view may hold its own set of rows, outside any
@@ -23,19 +22,18 @@ final class RecentRows {
     /** The heap overhead of a row in bytes, excluding its key and value. */
     private static final int ROW_BYTES = 128;
 
-    private final Map<Bytes, Optional<byte[]>> meta;
     private final Map<Bytes, Optional<byte[]>> userData;
 
-    private RecentRows(Map<Bytes, Optional<byte[]>> meta, Map<Bytes, Optional<byte[]>> userData) {
-        this.meta = meta;
+    private RecentRows(Map<Bytes, Optional<byte[]>> userData) {
+
         this.userData = userData;
     }
 
     /** Returns the rows of an entry whose changes are complete and have been written. */
     static RecentRows of(RowOverlay entry) {
-        Map<Bytes, Optional<byte[]>> meta = entry.meta().changes();
+
         Map<Bytes, Optional<byte[]>> userData = entry.userData().changes();
-        return entry.discards() || bytes(meta) + bytes(userData) > BYTES_MAX ? NONE : new RecentRows(meta, userData);
+        return entry.discards() || bytes(userData) > BYTES_MAX ? NONE : new RecentRows(userData);
     }
 
     private static long bytes(Map<Bytes, Optional<byte[]>> rows) {
@@ -51,9 +49,8 @@ final class RecentRows {
     /** Returns the changes of a family's table. An empty value marks a deleted row. */
     Map<Bytes, Optional<byte[]>> in(Family family) {
         return switch (family) {
-            case META -> meta;
             case USER_DATA, RECORDS -> userData;
-            case LATEST, HISTORY, INDEX, LEASE -> Map.of();
+            case META, LATEST, HISTORY, INDEX, LEASE -> Map.of();
         };
     }
 }

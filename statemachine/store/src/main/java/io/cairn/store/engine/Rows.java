@@ -7,6 +7,9 @@ import io.cairn.store.row.Family;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.RowTables;
 import io.cairn.store.row.UserDataRows;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
@@ -70,6 +73,11 @@ public record Rows(
         }
 
         @Override
+        public List<byte @Nullable []> prefetch(List<Bytes> keys) {
+            return keys.size() < 2 ? RowTable.super.prefetch(keys) : rows.readAll(family.apply(keys.get(0)), keys);
+        }
+
+        @Override
         public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
             if (range.isEmpty()) {
                 return;
@@ -81,6 +89,22 @@ public record Rows(
                     more = scan.next();
                 }
             }
+        }
+    }
+
+    private List<byte @Nullable []> readAll(Family family, List<Bytes> keys) {
+        try {
+            List<byte @Nullable []> values = new ArrayList<>(keys.size());
+            for (byte[] value : database.rocks()
+                    .multiGetAsList(
+                            options,
+                            Collections.nCopies(keys.size(), database.handle(family)),
+                            keys.stream().map(Bytes::unsafeArray).toList())) {
+                values.add(value == null ? null : database.resolve(family, value));
+            }
+            return values;
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(e);
         }
     }
 }

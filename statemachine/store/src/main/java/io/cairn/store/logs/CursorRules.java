@@ -42,12 +42,14 @@ final class CursorRules {
 
     private final Leases leases;
     private final LogRows rows;
+    private final WaitingLogs waiting;
     private final Supplier<Versions> versions;
 
-    CursorRules(Leases leases, LogRows rows, Supplier<Versions> versions) {
+    CursorRules(Leases leases, LogRows rows, WaitingLogs waiting, Supplier<Versions> versions) {
         this.versions = versions;
         this.leases = leases;
         this.rows = rows;
+        this.waiting = waiting;
     }
 
     @Nullable
@@ -62,7 +64,10 @@ final class CursorRules {
     }
 
     private @Nullable CursorRow delete(List<CursorRow> shards) {
-        shards.forEach(shard -> rows.delete(CursorRow.key(shard.id())));
+        for (CursorRow shard : shards) {
+            rows.delete(CursorRow.key(shard.id()));
+            changed(shard);
+        }
         return shards.isEmpty() ? null : shards.get(0);
     }
 
@@ -340,6 +345,13 @@ final class CursorRules {
 
     private CursorRow save(CursorRow cursor) {
         rows.put(CursorRow.key(cursor.id()), cursor.encode());
+        changed(cursor);
         return cursor;
+    }
+
+    private void changed(CursorRow cursor) {
+        if (cursor.id().logs().isPrefix()) {
+            waiting.changed(cursor.id());
+        }
     }
 }

@@ -1,8 +1,8 @@
 package io.cairn.store.logs;
 
-import io.cairn.common.Bytes;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.row.RowTable;
 import java.util.function.Predicate;
@@ -47,7 +47,7 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
                     after, Math.min(end, Math.max(after, resume.bookmark().checked())));
         }
         if (start instanceof ReadStart.Time time) {
-            long after = ChunkIndex.before(table, time.millis());
+            long after = time.millis() > 0 ? ChunkIndex.before(table, time.millis()) : 0;
             if (!time.skipsRemoved() && time.millis() > 0) {
                 checkRemovalsSince(time.millis(), after, examined);
             }
@@ -103,8 +103,12 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader {
      */
     static long offer(String log, Chunk chunk, long from, Predicate<LogRecord> visitor) {
         long position = from;
-        for (Bytes record : chunk.from(from).records()) {
-            if (!visitor.test(new LogRecord(log, position, chunk.sequenceOf(position), chunk.timeMillis(), record))) {
+        for (ByteReader records = (from == chunk.first() ? chunk : chunk.from(from))
+                        .records()
+                        .reader();
+                records.remaining() > 0; ) {
+            if (!visitor.test(new LogRecord(
+                    log, position, chunk.sequenceOf(position), chunk.timeMillis(), records.readSlice()))) {
                 break;
             }
             position++;

@@ -36,8 +36,7 @@ public final class LogRules {
     private static final long EXPIRY_INTERVAL_MILLIS = 1000;
 
     /**
-     * How often a trim is retried while a cursor blocks it. The interval is long because one cursor may block the
-     * retention of a million logs.
+     * How soon a trim that a cursor has blocked is retried.
      */
     static final long WAIT_INTERVAL_MILLIS = 60_000;
 
@@ -46,6 +45,7 @@ public final class LogRules {
     private final LogRows rows;
     private final Chunks chunks;
     private final CursorRules cursors;
+    private final WaitingLogs waiting;
 
     private final Timers expiries;
     private final long nowMillis;
@@ -64,7 +64,8 @@ public final class LogRules {
         this.table = state.userData();
         this.rows = new LogRows(table, budget);
         this.chunks = new Chunks(rows);
-        this.cursors = new CursorRules(new Leases(state.leases()), rows, versions);
+        this.waiting = new WaitingLogs(rows, nowMillis);
+        this.cursors = new CursorRules(new Leases(state.leases()), rows, waiting, versions);
 
         this.expiries = new Timers(table, UserDataRows.LOG_EXPIRY, budget);
         this.nowMillis = nowMillis;
@@ -87,6 +88,19 @@ public final class LogRules {
 
     public void expire(Bytes timer) {
         retain(LogHead.load(table, timer.text()));
+    }
+
+    /** Returns the timers that follow the changes of cursors; see {@link #wake}. */
+    public Timers wakes() {
+        return waiting.wakes();
+    }
+
+    public void wake(Bytes timer) {
+        waiting.wake(timer, log -> {
+            if (exists(log)) {
+                expiries.schedule(Bytes.utf8(log), nowMillis);
+            }
+        });
     }
 
     public void sweep(Bytes timer) {
@@ -193,7 +207,10 @@ public final class LogRules {
         if (before.isEmpty()) {
             scheduleExpiry(log);
         }
-        save(RetentionCheck.of(log, nowMillis, false).exceedsSize() && !deferTrim(log) ? trimToRetention(log) : log);
+        save(
+                RetentionCheck.of(log, nowMillis, false).exceedsSize() && !deferTrim(log)
+                        ? trimToRetention(log).log()
+                        : log);
         changed.add(log.name());
 
         return new Outcome.Appended(
@@ -222,28 +239,41 @@ public final class LogRules {
 
     private LogHead retain(LogHead before) {
         expiries.cancel(Bytes.utf8(before.name()));
-        LogHead log = trimToRetention(before);
-        if (expiries.dueMillis(Bytes.utf8(log.name())) == Timers.NEVER) {
-            scheduleExpiry(log);
+        Trimmed trimmed = trimToRetention(before);
+        if (!trimmed.waits() && expiries.dueMillis(Bytes.utf8(before.name())) == Timers.NEVER) {
+            scheduleExpiry(trimmed.log());
         }
-        return save(log);
+        return save(trimmed.log());
     }
 
-    private LogHead trimToRetention(LogHead log) {
+    /** @param waits whether a cursor keeps records that the retention would have removed */
+    private record Trimmed(LogHead log, boolean waits) {}
+
+    private Trimmed trimToRetention(LogHead log) {
         boolean byAge =
                 log.retention().ageMillis() > 0 && !RestorePause.of(table).expiry();
         long due = RetentionCheck.of(log, nowMillis, byAge).firstRetained(table);
-        long before = due > log.first() && log.retention().waitsForCursors() ? Math.min(due, firstUnread(log)) : due;
-        if (before < due && expiries.dueMillis(Bytes.utf8(log.name())) > nowMillis + WAIT_INTERVAL_MILLIS) {
-            expiries.schedule(Bytes.utf8(log.name()), nowMillis + WAIT_INTERVAL_MILLIS);
+        CursorRow slowest = due > log.first() && log.retention().waitsForCursors()
+                ? cursors.slowest(log.name()).orElse(null)
+                : null;
+        long before = slowest == null
+                ? due
+                : Math.min(
+                        due, ChunkSearch.FROM_OLDEST.find(table, log, chunk -> chunk.positionAfter(slowest.after())));
+        if (slowest != null && before < due) {
+            await(slowest.id(), log, before);
         }
-        return before > log.first() ? trim(log, before) : log;
+        return new Trimmed(before > log.first() ? trim(log, before) : log, before < due);
     }
 
-    private long firstUnread(LogHead log) {
-        return cursors.slowest(log.name())
-                .map(cursor -> ChunkSearch.FROM_OLDEST.find(table, log, chunk -> chunk.positionAfter(cursor.after())))
-                .orElse(log.next());
+    /** Resumes the retention of a log once the cursor has passed the record at this position. */
+    private void await(CursorId cursor, LogHead log, long position) {
+        Bytes timer = Bytes.utf8(log.name());
+        if (versions.get().hasV20() && cursor.logs().isPrefix()) {
+            waiting.add(cursor, Chunk.at(table, log, position).sequenceOf(position), log.name());
+        } else if (expiries.dueMillis(timer) > nowMillis + WAIT_INTERVAL_MILLIS) {
+            expiries.schedule(timer, nowMillis + WAIT_INTERVAL_MILLIS);
+        }
     }
 
     private void scheduleExpiry(LogHead log) {

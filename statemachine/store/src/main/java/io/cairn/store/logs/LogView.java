@@ -12,6 +12,8 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.RowUsage;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.RestorePause;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Predicate;
@@ -26,8 +28,15 @@ public final class LogView {
 
     private final Supplier<RowTable> table;
 
+    private final ShardIndex shardIndex;
+
     public LogView(Supplier<RowTable> table) {
+        this(table, ShardIndex.NONE);
+    }
+
+    public LogView(Supplier<RowTable> table, ShardIndex shardIndex) {
         this.table = table;
+        this.shardIndex = shardIndex;
     }
 
     /**
@@ -35,8 +44,15 @@ public final class LogView {
      *
      * @param sequence the record's number in the commit order of all logs; see {@link Sequences}
      * @param timeMillis the time of the entry that appended the record, in milliseconds since the epoch
+     * @param bytes the value, as a slice of its chunk's array. It must not be changed.
      */
-    public record LogRecord(String log, long position, long sequence, long timeMillis, Bytes value) {}
+    public record LogRecord(String log, long position, long sequence, long timeMillis, ByteBuffer bytes) {
+        /** Returns a copy of the value. */
+        public Bytes value() {
+            return Bytes.unsafeWrap(
+                    Arrays.copyOfRange(bytes.array(), bytes.arrayOffset(), bytes.arrayOffset() + bytes.remaining()));
+        }
+    }
 
     /**
      * The state of a named cursor, or of one of its shards.
@@ -125,7 +141,7 @@ public final class LogView {
     public LogReader reader(LogSelector logs) {
         RowTable rows = table.get();
         return logs.isPrefix()
-                ? new PrefixReader(rows, logs)
+                ? new PrefixReader(rows, logs, shardIndex)
                 : new SingleLogReader(rows, LogHead.load(rows, logs.text()));
     }
 

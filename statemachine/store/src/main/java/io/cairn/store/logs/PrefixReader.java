@@ -10,10 +10,10 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
-import org.jspecify.annotations.Nullable;
 
 /** Reads the logs with a prefix through the {@link ChunkIndex}. The cost does not depend on the number of logs. */
 final class PrefixReader extends LogReader {
@@ -26,10 +26,18 @@ final class PrefixReader extends LogReader {
      */
     private static final int FEW_LOGS = 128;
 
-    private final LogSelector prefix;
+    /** Finding a record of one log costs about as much as scanning this many index rows. */
+    private static final int LOOKUP_ROWS = 16;
 
-    PrefixReader(RowTable table, LogSelector prefix) {
+    /** From this many shards on, looking up a shard's own index rows is cheaper than scanning all of them. */
+    private static final int MANY_SHARDS = 8;
+
+    private final LogSelector prefix;
+    private final ShardIndex shardIndex;
+
+    PrefixReader(RowTable table, LogSelector prefix, ShardIndex shardIndex) {
         super(table);
+        this.shardIndex = shardIndex;
         this.prefix = prefix;
     }
 
@@ -40,7 +48,7 @@ final class PrefixReader extends LogReader {
 
     /**
      * Returns the sequence number before the last {@code records} records. Scans can only go forward, so this method
-     * counts the records in windows that double in size as they move back from the end.
+     * counts the records in windows that double in size as they move back from the end. Once a window without records has cost more than reading the heads of the logs, it jumps to their previous record instead.
      */
     @Override
     long beforeLast(long records, Runnable examined) {
@@ -54,8 +62,29 @@ final class PrefixReader extends LogReader {
             }
             missing -= found;
             high = low;
+            OptionalLong previous =
+                    found == 0 && width >= FEW_LOGS ? lastUpTo(high, width, examined) : OptionalLong.empty();
+            if (previous.isPresent()) {
+                high = previous.getAsLong();
+                width = 1;
+            }
         }
         return high;
+    }
+
+    /** Returns the last sequence number of the prefix that is not after the given one, unless there are too many logs. */
+    private OptionalLong lastUpTo(long sequence, long logsMax, Runnable examined) {
+        AtomicLong logs = new AtomicLong();
+        AtomicLong last = new AtomicLong();
+        table.scan(KeyRange.prefix(LogHead.key(prefix.text())), (key, row) -> {
+            examined.run();
+            LogHead log = LogHead.decode(UserDataRows.name(key).text(), row);
+            if (prefix.matches(log.name()) && log.lastSequence() > last.get()) {
+                last.accumulateAndGet(new SingleLogReader(table, log).lastUpTo(sequence), Math::max);
+            }
+            return logs.incrementAndGet() <= logsMax / LOOKUP_ROWS;
+        });
+        return logs.get() <= logsMax / LOOKUP_ROWS ? OptionalLong.of(last.get()) : OptionalLong.empty();
     }
 
     /** Counts the records whose sequence numbers are above {@code low} and at most {@code high}, up to a limit. */
@@ -117,25 +146,11 @@ final class PrefixReader extends LogReader {
 
     @Override
     long visit(long after, Predicate<LogRecord> visitor) {
-        return scan(after, ROWS_PER_READ_MAX, row -> {
-            Chunk chunk = chunk(row);
-            return chunk == null
-                    ? row.lastSequence()
-                    : chunk.sequenceOf(offer(row.name(), chunk, chunk.positionAfter(after), visitor)) - 1;
-        });
-    }
-
-    /** Reads the chunk of an index row. Returns null if the chunk was removed and its index row is not deleted yet. */
-    private @Nullable Chunk chunk(ChunkIndex index) {
-        byte[] row = table.row(Chunk.key(index.log(), index.lastPosition()));
-        if (row != null) {
-            return Chunk.decode(row);
-        }
-        LogHead log = LogHead.load(table, index.name());
-        if (log.id() == index.log() && log.first() <= index.lastPosition()) {
-            throw Chunk.missing(index.name(), index.lastPosition());
-        }
-        return null;
+        ChunkFetcher chunks = new ChunkFetcher(
+                table,
+                (row, chunk) -> chunk.sequenceOf(offer(row.name(), chunk, chunk.positionAfter(after), visitor)) - 1);
+        long scanned = scan(after, ROWS_PER_READ_MAX, row -> chunks.add(row).orElse(row.lastSequence()));
+        return chunks.flush().orElse(scanned);
     }
 
     /**
@@ -145,6 +160,9 @@ final class PrefixReader extends LogReader {
      *     that row
      */
     private long scan(long after, int rowsMax, ToLongFunction<ChunkIndex> visitor) {
+        if (prefix.shard().count() >= MANY_SHARDS) {
+            return scanShard(after, rowsMax, visitor);
+        }
         AtomicLong through = new AtomicLong(end());
         AtomicLong rows = new AtomicLong();
         ChunkIndex.scan(table, after, row -> {
@@ -154,6 +172,31 @@ final class PrefixReader extends LogReader {
             return continues;
         });
         return rows.get() < rowsMax ? through.get() : skip(through.get());
+    }
+
+    /** Like {@link #scan}, but reads only the index rows of this shard. */
+    private long scanShard(long after, int rowsMax, ToLongFunction<ChunkIndex> visitor) {
+        long through = after;
+        long lastRow = after;
+        for (long rows = 0; through < end() && rows < rowsMax; ) {
+            ShardIndex.Part part = shardIndex.after(table, through, end());
+            for (int i = part.rowsUpTo(through); i < part.hashes().length; i++) {
+                boolean isOwn = Integer.remainderUnsigned(
+                                part.hashes()[i], prefix.shard().count())
+                        == prefix.shard().index();
+                ChunkIndex row = isOwn ? ChunkIndex.load(table, part.sequences()[i]) : null;
+                long reached =
+                        row != null && prefix.matches(row.name()) ? visitor.applyAsLong(row) : part.sequences()[i];
+                if (reached != part.sequences()[i]) {
+                    return reached;
+                }
+                lastRow = reached;
+            }
+            rows += (part.hashes().length + MANY_SHARDS - 1) / MANY_SHARDS;
+            through = part.through();
+        }
+        // A part may end inside a chunk, whose row is in the next part.
+        return through < end() ? skip(lastRow) : end();
     }
 
     /**

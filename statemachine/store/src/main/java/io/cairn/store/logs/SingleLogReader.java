@@ -73,6 +73,15 @@ final class SingleLogReader extends LogReader {
         return beforePosition(positionAfter(after));
     }
 
+    /** Returns the sequence number of the log's last record that is not after the given one, or 0 if there is none. */
+    long lastUpTo(long sequence) {
+        if (log.lastSequence() <= sequence) {
+            return log.isEmpty() ? 0 : log.lastSequence();
+        }
+        long next = positionAfter(sequence);
+        return next == log.first() ? 0 : Chunk.at(table, log, next - 1).sequenceOf(next - 1);
+    }
+
     /**
      * Returns the position of the log's first record after a sequence number. One index lookup is enough if the next
      * record in commit order belongs to this log, as it does when a paginated read continues. Otherwise the chunks are
@@ -82,11 +91,13 @@ final class SingleLogReader extends LogReader {
         if (sequence >= log.lastSequence()) {
             return log.next();
         }
+        if (sequence < log.id()) {
+            return log.first();
+        }
         return ChunkIndex.first(table, sequence)
                 .filter(row -> row.log() == log.id())
                 .map(row -> Math.max(log.first(), row.lastPosition() + 1 - row.countAfter(sequence)))
-                .orElseGet(() -> (sequence < log.id() ? ChunkSearch.FROM_OLDEST : ChunkSearch.FROM_NEWEST)
-                        .find(table, log, chunk -> chunk.positionAfter(sequence)));
+                .orElseGet(() -> ChunkSearch.FROM_NEWEST.find(table, log, chunk -> chunk.positionAfter(sequence)));
     }
 
     @Override

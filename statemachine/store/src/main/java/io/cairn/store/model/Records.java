@@ -102,10 +102,15 @@ public final class Records implements Iterable<Bytes> {
         return packed.asReadOnlyBuffer();
     }
 
+    /** Returns a reader of the encoded records, whose slices share their bytes. */
+    public ByteReader reader() {
+        return new ByteReader(packed.duplicate());
+    }
+
     /** Returns an iterator that copies each record when it reaches that record. */
     @Override
     public Iterator<Bytes> iterator() {
-        ByteReader in = new ByteReader(packed.duplicate());
+        ByteReader in = reader();
         return new Iterator<>() {
             @Override
             public boolean hasNext() {

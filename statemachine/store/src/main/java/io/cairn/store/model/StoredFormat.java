@@ -47,7 +47,11 @@ public enum StoredFormat {
                     "A cursor remembers its dead letters, and cannot be taken from a running consumer.",
                     "CursorRow",
                     "CursorRules"),
-            new Change("Retention that begins to wait for cursors also waits for those of readers.", "LogRules"));
+            new Change("Retention that begins to wait for cursors also waits for those of readers.", "LogRules"),
+            new Change(
+                    "A log waits for a cursor on a prefix in a row, instead of retrying every minute.",
+                    "LogRules",
+                    "WaitingLogs"));
 
     /**
      * One change of the rows or of a command's effect.

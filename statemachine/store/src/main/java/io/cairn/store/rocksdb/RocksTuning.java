@@ -57,10 +57,11 @@ public final class RocksTuning implements AutoCloseable {
     private static final double BLOOM_BITS_PER_KEY = 10;
 
     /**
-     * The families that get Bloom filters, because their lookups can miss. The index is only scanned, and lookups in
+     * The families that get Bloom filters, because their lookups can miss. A chunk of records exists, but all tables overlap, so it is missing from most. The index is only scanned, and lookups in
      * the history are always for rows that exist.
      */
-    private static final Set<Family> FILTERED = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE);
+    private static final Set<Family> FILTERED =
+            EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE, Family.RECORDS);
 
     /**
      * The size of a memtable's Bloom filter, as a fraction of the memtable. The filter saves a search of the memtable

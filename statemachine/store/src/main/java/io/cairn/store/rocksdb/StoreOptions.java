@@ -6,9 +6,10 @@ package io.cairn.store.rocksdb;
  * @param cacheBytes the total cache size, for decoded ranges on the heap and decompressed blocks off the heap; see also
  *     {@link #partitionsIndexes}
  * @param rangeCacheBytes the part of the cache that is on the heap; 0 for none
+ * @param rowCacheBytes the heap for the rows that entries look up, in addition to the cache; 0 for none
  * @param memtableBytes bytes written before a flush starts; up to three times as much is held during flushes
  */
-public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableBytes) {
+public record StoreOptions(long cacheBytes, long rangeCacheBytes, long rowCacheBytes, long memtableBytes) {
     /**
      * The default cache size, which suits three peers on a laptop. The cache holds a small working set, and the
      * operating system's page cache holds the rest.
@@ -38,12 +39,16 @@ public record StoreOptions(long cacheBytes, long rangeCacheBytes, long memtableB
      * values of 256 bytes.
      */
     public StoreOptions(long cacheBytes, long memtableBytes) {
-        this(cacheBytes, cacheBytes / 4, memtableBytes);
+        this(cacheBytes, cacheBytes / 4, cacheBytes / 2, memtableBytes);
     }
 
     /** Returns these options with the range cache capped at the given size. The excess goes to the block cache. */
     public StoreOptions withRangeCacheUpTo(long bytes) {
-        return new StoreOptions(cacheBytes, Math.min(rangeCacheBytes, bytes), memtableBytes);
+        return new StoreOptions(cacheBytes, Math.min(rangeCacheBytes, bytes), rowCacheBytes, memtableBytes);
+    }
+
+    public StoreOptions withRowCache(long bytes) {
+        return new StoreOptions(cacheBytes, rangeCacheBytes, bytes, memtableBytes);
     }
 
     long blockCacheBytes() {

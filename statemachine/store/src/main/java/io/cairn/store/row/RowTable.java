@@ -3,6 +3,7 @@ package io.cairn.store.row;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -32,5 +33,13 @@ public interface RowTable {
         List<Map.Entry<Bytes, byte[]>> rows = new ArrayList<>();
         scan(range, (key, row) -> rows.add(Map.entry(key, row)) && rows.size() < limit);
         return rows;
+    }
+
+    /**
+     * Looks up rows of one kind together, which is faster than one at a time. A row that is null in the result may still
+     * exist, because the table stops at a size limit and skips rows that it cannot read.
+     */
+    default List<byte @Nullable []> prefetch(List<Bytes> keys) {
+        return Collections.nCopies(keys.size(), null);
     }
 }

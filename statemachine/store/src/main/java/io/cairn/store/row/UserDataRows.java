@@ -32,6 +32,12 @@ public enum UserDataRows {
     LOG_EXPIRY('e'),
     /** The timers that delete the index rows of large trims; see {@code Timers}. */
     LOG_SWEEP('w'),
+    /** The logs whose retention waits for a cursor; see {@code WaitingLogs}. */
+    LOG_WAITING('b'),
+
+    /** The timers that resume the retention of those logs after a cursor has changed; see {@code Timers}. */
+    LOG_WAKE('v'),
+
     /** A single row; see {@code RestorePause}. */
     HOLD('z'),
     /** The state machine's own keys, with their plain values. */

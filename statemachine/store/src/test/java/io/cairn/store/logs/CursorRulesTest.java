@@ -16,6 +16,7 @@ import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Retention;
+import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -169,6 +170,46 @@ class CursorRulesTest {
         fixture.apply(new Tick());
         assertEquals(4, fixture.log("o/1").first());
         assertEquals(1000 + 10 * LogRules.WAIT_INTERVAL_MILLIS, fixture.store.nextDueMillis());
+    }
+
+    /** Runs all timers that are due within ten minutes, and returns the number of entries that this took. */
+    private int runTimers() {
+        int entries = 0;
+        for (long end = fixture.timeMillis + 10 * LogRules.WAIT_INTERVAL_MILLIS;
+                fixture.store.nextDueMillis() <= end;
+                entries++) {
+            fixture.timeMillis = Math.max(fixture.timeMillis, fixture.store.nextDueMillis());
+            fixture.apply(new Tick());
+        }
+        return entries;
+    }
+
+    private long emptyLogs(int logs) {
+        return IntStream.range(0, logs)
+                .filter(i -> fixture.log("o/" + i).first() == 2)
+                .count();
+    }
+
+    @Test
+    void shouldDoNothingForLogsThatWaitUntilTheirCursorChanges() {
+        fixture.apply(new Upgrade(ClusterVersion.V2_0, null));
+        long epoch = acquire(PREFIX);
+        for (int i = 0; i < 1200; i++) {
+            fixture.apply(new Retain("o/" + i, new Retention(0, 0, 1000, true)), Fixture.append("o/" + i, 0, "r"));
+        }
+        runTimers();
+        assertEquals(0, runTimers());
+        assertEquals(0, emptyLogs(1200));
+
+        bill(PREFIX, epoch, sequence("o/599", 1));
+        runTimers();
+        assertEquals(600, emptyLogs(1200));
+        assertEquals(0, runTimers());
+
+        fixture.apply(new DeleteLog("o/1199", true), new DeleteCursor(PREFIX));
+        runTimers();
+        assertEquals(1199, emptyLogs(1200));
+        assertEquals(0, fixture.rows(UserDataRows.LOG_WAITING));
     }
 
     @Test

@@ -1,0 +1,71 @@
+package io.cairn.store.logs;
+
+import io.cairn.common.Bytes;
+import io.cairn.store.row.RowTable;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.ToLongBiFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Fetches the chunks of index rows, and passes them on in order. While the chunks are small, it fetches more and more of
+ * them together, so a reader that stops early has fetched at most twice what it needed.
+ */
+final class ChunkFetcher {
+    private static final int GROUP_MAX = 256;
+    private static final int SMALL_BYTES_MAX = 4096;
+
+    private final RowTable table;
+    private final ToLongBiFunction<ChunkIndex, Chunk> visitor;
+    private final List<ChunkIndex> waiting = new ArrayList<>();
+    private int group = 1;
+
+    /** @param visitor returns the last sequence number that it has taken from the chunk */
+    ChunkFetcher(RowTable table, ToLongBiFunction<ChunkIndex, Chunk> visitor) {
+        this.table = table;
+        this.visitor = visitor;
+    }
+
+    /** Returns the last sequence number that the visitor took, if it has stopped. */
+    OptionalLong add(ChunkIndex row) {
+        waiting.add(row);
+        return waiting.size() < group ? OptionalLong.empty() : flush();
+    }
+
+    /** Passes on the chunks that wait, and returns what {@link #add} does. */
+    OptionalLong flush() {
+        List<ChunkIndex> rows = List.copyOf(waiting);
+        waiting.clear();
+        List<byte @Nullable []> fetched =
+                table.prefetch(rows.stream().map(ChunkFetcher::key).toList());
+        long bytes = 0;
+        for (int i = 0; i < rows.size(); i++) {
+            ChunkIndex row = rows.get(i);
+            byte[] chunk = fetched.get(i) == null ? load(row) : fetched.get(i);
+            long reached = chunk == null ? row.lastSequence() : visitor.applyAsLong(row, Chunk.decode(chunk));
+            if (reached != row.lastSequence()) {
+                return OptionalLong.of(reached);
+            }
+            bytes += chunk == null ? 0 : chunk.length;
+        }
+        group = bytes <= (long) SMALL_BYTES_MAX * rows.size() ? Math.min(GROUP_MAX, 2 * group) : 1;
+        return OptionalLong.empty();
+    }
+
+    private static Bytes key(ChunkIndex row) {
+        return Chunk.key(row.log(), row.lastPosition());
+    }
+
+    /** Returns null if the chunk was removed, and its index row has not been swept yet. */
+    private byte @Nullable [] load(ChunkIndex index) {
+        byte[] row = table.row(key(index));
+        if (row == null) {
+            LogHead log = LogHead.load(table, index.name());
+            if (log.id() == index.log() && log.first() <= index.lastPosition()) {
+                throw Chunk.missing(index.name(), index.lastPosition());
+            }
+        }
+        return row;
+    }
+}
