@@ -1,19 +1,26 @@
 package io.cairn.client;
 
 import io.cairn.api.log.ReadResponse;
+import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Errors;
 import java.util.Iterator;
 import java.util.NoSuchElementException;
 import java.util.Spliterator;
 import java.util.Spliterators;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.Stream;
 import java.util.stream.StreamSupport;
+import org.jspecify.annotations.Nullable;
 
-/** Iterates over the records that existed when the first page was read. Holds one page in memory. */
+/**
+ * Iterates over the records that existed when the first page was read. Once the caller has taken two records of a page, the
+ * next page is fetched meanwhile, so this class holds two pages.
+ */
 final class LogPages implements Iterator<LogRecord> {
     private final LogSource source;
     private final long end;
     private ReadResponse page;
+    private @Nullable CompletableFuture<ReadResponse> ahead;
     private int taken;
     private long left;
 
@@ -32,8 +39,9 @@ final class LogPages implements Iterator<LogRecord> {
     @Override
     public boolean hasNext() {
         while (left > 0 && taken == page.getRecordsCount() && page.getAfter() < end) {
-            ReadResponse next = source.calls.read(source.request(Start.resume(page.getAfter(), page.getChecked()))
-                    .setLimit(left));
+            CompletableFuture<ReadResponse> fetching = ahead == null ? fetchNext() : ahead;
+            ahead = null;
+            ReadResponse next = Calls.await(fetching);
             if (next.getClusterId() != page.getClusterId()) {
                 throw Errors.otherCluster();
             }
@@ -50,7 +58,16 @@ final class LogPages implements Iterator<LogRecord> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
+        // A caller that wants only the first record causes no further read.
+        if (taken > 0 && ahead == null && page.getAfter() < end && left > page.getRecordsCount() - taken) {
+            ahead = fetchNext();
+        }
         left--;
         return LogRecord.of(page.getRecords(taken++), source.text());
+    }
+
+    private CompletableFuture<ReadResponse> fetchNext() {
+        return source.calls.readAsync(source.request(Start.resume(page.getAfter(), page.getChecked()))
+                .setLimit(left - (page.getRecordsCount() - taken)));
     }
 }
