@@ -37,6 +37,7 @@ public final class AsyncCalls {
      * @param map converts the result; may be the application's code
      */
     public <A, T> CompletableFuture<T> start(boolean write, Supplier<CompletableFuture<A>> call, Function<A, T> map) {
+        BeforeCalls.run();
         callbacks.awaitCapacity(timeout);
         Runnable ended = write ? beginWrite() : () -> {};
         CompletableFuture<A> started;
