@@ -2,6 +2,7 @@ package io.cairn.server.logs;
 
 import io.cairn.api.error.ApiError;
 import io.cairn.api.error.ErrorTrailers;
+import io.cairn.api.log.CursorName;
 import io.cairn.api.log.FollowError;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
@@ -21,6 +22,7 @@ import io.cairn.store.logs.GapException;
 import io.cairn.store.logs.ReadStart;
 import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Tenant;
 import io.grpc.Status;
 import io.grpc.StatusRuntimeException;
 import io.grpc.stub.ServerCallStreamObserver;
@@ -56,6 +58,10 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private static final Executor AFTER_INTERVAL =
             CompletableFuture.delayedExecutor(HEARTBEAT_INTERVAL.toMillis(), TimeUnit.MILLISECONDS, Runnable::run);
 
+    /** Delays the next check of the watched cursors. A released shard waits at most this long for its next holder. */
+    private static final Executor AFTER_WATCH_INTERVAL =
+            CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+
     /** The maximum number of requests and other events that one turn handles. */
     private static final int STEPS_PER_TURN = 64;
 
@@ -79,6 +85,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private final AtomicBoolean scheduled = new AtomicBoolean();
     private final Map<Long, SubscriberState> subscribers = new HashMap<>();
     private final Set<SubscriberState> due = new LinkedHashSet<>();
+    private final Map<Long, CursorWatch> watches = new HashMap<>();
 
     /**
      * The number of requests handled since the last {@code call.request}. The call requests that many more from gRPC
@@ -87,6 +94,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private int handled = STEPS_PER_TURN;
 
     private long announcedSequence;
+    private boolean watchCheckScheduled;
     private boolean ended;
 
     FollowCall(ServiceContext context, Subscriptions subscriptions, StreamObserver<FollowResponse> call) {
@@ -175,15 +183,20 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     private void handle(FollowRequest request) {
         SubscriberState subscriber = subscribers.get(request.getId());
+        if ((request.hasCreate() || request.hasWatchCursor())
+                && (subscriber != null || watches.containsKey(request.getId()))) {
+            throw ApiError.DUPLICATE_SUBSCRIBER.exception();
+        }
         if (request.hasCreate()) {
-            if (subscriber != null) {
-                throw ApiError.DUPLICATE_SUBSCRIBER.exception();
-            }
             create(request);
             return;
         }
         handled++;
-        if (subscriber != null && request.getCancel()) {
+        if (request.hasWatchCursor()) {
+            watch(request.getId(), request.getWatchCursor());
+        } else if (subscriber == null && request.getCancel()) {
+            unwatch(request.getId());
+        } else if (subscriber != null && request.getCancel()) {
             remove(subscriber);
         } else if (subscriber != null && request.getAcknowledge()) {
             subscriber.acknowledge();
@@ -238,6 +251,55 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             wake(subscriber);
         } else if (remove(subscriber)) {
             reject(subscriber.id(), failure);
+        }
+    }
+
+    private void watch(long id, CursorName cursor) {
+        ApiError invalid = LogRequests.check(cursor);
+        Tenant tenant = caller.tenant();
+        if (invalid != null || !subscriptions.tryReserve(tenant)) {
+            reject(id, (invalid != null ? invalid : ApiError.TOO_MANY_SUBSCRIBERS).exception());
+            return;
+        }
+        watches.put(id, new CursorWatch(LogRequests.cursor(cursor), tenant));
+        scheduleWatchCheck();
+    }
+
+    private void unwatch(long id) {
+        CursorWatch watch = watches.remove(id);
+        if (watch != null) {
+            subscriptions.release(watch.tenant());
+        }
+    }
+
+    private void scheduleWatchCheck() {
+        if (!watchCheckScheduled && !watches.isEmpty()) {
+            watchCheckScheduled = true;
+            AFTER_WATCH_INTERVAL.execute(() -> submit(this::checkWatches));
+        }
+    }
+
+    private void checkWatches() {
+        watchCheckScheduled = false;
+        if (call.isReady()) {
+            try (View view = context.reads().local()) {
+                Map.copyOf(watches).forEach((id, watch) -> check(id, watch, view));
+            }
+        }
+        scheduleWatchCheck();
+    }
+
+    private void check(long id, CursorWatch watch, View view) {
+        try {
+            if (!ended && watch.hasChanged(view, caller)) {
+                call.onNext(FollowResponse.newBuilder()
+                        .setId(id)
+                        .setClusterId(context.peer().clusterId())
+                        .build());
+            }
+        } catch (RuntimeException e) {
+            unwatch(id);
+            reject(id, e);
         }
     }
 
@@ -359,6 +421,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
         ended = true;
         subscribers.values().forEach(SubscriberState::close);
         subscribers.clear();
+        List.copyOf(watches.keySet()).forEach(this::unwatch);
         due.clear();
     }
 }

@@ -33,13 +33,17 @@ final class SubscriberState {
     private final long id;
     private final LogSelector logs;
     private final Subscriptions.Subscription subscription;
+    private final PageWindow unacknowledged;
 
     /** The read position, or null until the subscriber has started. */
     private @Nullable Bookmark bookmark;
 
     private boolean announced;
+
+    /** Whether the last response that was sent has promised another one. */
+    private boolean announcedBehind;
+
     private boolean atEnd;
-    private boolean unacknowledged;
     private long bytesInWindow;
 
     SubscriberState(FollowRequest created, LogSelector logs, Subscriptions.Subscription subscription) {
@@ -47,6 +51,7 @@ final class SubscriberState {
         this.id = created.getId();
         this.logs = logs;
         this.subscription = subscription;
+        this.unacknowledged = new PageWindow(created.getPagesAhead());
     }
 
     long id() {
@@ -58,8 +63,7 @@ final class SubscriberState {
     }
 
     void acknowledge() {
-        bytesInWindow = 0;
-        unacknowledged = false;
+        unacknowledged.acknowledge();
     }
 
     /** Returns whether the subscriber has been sent all its records, according to its subscription. */
@@ -79,7 +83,7 @@ final class SubscriberState {
 
     /** Returns whether {@link #next} has work to do. */
     boolean isDue() {
-        return bookmark != null && !unacknowledged && !isIdle();
+        return bookmark != null && !unacknowledged.isFull() && !isIdle();
     }
 
     /** Writes the next response, and returns whether it is worth sending. Throws if the subscriber has failed. */
@@ -102,13 +106,18 @@ final class SubscriberState {
         out.merge(FollowResponse.newBuilder()
                 .setId(id)
                 .setContinues(continues)
+                .setBehind(!atEnd)
                 .setAfter(reached.after())
                 .setChecked(reached.checked())
                 .setClusterId(context.peer().clusterId())
                 .build());
-        boolean shouldSend = !announced || !page.isEmpty();
+        boolean shouldSend = !announced || !page.isEmpty() || announcedBehind && atEnd;
         announced = true;
-        unacknowledged = id != SOLE && !page.isEmpty() && !continues;
+        announcedBehind = shouldSend ? !atEnd : announcedBehind;
+        if (id != SOLE && !page.isEmpty() && !continues) {
+            unacknowledged.sent(bytesInWindow);
+            bytesInWindow = 0;
+        }
         return shouldSend;
     }
 

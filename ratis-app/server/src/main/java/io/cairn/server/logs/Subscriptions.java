@@ -120,6 +120,15 @@ public final class Subscriptions implements LogListener {
         }
     }
 
+    /** Takes the room of one subscriber for a watch on a cursor. Returns false in the same cases as {@link #add}. */
+    synchronized boolean tryReserve(Tenant tenant) {
+        return shares.tryAcquire(tenant, 1);
+    }
+
+    synchronized void release(Tenant tenant) {
+        shares.release(tenant, 1);
+    }
+
     private void count(LogSelector logs, int more) {
         count += more;
         if (logs.isPrefix()) {

@@ -94,6 +94,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** The real client port over a real store. */
@@ -446,6 +448,46 @@ class LogServiceIT {
         FollowResponse resumed = following.next();
         assertEquals(List.of("3c", "4d"), texts(resumed));
         assertTrue(resumed.getContinues());
+    }
+
+    @ParameterizedTest
+    @CsvSource({"0, 1, 1", "3, 1, 3", "4, 2, 2", "-1, 1, 16"})
+    void shouldSendOnlyTheRequestedPagesAhead(int requested, int pagesPerRecord, int sent) {
+        String record = "x".repeat(pagesPerRecord * RecordPage.BYTES_MAX);
+        IntStream.rangeClosed(0, sent).forEach(i -> append("l", record));
+        Following following = new Following(new Metadata());
+        following.call.onNext(FollowRequest.newBuilder()
+                .setId(7)
+                .setCreate(from(1))
+                .setPagesAhead(requested)
+                .build());
+        IntStream.range(0, sent).forEach(i -> assertTrue(following.next().getBehind()));
+
+        assertEquals(8, following.create(8, from(sent + 2)).next().getId());
+        following.call.onNext(
+                FollowRequest.newBuilder().setId(7).setAcknowledge(true).build());
+
+        FollowResponse last = following.next();
+        assertEquals(sent + 1, last.getRecords(0).getPosition());
+        assertFalse(last.getBehind());
+    }
+
+    @Test
+    void shouldReportThatAWatchedCursorWasAcquiredAndRejectAnInvalidWatch() {
+        CursorName cursor = CursorName.newBuilder().setLog("l").setName("c").build();
+        Following following = new Following(new Metadata());
+        following.call.onNext(
+                FollowRequest.newBuilder().setId(7).setWatchCursor(cursor).build());
+        assertFalse(following.next().hasError());
+
+        logs.acquireCursor(AcquireCursorRequest.newBuilder().setCursor(cursor).build());
+        assertEquals(7, following.next().getId());
+
+        following.call.onNext(FollowRequest.newBuilder()
+                .setId(8)
+                .setWatchCursor(cursor.toBuilder().clearName())
+                .build());
+        assertTrue(following.next().hasError());
     }
 
     @Test
