@@ -196,7 +196,7 @@ public final class CairnClient implements AutoCloseable {
      */
     @Override
     public void close() {
-        logs.closeConsumers();
+        logs.consumers().close();
         calls.application().drain();
         logs.close();
         connections.close();

@@ -3,11 +3,14 @@ package io.cairn.client;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Deadline;
 import io.cairn.common.Preview;
+import io.cairn.common.concurrent.Delays;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Semaphore;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -26,9 +29,14 @@ import org.slf4j.LoggerFactory;
  * cursor. The handler itself may run more than once for a record. For side effects outside Cairn, use
  * {@link LogRecord#sequence} as an idempotency key.
  *
+ * <p>While more records are available, the consumer gathers {@link Op#append} operations for up to 100 ms, merges them by
+ * log, and commits them in the background. It commits them first if the handler returns any other operation, if the
+ * handler's thread calls the cluster, or if another thread reads one of those logs through the same client while the
+ * handler runs. Successive calls of the handler may run on different threads.
+ *
  * <ul>
  *   <li>If the handler throws, or the cluster rejects its operations, the consumer retries the record with a backoff,
- *       by default indefinitely.
+ *       by default indefinitely. Later records that the handler has already received are delivered again.
  *   <li>A record becomes a {@link DeadLetter} after a {@link NonRetryableException}, if its value cannot be decoded, or
  *       after {@link ConsumerOptions#maxAttempts(int)} attempts. The consumer continues once the dead letter is stored.
  *   <li>Failures that the record did not cause never count as attempts. Examples are an outage of the cluster, a full
@@ -49,7 +57,7 @@ public final class CursorConsumer implements AutoCloseable {
     /** How long stopping waits for the handler before interrupting it. This equals the grace period of Kubernetes. */
     private static final Duration STOP_TIMEOUT = Duration.ofSeconds(30);
 
-    /** How often the holders of the shards are read. A shard that is released waits at most this long for its next holder. */
+    /** How often the holders of the shards are read while shards change hands, or while no peer reports changes. */
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
 
     /** A handler that processes one record at a time. */
@@ -57,7 +65,7 @@ public final class CursorConsumer implements AutoCloseable {
     public interface RecordHandler {
         /**
          * Processes a record, and returns the operations to commit together with the cursor. The list may be empty. The
-         * operations take effect before the handler receives the next record.
+         * handler's later calls to the cluster see these operations; see {@link CursorConsumer}.
          */
         List<Op> handle(LogRecord record) throws Exception;
     }
@@ -87,26 +95,46 @@ public final class CursorConsumer implements AutoCloseable {
     private final ConsumerOptions options;
     private final ShardGroup shards;
     private final ConsumerReport report;
-    private final Thread thread;
-    private final Semaphore events = new Semaphore(0);
+    private final Consumers consumers;
+    private final SerialTask task;
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private volatile boolean paused;
     private volatile boolean stopping;
     private volatile @Nullable Throwable failure;
-    private Runnable ended = () -> {};
+
+    /** Whether the task is neither running nor scheduled to poll. */
+    private volatile boolean resting;
+
+    /** Counts the runs of the task, so that a timer can tell whether it is outdated. */
+    private final AtomicLong runs = new AtomicLong();
+
+    // The following fields are used only by the task.
+    private int outages;
+    private @Nullable Deadline stopDeadline;
 
     CursorConsumer(ShardConsumer.Settings settings) {
+        ClassLoader loader = Thread.currentThread().getContextClassLoader();
         this.name = settings.cursor();
         this.options = settings.options();
-        this.shards = new ShardGroup(settings, events::release, this::fail);
+        this.consumers = settings.source().calls.consumers();
+        this.task = new SerialTask(consumers.threads(name, loader), this::run);
+        this.shards = new ShardGroup(settings, thread -> consumers.threads(thread, loader), task::wake, this::fail);
         this.report = new ConsumerReport(settings.source(), name);
-        this.thread = new Thread(this::run, "cairn-consumer-" + name);
     }
 
-    void start(Runnable whenEnded) {
-        ended = whenEnded;
-        thread.setDaemon(false);
-        thread.start();
+    void start() {
+        task.wake();
+    }
+
+    /** Wakes this consumer if it has work that no event announces. Does not block. */
+    void check() {
+        if (resting && !isSettled()) {
+            task.wake();
+        }
+    }
+
+    private boolean isSettled() {
+        return paused ? shards.hasLeft() : shards.isSettled();
     }
 
     /** Returns whether this consumer is processing at least one shard. Returns false for a standby. */
@@ -144,26 +172,46 @@ public final class CursorConsumer implements AutoCloseable {
     public void pause() {
         paused = true;
         shards.stop();
-        events.release();
+        task.wake();
     }
 
     /** Ends a {@link #pause}. Does not block. */
     public void resume() {
         paused = false;
-        events.release();
+        task.wake();
     }
 
-    private void run() {
+    /** Returns false once the consumer has stopped. */
+    private boolean run() {
+        resting = false;
+        long run = runs.incrementAndGet();
         try {
-            for (int outages = 0; !stopping; ) {
-                outages = poll(outages) ? 0 : outages + 1;
-                awaitEvent(outages == 0 ? POLL_INTERVAL : options.backoff(outages));
-            }
-        } catch (InterruptedException | RuntimeException | Error e) {
+            outages = stopping || poll() ? 0 : outages + 1;
+        } catch (RuntimeException | Error e) {
             fail(e);
         }
-        leave();
-        ended.run();
+        if (stopping && leave()) {
+            finish();
+            return false;
+        }
+        if (!stopping && outages == 0 && isSettled()) {
+            resting = true;
+        } else {
+            wakeAfter(outages == 0 ? POLL_INTERVAL : options.backoff(outages), run);
+        }
+        return true;
+    }
+
+    private void wakeAfter(Duration delay, long run) {
+        Delays.after(delay.toNanos(), TimeUnit.NANOSECONDS).execute(() -> {
+            if (runs.get() == run) {
+                task.wake();
+            }
+        });
+    }
+
+    private void finish() {
+        shards.abandon();
         Throwable cause = failure;
         if (cause == null) {
             stopped.complete(null);
@@ -171,10 +219,11 @@ public final class CursorConsumer implements AutoCloseable {
             LOG.error("the consumer {} has stopped", name, cause);
             stopped.completeExceptionally(cause);
         }
+        consumers.ended(this);
     }
 
     /** Returns false after a failure that may pass. */
-    private boolean poll(int outages) {
+    private boolean poll() {
         try {
             if (shards.offerHungShards() || paused) {
                 shards.leave();
@@ -196,22 +245,17 @@ public final class CursorConsumer implements AutoCloseable {
         }
     }
 
-    private void awaitEvent(Duration timeout) throws InterruptedException {
-        if (events.tryAcquire(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
-            events.drainPermits();
+    /** Returns false while handlers may still finish. */
+    private boolean leave() {
+        if (stopDeadline == null) {
+            stopDeadline = Deadline.after(STOP_TIMEOUT);
         }
-    }
-
-    private void leave() {
-        Deadline deadline = Deadline.after(STOP_TIMEOUT);
         try {
-            while (!shards.leave() && !deadline.left().isZero()) {
-                awaitEvent(deadline.left());
-            }
-        } catch (InterruptedException | RuntimeException e) {
+            return shards.leave() || stopDeadline.left().isZero();
+        } catch (RuntimeException e) {
             LOG.warn("the consumer {} keeps its shards until its lease expires: {}", name, e.toString());
+            return true;
         }
-        shards.abandon();
     }
 
     private void fail(Throwable cause) {
@@ -223,7 +267,7 @@ public final class CursorConsumer implements AutoCloseable {
     public void stop() {
         stopping = true;
         shards.stop();
-        events.release();
+        task.wake();
     }
 
     /**
@@ -234,12 +278,14 @@ public final class CursorConsumer implements AutoCloseable {
     @Override
     public void close() {
         stop();
-        if (shards.isOwnThread() || Thread.currentThread().equals(thread)) {
+        if (shards.isOwnThread() || task.isCurrentThread()) {
             return;
         }
         try {
-            // The thread also has to finish a call that is under way, and to revoke the lease.
-            thread.join(2 * STOP_TIMEOUT.toMillis());
+            // The consumer also has to finish a call that is under way, and to revoke the lease.
+            stopped.get(2 * STOP_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (ExecutionException | TimeoutException e) {
+            // The future of stopped() reports the outcome.
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }

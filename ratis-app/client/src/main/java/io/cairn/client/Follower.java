@@ -18,7 +18,7 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>Only one thread may read from a subscriber, but any thread may close it. All subscribers of a client share one
- * stream, and each subscriber buffers up to two pages of 256 KiB.
+ * stream. Up to 16 of them buffer five pages of 256 KiB each, and any others two pages.
  *
  * <p>A subscriber fails permanently with a {@link CairnException} of one of these kinds:
  *

@@ -18,6 +18,9 @@ final class HandlerCalls {
         }
     }
 
+    /** How long a {@link Turn} lasts. No handler timeout is shorter. */
+    private static final long TURN_NANOS = TimeUnit.MILLISECONDS.toNanos(1);
+
     private final Semaphore permits;
     private final AtomicReference<Duration> timeout;
 
@@ -26,18 +29,44 @@ final class HandlerCalls {
         this.timeout = new AtomicReference<>(options.handlerTimeout());
     }
 
-    /** Returns a call, which must be passed to {@link #end}, or empty if the other calls take longer than the wait. */
-    Optional<Call> tryBegin(LogRecord record, Duration wait) throws InterruptedException {
-        return permits.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)
-                ? Optional.of(new Call(record, Objects.requireNonNull(timeout.get()), System.nanoTime()))
-                : Optional.empty();
-    }
+    /**
+     * The right of one shard to call the handler. The shard keeps it for several short calls, because passing it on costs
+     * a switch between threads. Not thread-safe.
+     */
+    final class Turn {
+        private boolean isHeld;
+        private long beganNanos;
 
-    /** Allows more time after an overdue call. Otherwise two instances could take a slow record from each other forever. */
-    void end(Call call) {
-        if (call.isOverdue()) {
-            timeout.accumulateAndGet(call.timeout().multipliedBy(2), BinaryOperator.maxBy(Comparator.naturalOrder()));
+        /** Returns a call, which must be passed to {@link #end}, or empty if the other calls take longer than the wait. */
+        Optional<Call> tryBegin(LogRecord record, Duration wait) throws InterruptedException {
+            if (!isHeld) {
+                if (!permits.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+                    return Optional.empty();
+                }
+                isHeld = true;
+                beganNanos = System.nanoTime();
+            }
+            return Optional.of(new Call(record, Objects.requireNonNull(timeout.get()), System.nanoTime()));
         }
-        permits.release();
+
+        /** Allows more time after an overdue call. Otherwise two instances could take a slow record from each other forever. */
+        void end(Call call) {
+            if (System.nanoTime() - beganNanos < TURN_NANOS) {
+                return;
+            }
+            if (call.isOverdue()) {
+                timeout.accumulateAndGet(
+                        call.timeout().multipliedBy(2), BinaryOperator.maxBy(Comparator.naturalOrder()));
+            }
+            release();
+        }
+
+        /** Lets other shards call the handler. The shard must call this before it waits for anything. */
+        void release() {
+            if (isHeld) {
+                isHeld = false;
+                permits.release();
+            }
+        }
     }
 }

@@ -26,10 +26,9 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Deadline;
 import io.cairn.client.internal.FollowStream;
 import io.cairn.client.internal.SessionPool;
+import io.cairn.common.concurrent.BeforeCalls;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
 
 /** The calls that all {@link LogSource}s of a client share. Thread-safe. */
@@ -38,7 +37,7 @@ final class LogCalls implements AutoCloseable {
     private final KvCalls keys;
     private final AppendQueues appends;
     private final FollowStream subscribers;
-    private final Set<CursorConsumer> consumers = ConcurrentHashMap.newKeySet();
+    private final Consumers consumers = new Consumers();
 
     LogCalls(Calls calls, KvCalls keys) {
         this.calls = calls;
@@ -88,13 +87,19 @@ final class LogCalls implements AutoCloseable {
         return new LogSubscriber(subscribers.subscribe(source.request(start).build()), source.text());
     }
 
-    LogSubscriber follow(LogSource source, CursorName cursor, CursorResponse acquired) {
+    /** @param listener runs when the subscriber may have records or has failed, and must not block */
+    LogSubscriber follow(LogSource source, CursorName cursor, CursorResponse acquired, Runnable listener) {
         ReadRequest.Builder request = source.request(Start.resume(acquired.getAfter(), acquired.getEpoch()));
         if (cursor.hasShard()) {
             request.setShard(cursor.getShard());
         }
         return new LogSubscriber(
-                subscribers.subscribe(request.build(), cursor.getName(), acquired.getEpoch()), source.text());
+                subscribers.subscribe(request.build(), cursor.getName(), acquired.getEpoch(), listener), source.text());
+    }
+
+    /** See {@link FollowStream#watch}. */
+    FollowStream.Subscription watch(CursorName cursor, Runnable listener) {
+        return subscribers.watch(cursor, listener);
     }
 
     Leases leases() {
@@ -107,20 +112,12 @@ final class LogCalls implements AutoCloseable {
     }
 
     CompletableFuture<List<CursorShard>> shards(CursorName cursor) {
+        BeforeCalls.run();
         return keys.read(LogGrpc.getDescribeCursorMethod(), cursor).thenApply(DescribeCursorResponse::getShardsList);
     }
 
-    /** Starts a consumer. Closing the client also closes the consumer. */
-    CursorConsumer start(CursorConsumer consumer) {
-        consumers.add(consumer);
-        consumer.start(() -> consumers.remove(consumer));
-        return consumer;
-    }
-
-    /** Stops all consumers, and lets them finish their current records concurrently. */
-    void closeConsumers() {
-        consumers.forEach(CursorConsumer::stop);
-        consumers.forEach(CursorConsumer::close);
+    Consumers consumers() {
+        return consumers;
     }
 
     CompletableFuture<Log.Info> trim(String log, long before) {
@@ -144,6 +141,7 @@ final class LogCalls implements AutoCloseable {
     }
 
     CompletableFuture<Log.Info> info(String log) {
+        consumers.beforeRead(log::equals);
         return calls.startRead(
                 () -> keys.read(
                         LogGrpc.getInfoMethod(),
@@ -152,6 +150,7 @@ final class LogCalls implements AutoCloseable {
     }
 
     ListResponse list(String prefix, String after) {
+        consumers.beforeRead(log -> log.startsWith(prefix));
         return Calls.await(keys.read(
                 LogGrpc.getListMethod(),
                 ListRequest.newBuilder().setPrefix(prefix).setAfter(after).build()));
@@ -175,6 +174,7 @@ final class LogCalls implements AutoCloseable {
     }
 
     CompletableFuture<List<Cursor.Info>> cursors(ListCursorsRequest.Builder request) {
+        BeforeCalls.run();
         return keys.read(LogGrpc.getListCursorsMethod(), request.build())
                 .thenApply(response ->
                         response.getCursorsList().stream().map(Cursor.Info::of).toList());

@@ -9,6 +9,7 @@ import io.cairn.api.log.ReadResponse;
 import io.cairn.client.internal.Calls;
 import io.cairn.common.Codec;
 import io.cairn.common.Preview;
+import io.cairn.common.concurrent.BeforeCalls;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
@@ -54,6 +55,7 @@ public abstract sealed class LogSource permits Log, Logs {
         if (limit < 0) {
             throw new IllegalArgumentException("the limit must not be negative: " + limit);
         }
+        calls.consumers().beforeRead(this::includes);
         return LogPages.of(this, start, limit);
     }
 
@@ -63,6 +65,7 @@ public abstract sealed class LogSource permits Log, Logs {
      * current end so that no later append is missed.
      */
     public final Follower follow(Start start) {
+        calls.consumers().beforeRead(this::includes);
         return calls.follow(this, start.isRelativeToEnd() ? resolve(start) : start);
     }
 
@@ -79,7 +82,7 @@ public abstract sealed class LogSource permits Log, Logs {
     public final Cursor cursor(String name) {
         CursorResponse acquired =
                 calls.acquire(AcquireCursorRequest.newBuilder().setCursor(cursorName(name)));
-        return new Cursor(calls, cursorName(name), acquired, calls.follow(this, cursorName(name), acquired));
+        return new Cursor(calls, cursorName(name), acquired, calls.follow(this, cursorName(name), acquired, () -> {}));
     }
 
     /**
@@ -135,13 +138,14 @@ public abstract sealed class LogSource permits Log, Logs {
                     "the consumer " + cursor
                             + " cannot have shards or concurrent calls, because the records of one log stay in order; consume a prefix");
         }
-        return calls.start(new CursorConsumer(
-                new ShardConsumer.Settings(this, cursor, options, batches, handler, new HandlerCalls(options))));
+        return calls.consumers()
+                .start(new CursorConsumer(new ShardConsumer.Settings(
+                        this, cursor, options, batches, handler, new HandlerCalls(options))));
     }
 
     /**
      * Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but passes records to the handler
-     * in batches and commits once per batch, which is much faster.
+     * in batches. Operations other than appends then need one commit per batch instead of one per record.
      */
     @Preview
     public final CursorConsumer consumeBatches(
@@ -258,6 +262,7 @@ public abstract sealed class LogSource permits Log, Logs {
 
     /** Converts a start to an absolute form, which does not depend on when it is used. */
     private Start resolve(Start start) {
+        BeforeCalls.run();
         ReadResponse page = calls.read(request(start).setLimit(1));
         return Start.resume(
                 page.getRecordsCount() == 0

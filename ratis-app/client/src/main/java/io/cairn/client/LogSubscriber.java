@@ -9,8 +9,8 @@ import java.util.Iterator;
 import java.util.Optional;
 
 /**
- * A subscriber on its client's {@link FollowStream}. It prefetches the next page while the caller consumes the current
- * page.
+ * A subscriber on its client's {@link FollowStream}. It prefetches the next pages while the caller consumes the
+ * current page.
  */
 final class LogSubscriber implements Follower {
     private final FollowStream.Subscription subscription;
@@ -58,6 +58,11 @@ final class LogSubscriber implements Follower {
                 .filter(request -> !page.hasNext())
                 .map(request -> new Checkpoint(request.getAfter(), request.getChecked()))
                 .orElse(new Checkpoint(last, checked));
+    }
+
+    /** Returns whether more records are on their way, although {@link #poll} may have none yet. */
+    boolean isBehind() {
+        return subscription.isBehind();
     }
 
     @Override

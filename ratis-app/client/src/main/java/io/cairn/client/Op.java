@@ -2,6 +2,7 @@ package io.cairn.client;
 
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnResponse;
+import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.TrimRequest;
@@ -121,6 +122,10 @@ public final class Op {
     public static Op deleteLog(String log) {
         return new Op(RequestOp.newBuilder()
                 .setRequestDeleteLog(DeleteLogRequest.newBuilder().setLog(log)));
+    }
+
+    static Op append(AppendRequest.Builder request) {
+        return new Op(RequestOp.newBuilder().setRequestAppend(request));
     }
 
     /** Returns a move that is not tracked by a {@link Cursor}. */

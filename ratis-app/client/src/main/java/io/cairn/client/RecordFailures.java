@@ -36,6 +36,13 @@ final class RecordFailures {
         return ofCommit.applied() == CairnException.Applied.NO && REJECTIONS.contains(ofCommit.kind());
     }
 
+    /** Returns whether a commit that has failed may succeed without some of its operations. */
+    static boolean mayDependOnOperations(CairnException ofCommit) {
+        return isRejection(ofCommit)
+                || ofCommit.applied() == CairnException.Applied.NO
+                        && (ofCommit.kind() == Kind.PERMISSION_DENIED || ofCommit.kind() == Kind.NO_SPACE);
+    }
+
     /**
      * Throws if a handler's failure or one of its causes is an outage. The causes matter because the handler may have
      * wrapped the failure of a call, as {@code Future.get} does.

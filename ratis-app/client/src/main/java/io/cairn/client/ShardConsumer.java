@@ -1,6 +1,7 @@
 package io.cairn.client;
 
 import io.cairn.client.CairnException.Kind;
+import io.cairn.common.concurrent.BeforeCalls;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -10,11 +11,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
-/** Processes the records of one shard in order, until it is stopped or another consumer has the shard. */
+/**
+ * Processes the records of one shard in order, until it is stopped or another consumer has the shard. It occupies no
+ * thread while it waits for records.
+ */
 final class ShardConsumer {
-
-    /** How long records without operations may stay uncommitted. A crash repeats at most this much of their work. */
-    private static final Duration COMMIT_INTERVAL = Duration.ofSeconds(1);
 
     /** How soon a shard that waits for the handler call of another shard notices that it should stop. */
     private static final Duration STOP_CHECK_INTERVAL = Duration.ofMillis(250);
@@ -41,23 +42,34 @@ final class ShardConsumer {
     private final Settings settings;
     private final ConsumerOptions options;
     private final ShardCursor cursor;
+    private final CommitQueue commits;
     private final LeaseKeeper lease;
+    private final HandlerCalls.Turn turn;
+    private final Runnable wake;
     private final CountDownLatch stopping = new CountDownLatch(1);
     private final ConsumerReport report;
     private volatile @Nullable LogSubscriber subscriber;
     private volatile HandlerCalls.@Nullable Call call;
     private volatile boolean hasOfferedShard;
 
-    // The following fields are used only by the thread that runs this consumer.
+    // The following fields are used only by {@link #run}.
     private int failures;
     private int outages;
-    private long committedNanos = System.nanoTime();
+    /** The stored position at the last outage. */
+    private long outagePosition;
 
-    ShardConsumer(Settings settings, ShardCursor cursor, LeaseKeeper lease) {
+    /** The rejection that has made this consumer go back, until it has reached those records again. */
+    private CommitQueue.@Nullable Rejected rejected;
+
+    /** @param wake causes a call of {@link #run}, and must not block */
+    ShardConsumer(Settings settings, ShardCursor cursor, LeaseKeeper lease, Runnable wake) {
         this.settings = settings;
         this.options = settings.options();
         this.cursor = cursor;
+        this.commits = cursor.commits();
         this.lease = lease;
+        this.turn = settings.calls().new Turn();
+        this.wake = wake;
         this.report = new ConsumerReport(settings.source(), settings.cursor());
     }
 
@@ -73,6 +85,12 @@ final class ShardConsumer {
     /** Thread-safe. */
     Optional<String> problem() {
         return report.problem();
+    }
+
+    /** Thread-safe. */
+    boolean hangs() {
+        HandlerCalls.Call current = call;
+        return current != null && current.isOverdue();
     }
 
     /**
@@ -93,40 +111,80 @@ final class ShardConsumer {
         return true;
     }
 
-    void run() {
+    /** Processes the available records. Returns true if it must be called again when woken, or false if it has ended. */
+    boolean run() {
+        boolean waits = false;
+        BeforeCalls.set(commits::beforeCall);
         try {
-            while (!isStopping() && acquireAndConsume()) {
-                // Acquiring the shard again resolves a commit whose outcome is unknown.
-            }
+            waits = consumeWithRetries();
         } catch (InterruptedException closed) {
             stopping.countDown();
+        } finally {
+            BeforeCalls.clear();
+            if (!waits) {
+                detach();
+            }
+        }
+        return waits;
+    }
+
+    private boolean consumeWithRetries() throws InterruptedException {
+        while (!isStopping()) {
+            try {
+                LogSubscriber records = subscriber != null ? subscriber : attach();
+                return records != null && consume(records);
+            } catch (CommitQueue.Rejected e) {
+                detach();
+                rejected = e;
+                if (e.step().records() > 1) {
+                    report.batchFailed(e.step().records(), e.reason());
+                }
+            } catch (CairnException e) {
+                // Acquiring the shard again resolves a commit whose outcome is unknown.
+                detach();
+                recover(e);
+            }
+        }
+        return false;
+    }
+
+    private void recover(CairnException failure) throws InterruptedException {
+        if (failure.kind() == Kind.FENCED) {
+            commits.discard();
+            rejected = null;
+        } else if (!isStopping()) {
+            outages = commits.after() == outagePosition ? outages + 1 : 1;
+            outagePosition = commits.after();
+            report.callFailed(failure, outages);
+            pause(options.backoff(outages));
         }
     }
 
-    /** Returns whether to try again. */
-    private boolean acquireAndConsume() throws InterruptedException {
-        try {
-            if (acquire()) {
-                failures = cursor.failures();
-                consume();
-            }
-            return false;
-        } catch (CairnException e) {
-            if (e.kind() == Kind.FENCED) {
-                cursor.discardProgress();
-            } else if (!isStopping()) {
-                report.callFailed(e, ++outages);
-                pause(options.backoff(outages));
-            }
-            return true;
+    /** Returns null if another consumer has the shard. */
+    private @Nullable LogSubscriber attach() throws InterruptedException {
+        if (acquire()) {
+            failures = cursor.failures();
+            subscriber = cursor.subscribe(wake);
         }
+        return subscriber;
+    }
+
+    /** Stops reading, and commits the handled records if that is possible. */
+    private void detach() {
+        LogSubscriber records = subscriber;
+        subscriber = null;
+        if (records != null) {
+            records.close();
+        }
+        commits.tryFlush();
+        commits.halt();
     }
 
     /** Returns false if another consumer has the shard. Waits while the shard needs a reset. */
     private boolean acquire() throws InterruptedException {
         for (int waits = 1; !isStopping(); waits++) {
             try {
-                return cursor.acquire(lease.id());
+                return cursor.acquire(lease.id(), wake);
             } catch (CairnException e) {
                 if (!RecordFailures.isGap(e)) {
                     throw e;
@@ -143,42 +201,54 @@ final class ShardConsumer {
         return false;
     }
 
-    private void consume() throws InterruptedException {
-        try (LogSubscriber records = cursor.subscribe()) {
-            subscriber = records;
-            while (!isStopping()) {
-                process(nextBatch(records));
-                cursor.flush();
-                outages = 0;
+    /** Returns true once no record is available, or false if this consumer is stopping. */
+    private boolean consume(LogSubscriber records) throws InterruptedException {
+        while (!isStopping()) {
+            commits.check();
+            List<LogRecord> batch = nextBatch(records);
+            if (batch.isEmpty()) {
+                return true;
             }
-        } finally {
-            subscriber = null;
+            try {
+                process(batch);
+            } finally {
+                turn.release();
+            }
         }
+        return false;
     }
 
     private List<LogRecord> nextBatch(LogSubscriber records) throws InterruptedException {
-        List<LogRecord> batch = new ArrayList<>(List.of(next(records)));
+        List<LogRecord> batch = new ArrayList<>();
         while (batch.size() < options.batchSize()
                 && records.poll(Duration.ZERO).map(batch::add).isPresent()) {
             // Takes the records that have already arrived.
         }
+        if (batch.isEmpty()) {
+            idle(records).ifPresent(batch::add);
+        }
         return batch;
     }
 
-    private LogRecord next(LogSubscriber records) throws InterruptedException {
+    /** Commits, unless more records are on their way. Returns a record if one arrives while a recovery is confirmed. */
+    private Optional<LogRecord> idle(LogSubscriber records) throws InterruptedException {
+        if (!records.isBehind()) {
+            commits.commitSoon();
+        }
+        if (problem().isEmpty() && (outages == 0 || commits.after() != outagePosition)) {
+            return Optional.empty();
+        }
         Optional<LogRecord> soon = records.poll(RECOVERY_TIME);
-        if (soon.isPresent()) {
-            return soon.get();
+        if (soon.isEmpty()) {
+            commits.check();
+            outages = records.isConnected() ? 0 : outages;
+            report.recovered();
         }
-        if (records.isConnected()) {
-            outages = 0;
-        }
-        report.recovered();
-        return records.next();
+        return soon;
     }
 
     private void process(List<LogRecord> records) throws InterruptedException {
-        if (settings.batches() && records.size() > 1 && failures == 0) {
+        if (settings.batches() && records.size() > 1 && failures == 0 && rejected == null) {
             Optional<Failure> failure = attempt(records, Optional.empty());
             if (failure.isEmpty()) {
                 report.recovered();
@@ -191,14 +261,27 @@ final class ShardConsumer {
         }
     }
 
+    /** Makes the first attempt, unless this record has had it before the consumer went back. */
+    private Optional<Failure> firstAttempt(LogRecord record) throws InterruptedException {
+        CommitQueue.Rejected earlier = rejected;
+        if (earlier != null && record.sequence() >= earlier.step().through()) {
+            rejected = null;
+            if (record.sequence() == earlier.step().through() && earlier.step().records() == 1) {
+                return Optional.of(new Failure(earlier.reason(), true));
+            }
+        }
+        return attempt(List.of(record), Optional.empty());
+    }
+
     private void process(LogRecord record) throws InterruptedException {
-        Optional<Failure> attempted = attempt(List.of(record), Optional.empty());
+        Optional<Failure> attempted = firstAttempt(record);
         if (failures > 0 && rejection(attempted).isPresent()) {
             // The cluster stores only the number of failures. This attempt has merely found the earlier rejection
             // again.
             attempted = attempt(List.of(record), rejection(attempted));
         }
         while (attempted.isPresent()) {
+            turn.release();
             Throwable cause = attempted.get().cause();
             failures = Math.min(failures + 1, Integer.MAX_VALUE - 1);
             if (failures >= options.maxAttempts() || RecordFailures.isFinal(cause)) {
@@ -221,22 +304,24 @@ final class ShardConsumer {
     }
 
     /**
-     * Passes the records to the handler and commits its operations. Does nothing if this consumer is stopping.
+     * Passes the records to the handler and commits its operations, now or later. Does nothing if this consumer is stopping.
      *
      * @return the failure, if the records caused one
      * @throws CairnException for a failure that the records did not cause
      */
     private Optional<Failure> attempt(List<LogRecord> records, Optional<CairnException> rejection)
             throws InterruptedException {
+        commits.check();
         List<Op> operations;
         Optional<HandlerCalls.Call> begun = Optional.empty();
         while (begun.isEmpty()) {
             if (isStopping()) {
                 return Optional.empty();
             }
-            begun = settings.calls().tryBegin(records.get(0), STOP_CHECK_INTERVAL);
+            begun = turn.tryBegin(records.get(0), STOP_CHECK_INTERVAL);
         }
         call = begun.get();
+        commits.handlerBegins();
         try {
             if (isStopping()) {
                 return Optional.empty();
@@ -251,29 +336,37 @@ final class ShardConsumer {
             if (e instanceof InterruptedException interrupted && isStopping()) {
                 throw interrupted;
             }
+            commits.checkHandler();
             RecordFailures.throwIfOutage(e);
             return Optional.of(new Failure(e, false));
         } finally {
             call = null;
-            settings.calls().end(begun.get());
+            commits.handlerEnded();
+            turn.end(begun.get());
             // Clear any interrupt flag that the handler has left set, because it would make the commit fail.
             Thread.interrupted();
         }
-        return commit(records.get(records.size() - 1), operations).map(rejected -> new Failure(rejected, true));
+        commits.checkHandler();
+        return commit(records, operations).map(reason -> new Failure(reason, true));
     }
 
-    private Optional<CairnException> commit(LogRecord last, List<Op> operations) {
-        if (operations.isEmpty() && System.nanoTime() - committedNanos < COMMIT_INTERVAL.toNanos()) {
-            cursor.handled(last);
-            return Optional.empty();
+    /** A retry is not gathered, because it is likely to be rejected again. */
+    private Optional<CairnException> commit(List<LogRecord> records, List<Op> operations) {
+        long through = records.get(records.size() - 1).sequence();
+        if (failures > 0 || !Commit.canGather(operations)) {
+            turn.release();
+            return commits.commit(through, records.size(), operations, false);
         }
-        committedNanos = System.nanoTime();
-        return cursor.commit(last, operations, false);
+        if (!commits.gather(through, records.size(), operations)) {
+            turn.release();
+            commits.awaitRoom();
+        }
+        return Optional.empty();
     }
 
     /** Moves the cursor past a record that cannot be processed, as soon as the record is stored in the dead-letter log. */
     private void giveUp(LogRecord record, Throwable cause) throws InterruptedException {
-        cursor.flush();
+        commits.flush();
         String log = options.deadLetterLogOf(settings.cursor());
         for (int attempts = 1; !isStopping(); attempts++) {
             Optional<String> rejection = appendDeadLetter(log, record, cause);
@@ -293,14 +386,7 @@ final class ShardConsumer {
             return Optional.of("the record is a dead letter itself");
         }
         Op append = Op.append(log, new DeadLetter(record, RecordFailures.describe(cause), true).encode());
-        try {
-            return cursor.commit(record, List.of(append), true).map(CairnException::toString);
-        } catch (CairnException e) {
-            if (e.kind() != Kind.PERMISSION_DENIED) {
-                throw e;
-            }
-            return Optional.of(e.toString());
-        }
+        return commits.commit(record.sequence(), 1, List.of(append), true).map(CairnException::toString);
     }
 
     /** A consumer whose lease may have expired stops too, because another one may be processing the same records. */
@@ -319,5 +405,6 @@ final class ShardConsumer {
         if (records != null) {
             records.close();
         }
+        wake.run();
     }
 }

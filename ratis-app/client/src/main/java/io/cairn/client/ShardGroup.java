@@ -5,38 +5,58 @@ import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorShard;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.internal.Calls;
+import io.cairn.client.internal.FollowStream;
 import io.cairn.common.Shard;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Random;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The shards that one instance of a consumer holds, and the lease with which it holds them. Each shard has its own
- * thread, so that a record that waits for a retry delays no other shard. Not thread-safe, except where stated.
+ * task, so that a record that waits for a retry delays no other shard. Not thread-safe, except where stated.
  */
 final class ShardGroup {
-    private record Running(ShardConsumer consumer, Thread thread) {}
+    private record Running(ShardConsumer consumer, SerialTask task) {}
+
+    private static final int UNSETTLED = -1;
 
     private final ShardConsumer.Settings settings;
     private final LogSource source;
-    private final Runnable shardEnded;
+    private final Function<String, Executor> threads;
+    private final Runnable changed;
     private final Consumer<Throwable> shardFailed;
     private final Random random = new Random();
     private final Map<Shard, ShardCursor> cursors = new HashMap<>();
     private final Map<Shard, Running> running = new ConcurrentHashMap<>();
-    private @Nullable LeaseKeeper lease;
+    private volatile @Nullable LeaseKeeper lease;
+    private volatile FollowStream.@Nullable Subscription watch;
+
+    /** The number of shards that this instance held when all shards had a holder and none was requested. */
+    private volatile int settledShards = UNSETTLED;
+
     private boolean exists;
 
-    /** Both callbacks run on the thread of a shard. */
-    ShardGroup(ShardConsumer.Settings settings, Runnable shardEnded, Consumer<Throwable> shardFailed) {
+    /**
+     * @param threads returns an executor whose threads have the given name
+     * @param changed requests a call of {@link #rebalance}, and must not block
+     */
+    ShardGroup(
+            ShardConsumer.Settings settings,
+            Function<String, Executor> threads,
+            Runnable changed,
+            Consumer<Throwable> shardFailed) {
         this.settings = settings;
         this.source = settings.source();
-        this.shardEnded = shardEnded;
+        this.threads = threads;
+        this.changed = changed;
         this.shardFailed = shardFailed;
     }
 
@@ -46,6 +66,7 @@ final class ShardGroup {
      * @throws CairnException with NOT_FOUND if the cursor was deleted
      */
     void rebalance() {
+        settledShards = UNSETTLED;
         if (lease != null && !lease.isAlive() && !leave()) {
             return;
         }
@@ -73,6 +94,33 @@ final class ShardGroup {
                 cursor(shard).release(held.id());
             }
         }
+        if (watch == null || watch.hasFailed()) {
+            watch = source.calls.watch(source.cursorName(settings.cursor()), changed);
+        }
+        if (assignment.request().isEmpty()
+                && shards.stream().allMatch(shard -> shard.getHolder() != 0 && shard.getSuccessor() == 0)) {
+            settledShards = assignment.acquire().size();
+        }
+    }
+
+    /**
+     * Returns whether there is nothing to do until the peer reports a change. A peer of Cairn 1.2 reports none, so it
+     * is polled. Thread-safe.
+     */
+    boolean isSettled() {
+        LeaseKeeper held = lease;
+        FollowStream.Subscription changes = watch;
+        return running.size() == settledShards
+                && held != null
+                && held.isAlive()
+                && changes != null
+                && changes.isAccepted()
+                && running.values().stream().noneMatch(one -> one.consumer().hangs());
+    }
+
+    /** Returns whether this instance holds neither a shard nor a lease. Thread-safe. */
+    boolean hasLeft() {
+        return lease == null;
     }
 
     /** Offers the shards whose handler hangs to the other instances. Returns whether no other shard can call the handler. */
@@ -117,33 +165,45 @@ final class ShardGroup {
     }
 
     private ShardCursor cursor(Shard shard) {
-        return cursors.computeIfAbsent(shard, same -> new ShardCursor(source, settings.cursor(), shard));
+        return cursors.computeIfAbsent(
+                shard,
+                same -> new ShardCursor(source, settings.cursor(), shard, threads.apply(name(shard) + "-commits")));
+    }
+
+    private String name(Shard shard) {
+        return settings.cursor() + "-" + shard.index();
     }
 
     private void start(Shard shard, LeaseKeeper held) {
-        ShardConsumer consumer = new ShardConsumer(settings, cursor(shard), held);
-        Thread thread =
-                new Thread(() -> run(shard, consumer), "cairn-consumer-" + settings.cursor() + "-" + shard.index());
-        running.put(shard, new Running(consumer, thread));
-        thread.start();
+        ShardCursor cursor = cursor(shard);
+        SerialTask task = new SerialTask(threads.apply(name(shard)), () -> run(shard, cursor));
+        source.calls.consumers().add(cursor.commits());
+        running.put(shard, new Running(new ShardConsumer(settings, cursor, held, task::wake), task));
+        task.wake();
     }
 
-    private void run(Shard shard, ShardConsumer consumer) {
+    /** Returns false once the consumer of the shard has ended. */
+    private boolean run(Shard shard, ShardCursor cursor) {
+        ShardConsumer consumer = Objects.requireNonNull(running.get(shard)).consumer();
         try {
-            consumer.run();
+            if (consumer.run()) {
+                return true;
+            }
         } catch (RuntimeException | Error e) {
             shardFailed.accept(e);
-        } finally {
-            running.remove(shard);
-            if (consumer.wasStopped()) {
-                shardEnded.run();
-            }
         }
+        source.calls.consumers().remove(cursor.commits());
+        running.remove(shard);
+        if (consumer.wasStopped()) {
+            changed.run();
+        }
+        return false;
     }
 
     /** Stops all shards, and releases those that have ended. Once all have ended, revokes the lease and returns true. */
     boolean leave() {
         stop();
+        unwatch();
         LeaseKeeper held = lease;
         if (!running.isEmpty()) {
             if (held != null && held.isAlive()) {
@@ -157,6 +217,14 @@ final class ShardGroup {
             lease = null;
         }
         return true;
+    }
+
+    private void unwatch() {
+        settledShards = UNSETTLED;
+        if (watch != null) {
+            watch.close();
+            watch = null;
+        }
     }
 
     /** Keeps a slow handler from delaying the handover of the other shards. */
@@ -190,7 +258,7 @@ final class ShardGroup {
 
     /** Interrupts the handlers, and lets the lease expire. */
     void abandon() {
-        running.values().forEach(one -> one.thread().interrupt());
+        running.values().forEach(one -> one.task().interrupt());
         if (lease != null) {
             lease.close();
         }
@@ -205,6 +273,6 @@ final class ShardGroup {
 
     /** Returns whether the calling thread is that of a shard. Thread-safe. */
     boolean isOwnThread() {
-        return running.values().stream().anyMatch(one -> one.thread().equals(Thread.currentThread()));
+        return running.values().stream().anyMatch(one -> one.task().isCurrentThread());
     }
 }

@@ -251,6 +251,35 @@ class ConsumerIT {
     }
 
     @Test
+    void shouldCommitGatheredAppendsOnceIfTheLeaderIsKilledMeanwhile() throws InterruptedException {
+        Log log = log("gathered");
+        List<String> records =
+                IntStream.range(0, 30_000).mapToObj(String::valueOf).toList();
+        long last = log.appendSequenced(records.stream().map(Bytes::utf8).toList(), "")
+                .sequence();
+        CountDownLatch gathering = new CountDownLatch(1);
+        CountDownLatch killed = new CountDownLatch(1);
+        String leader = cluster.leader();
+
+        try (CursorConsumer consumer = log.consume("gathered", record -> {
+            if (record.position() == 10_000) {
+                gathering.countDown();
+            } else if (record.position() == 15_000) {
+                killed.await();
+            }
+            return copy(record);
+        })) {
+            Await.latch(gathering);
+            cluster.kill(leader);
+            killed.countDown();
+            assertTrue(log.awaitCursor("gathered", last, Await.LONG));
+            assertEquals(List.of(), consumer.problems());
+        }
+        cluster.start(leader);
+        assertEquals(records, read("gathered-copy"));
+    }
+
+    @Test
     void shouldCommitTheCurrentRecordWhenItsClientIsClosed() throws ExecutionException {
         log("stop", "a", "b");
         CountDownLatch handling = new CountDownLatch(1);
@@ -264,7 +293,8 @@ class ConsumerIT {
                 Await.until(
                         "the client waits",
                         () -> Stream.of(closing.getStackTrace())
-                                .anyMatch(frame -> frame.getMethodName().equals("join")));
+                                .anyMatch(frame -> frame.getClassName().equals(CursorConsumer.class.getName())
+                                        && frame.getMethodName().equals("close")));
                 return copy(record);
             });
             Await.latch(handling);

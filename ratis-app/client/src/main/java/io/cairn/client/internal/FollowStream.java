@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.log.CursorName;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
 import io.cairn.api.log.LogGrpc;
@@ -15,16 +16,18 @@ import io.grpc.Context;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import java.time.Duration;
-import java.util.ArrayList;
+import java.util.ArrayDeque;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Queue;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -50,11 +53,20 @@ public final class FollowStream implements AutoCloseable {
 
     private static final Executor AFTER_SECOND = Delays.after(1, TimeUnit.SECONDS);
 
+    /** How many pages a peer may send ahead of the reader. With fewer, the peer and the reader wait for each other. */
+    private static final int PAGES_AHEAD = 4;
+
+    /** How many subscriptions get {@link #PAGES_AHEAD} pages. The others get one, which bounds the client's memory. */
+    private static final int READ_AHEAD_SUBSCRIPTIONS_MAX = 16;
+
     private final Connections connections;
     private final Duration requestTimeout;
     private final Lock lock = new ReentrantLock();
     private final Map<Long, Subscription> subscriptions = new LinkedHashMap<>();
     private long lastId;
+
+    /** The number of subscriptions that get {@link #PAGES_AHEAD} pages. */
+    private int readingAhead;
 
     /** The current call, or null while there are no subscriptions and during a failover. */
     private @Nullable Call call;
@@ -71,17 +83,44 @@ public final class FollowStream implements AutoCloseable {
 
     /** Subscribes to the records that the request selects. Does not block. */
     public Subscription subscribe(ReadRequest request) {
-        return subscribe(request, "", 0);
+        return subscribe(request, "", 0, () -> {});
     }
 
     /**
      * Subscribes on behalf of a cursor's consumer. The subscription fails when the cursor's epoch changes, which means
      * that the consumer was fenced. Does not block.
+     *
+     * @param listener runs after each response and after a failure, on any thread, and must not block
      */
-    public Subscription subscribe(ReadRequest request, String cursor, long epoch) {
+    public Subscription subscribe(ReadRequest request, String cursor, long epoch, Runnable listener) {
+        return add(
+                FollowRequest.newBuilder()
+                        .setCreate(request)
+                        .setWindowed(true)
+                        .setCursor(cursor)
+                        .setEpoch(epoch),
+                listener);
+    }
+
+    /**
+     * Watches who holds the shards of a cursor. The subscription has no records, and reports changes only while it
+     * {@linkplain Subscription#isAccepted is accepted}. Does not block.
+     *
+     * @param listener runs when a peer accepts the watch and after each change, on any thread, and must not block
+     */
+    public Subscription watch(CursorName cursor, Runnable listener) {
+        return add(FollowRequest.newBuilder().setWatchCursor(cursor), listener);
+    }
+
+    private Subscription add(FollowRequest.Builder creation, Runnable listener) {
         lock.lock();
         try {
-            Subscription subscription = new Subscription(++lastId, request, cursor, epoch);
+            if (creation.hasCreate() && readingAhead < READ_AHEAD_SUBSCRIPTIONS_MAX) {
+                readingAhead++;
+                creation.setPagesAhead(PAGES_AHEAD);
+            }
+            Subscription subscription =
+                    new Subscription(creation.setId(++lastId).build(), listener);
             subscriptions.put(subscription.id, subscription);
             if (call != null) {
                 subscription.create(call);
@@ -136,25 +175,28 @@ public final class FollowStream implements AutoCloseable {
     /** @param checked the sequence number up to which removals do not affect a reader that resumes within these records */
     public record Page(List<StoredRecord> records, long checked) {}
 
+    /** @param awaitedBy the call on which the peer expects an acknowledgment of the page, or null if it needs none */
+    private record Buffered(Page page, @Nullable Call awaitedBy) {}
+
     /** Delivers the records of one subscriber, one page at a time. */
     public final class Subscription {
         private final long id;
-        private final String cursor;
-        private final long epoch;
+        private final FollowRequest creation;
+        private final Runnable listener;
         private final Condition changed = lock.newCondition();
         private final Deadline acceptedBy = Deadline.after(requestTimeout);
 
         /** The request that resumes after the last received record. */
         private ReadRequest request;
 
-        /** The records that were received and not yet taken. */
-        private List<StoredRecord> page = new ArrayList<>();
+        /** The pages that were received and not yet taken. */
+        private final Queue<Buffered> pages = new ArrayDeque<>();
 
-        /** The value of {@link Page#checked} for {@link #page}. */
-        private long pageChecked;
+        /** Whether the peer has announced more records. */
+        private boolean behind;
 
-        /** Whether the peer is waiting for an acknowledgment before it sends more records. */
-        private boolean unacknowledged;
+        /** The call that has last responded to this subscription. */
+        private @Nullable Call accepted;
 
         /** The ID of the cluster that accepted this subscription, or 0 before that. */
         private long clusterId;
@@ -166,11 +208,11 @@ public final class FollowStream implements AutoCloseable {
 
         private @Nullable CairnException failure;
 
-        private Subscription(long id, ReadRequest request, String cursor, long epoch) {
-            this.cursor = cursor;
-            this.epoch = epoch;
-            this.id = id;
-            this.request = request;
+        private Subscription(FollowRequest creation, Runnable listener) {
+            this.id = creation.getId();
+            this.creation = creation;
+            this.listener = listener;
+            this.request = creation.getCreate();
         }
 
         /**
@@ -182,18 +224,17 @@ public final class FollowStream implements AutoCloseable {
             lock.lock();
             try {
                 long left = TimeUnit.NANOSECONDS.convert(timeout);
-                while (page.isEmpty() && failure == null && left > 0) {
+                while (pages.isEmpty() && failure == null && left > 0) {
                     left = changed.awaitNanos(left);
                 }
-                if (page.isEmpty() && failure != null) {
+                Buffered taken = pages.poll();
+                if (taken == null && failure != null) {
                     throw Errors.rethrown(failure);
                 }
-                List<StoredRecord> taken = page;
-                page = new ArrayList<>();
-                if (!taken.isEmpty() && failure == null && call != null) {
-                    requestMore(call);
+                if (taken != null && failure == null && call != null) {
+                    requestMore(call, taken);
                 }
-                return new Page(taken, pageChecked);
+                return taken == null ? new Page(List.of(), 0) : taken.page();
             } finally {
                 lock.unlock();
             }
@@ -203,35 +244,29 @@ public final class FollowStream implements AutoCloseable {
         public Optional<ReadRequest> resumption() {
             lock.lock();
             try {
-                return page.isEmpty() && failure == null ? Optional.of(request) : Optional.empty();
+                return pages.isEmpty() && failure == null ? Optional.of(request) : Optional.empty();
             } finally {
                 lock.unlock();
             }
         }
 
-        private void requestMore(Call current) {
+        private void requestMore(Call current, Buffered taken) {
             if (!current.equals(created)) {
                 create(current);
-            } else if (unacknowledged) {
-                unacknowledged = false;
+            } else if (current.equals(taken.awaitedBy())) {
                 current.send(FollowRequest.newBuilder().setId(id).setAcknowledge(true));
             }
         }
 
         /**
-         * Creates the subscription on the call. If a page is still buffered, {@link #take} does this later, so that the
-         * subscription never buffers more than one page.
+         * Creates the subscription on the call. If pages are still buffered, {@link #take} does this later, so that
+         * failovers do not add to the buffer.
          */
         private void create(Call current) {
-            if (page.isEmpty()) {
+            if (pages.isEmpty()) {
                 created = current;
-                unacknowledged = false;
-                current.send(FollowRequest.newBuilder()
-                        .setId(id)
-                        .setCreate(request)
-                        .setWindowed(true)
-                        .setCursor(cursor)
-                        .setEpoch(epoch));
+                FollowRequest.Builder resumed = creation.toBuilder();
+                current.send(creation.hasCreate() ? resumed.setCreate(request) : resumed);
             }
         }
 
@@ -242,13 +277,15 @@ public final class FollowStream implements AutoCloseable {
             }
             clusterId = response.getClusterId();
             advance(response.getAfter(), response.getChecked());
-            if (page.isEmpty()) {
-                // The check for a later response does not cover the records that are already waiting.
-                pageChecked = response.getChecked();
+            accepted = call;
+            behind = response.getBehind();
+            if (response.getRecordsCount() > 0) {
+                pages.add(new Buffered(
+                        new Page(response.getRecordsList(), response.getChecked()),
+                        response.getContinues() ? null : call));
             }
-            page.addAll(response.getRecordsList());
-            unacknowledged |= response.getRecordsCount() > 0 && !response.getContinues();
             changed.signalAll();
+            listener.run();
         }
 
         private void advance(long after, long checked) {
@@ -285,8 +322,19 @@ public final class FollowStream implements AutoCloseable {
 
         private void end(CairnException why) {
             failure = failure == null ? why : failure;
+            if (failure.kind() == Kind.FENCED) {
+                // The reader could not commit these records.
+                pages.clear();
+            }
             changed.signalAll();
-            if (subscriptions.remove(id) == null || call == null) {
+            if (subscriptions.remove(id) == null) {
+                return;
+            }
+            readingAhead -= creation.getPagesAhead() > 0 ? 1 : 0;
+            if (creation.hasCreate()) {
+                listener.run();
+            }
+            if (call == null) {
                 return;
             }
             if (subscriptions.isEmpty()) {
@@ -296,10 +344,28 @@ public final class FollowStream implements AutoCloseable {
             }
         }
 
+        /** Returns whether the peer has announced records that have not arrived yet. */
+        public boolean isBehind() {
+            return test(() -> behind && isAccepted());
+        }
+
+        /** Returns whether the current peer serves this subscription. */
+        public boolean isAccepted() {
+            return test(() -> failure == null && call != null && call.equals(accepted) && call.equals(created));
+        }
+
+        public boolean hasFailed() {
+            return test(() -> failure != null);
+        }
+
         public boolean isConnected() {
+            return test(() -> failure == null && clusterId != 0 && created != null && call != null && call.responded);
+        }
+
+        private boolean test(BooleanSupplier condition) {
             lock.lock();
             try {
-                return failure == null && clusterId != 0 && created != null && call != null && call.responded;
+                return condition.getAsBoolean();
             } finally {
                 lock.unlock();
             }
@@ -307,7 +373,7 @@ public final class FollowStream implements AutoCloseable {
 
         public void close() {
             locked(() -> {
-                page.clear();
+                pages.clear();
                 failure = null;
                 end(new CairnException(Kind.CANCELLED, Applied.NO, "the subscriber is closed", null));
             });
@@ -331,7 +397,7 @@ public final class FollowStream implements AutoCloseable {
         void start() {
             call = this;
             stream.start(this, new Metadata());
-            // Each subscription receives one page at a time, so the stream needs no flow control of its own.
+            // Each subscription acknowledges its pages, so the stream needs no flow control of its own.
             stream.request(Integer.MAX_VALUE);
             List.copyOf(subscriptions.values()).forEach(subscription -> subscription.create(this));
             checkHeartbeat();
