@@ -9,9 +9,12 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.ConsumerOptions;
 import io.cairn.client.CursorConsumer;
+import io.cairn.client.Delivery;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
+import io.cairn.client.Txn;
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.List;
@@ -38,6 +41,11 @@ final class ShardedConsumer implements Actor {
 
     /** Each kind of change happens with a chance of one in this many per iteration. */
     private static final int CHANGE_ONE_IN = 10;
+
+    /** One in this many records is rejected at first, one calls the cluster, and one cannot be gathered. */
+    private static final int UNUSUAL_ONE_IN = 101;
+
+    private static final String INVALID_LOG = "";
 
     private final LogCaller caller;
     private final ClusterUnderTest cluster;
@@ -82,10 +90,23 @@ final class ShardedConsumer implements Actor {
 
     /** Starts an instance, which runs until its client is closed. */
     static CursorConsumer start(CairnClient client, String prefix, String copies, HandlerOutage outage) {
-        return client.logs(prefix).consumeBatches(CURSOR, OPTIONS, records -> {
+        return client.logs(prefix).consume(CURSOR, OPTIONS, Codec.BYTES, (value, delivery) -> {
             outage.check();
-            return copy(records, copies);
+            return handle(client, delivery, copies);
         });
+    }
+
+    /** Most copies are gathered into shared commits. A few records do each of the things that end such a commit. */
+    private static List<Op> handle(CairnClient client, Delivery delivery, String copies) {
+        Op copy = copy(List.of(delivery.record()), copies).get(0);
+        long kind = delivery.record().sequence() % UNUSUAL_ONE_IN;
+        if (kind == 0 && delivery.rejection().isEmpty()) {
+            return List.of(copy, Op.append(INVALID_LOG, Bytes.EMPTY));
+        }
+        if (kind == 1) {
+            client.log(copies).info();
+        }
+        return List.of(kind == 2 ? Op.txn(Txn.when().then(copy)) : copy);
     }
 
     static List<Op> copy(List<LogRecord> records, String copies) {
