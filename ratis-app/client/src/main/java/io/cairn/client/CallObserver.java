@@ -9,7 +9,7 @@ import java.time.Duration;
 @FunctionalInterface
 public interface CallObserver {
     /**
-     * Called when an attempt completes. Each retry is reported separately. Streams, such as watches and lease renewals,
+     * Called when an attempt completes. Each retry is reported separately, and so is each request of a batch. Streams, such as watches and lease renewals,
      * are not reported.
      *
      * @param method the gRPC service and method, such as {@code KV/Put} or {@code Log/Append}

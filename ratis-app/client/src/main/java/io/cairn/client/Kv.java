@@ -11,7 +11,6 @@ import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.ResponseOp;
 import io.cairn.api.etcd.TxnResponse;
-import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
@@ -403,9 +402,7 @@ public final class Kv {
 
         /** See {@link Kv#put(Bytes, Bytes, PutOptions)}. */
         public CompletableFuture<PutResult> put(Bytes key, Bytes value, PutOptions options) {
-            return calls.startWrite(
-                    () -> keys.write(KVGrpc.getPutMethod(), SessionGrpc.getPutMethod(), options.request(key, value)),
-                    PutResult::of);
+            return calls.startWrite(() -> keys.put(options.request(key, value)), PutResult::of);
         }
 
         /** See {@link Kv#delete(String)}. */
@@ -421,10 +418,7 @@ public final class Kv {
         }
 
         private CompletableFuture<DeleteResult> deleteAtOnce(KeyRange range, DeleteOptions options) {
-            return Calls.mapped(
-                    keys.write(
-                            KVGrpc.getDeleteRangeMethod(), SessionGrpc.getDeleteRangeMethod(), options.request(range)),
-                    DeleteResult::of);
+            return Calls.mapped(keys.delete(options.request(range)), DeleteResult::of);
         }
 
         /** See {@link Kv#commit(Txn)}. */

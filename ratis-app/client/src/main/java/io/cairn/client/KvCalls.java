@@ -1,22 +1,37 @@
 package io.cairn.client;
 
+import io.cairn.api.batch.BatchGrpc;
+import io.cairn.api.batch.BatchedRequest;
+import io.cairn.api.batch.BatchedResult;
 import io.cairn.api.error.ApiError;
+import io.cairn.api.etcd.DeleteRangeRequest;
+import io.cairn.api.etcd.DeleteRangeResponse;
 import io.cairn.api.etcd.KVGrpc;
+import io.cairn.api.etcd.PutRequest;
+import io.cairn.api.etcd.PutResponse;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeResponse;
+import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
+import io.cairn.api.machine.MachineGrpc;
+import io.cairn.api.machine.QueryRequest;
+import io.cairn.api.machine.QueryResponse;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.internal.Batches;
 import io.cairn.client.internal.CallQueue;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Deadline;
 import io.cairn.client.internal.Failover.Effect;
 import io.cairn.client.internal.LeaderSearch;
 import io.cairn.client.internal.PendingCall;
+import io.cairn.client.internal.Pipeline;
+import io.cairn.client.internal.Protocol;
 import io.cairn.client.internal.SessionPool;
 import io.cairn.client.internal.SessionPool.Session;
+import io.cairn.client.internal.SingleRequests;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 import java.util.List;
@@ -25,7 +40,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Sends the reads and writes of {@link Kv} and {@link Log} with backpressure. Writes use a session if the cluster
+ * Sends the reads and writes of {@link Kv} and {@link Log} with backpressure. Small requests pass through a {@link Pipeline}, where they may share a message. Writes use a session if the cluster
  * supports sessions.
  */
 final class KvCalls {
@@ -35,6 +50,26 @@ final class KvCalls {
     private final LeaderSearch leader;
     private final CallQueue reads;
     private final CallQueue writes;
+    private final Batches batches;
+    private final Pipeline readPipeline;
+    private final Pipeline writePipeline;
+
+    private final Protocol<RangeRequest, RangeResponse> gets = new SingleRequests<>(
+            (get, due) -> read(KVGrpc.getRangeMethod(), get, due),
+            BatchedRequest.Builder::setRange,
+            BatchedResult::getRange);
+    private final Protocol<QueryRequest, QueryResponse> queries = new SingleRequests<>(
+            (query, due) -> read(MachineGrpc.getQueryMethod(), query, due),
+            BatchedRequest.Builder::setQuery,
+            BatchedResult::getQuery);
+    private final Protocol<PutRequest, PutResponse> puts = new SingleRequests<>(
+            (put, due) -> write(KVGrpc.getPutMethod(), SessionGrpc.getPutMethod(), put, due),
+            BatchedRequest.Builder::setPut,
+            BatchedResult::getPut);
+    private final Protocol<DeleteRangeRequest, DeleteRangeResponse> deletes =
+            new SingleRequests<>(this::delete, BatchedRequest.Builder::setDeleteRange, BatchedResult::getDeleteRange);
+    private final Protocol<TxnRequest, TxnResponse> txns =
+            new SingleRequests<>(this::commit, BatchedRequest.Builder::setTxn, BatchedResult::getTxn);
 
     KvCalls(Calls calls, boolean exactlyOnce) {
         this.calls = calls;
@@ -43,10 +78,42 @@ final class KvCalls {
         this.leader = new LeaderSearch(calls);
         this.reads = new CallQueue(calls.requestTimeout(), false);
         this.writes = new CallQueue(calls.requestTimeout(), true);
+        this.batches = new Batches(calls);
+        this.readPipeline = pipeline(
+                false,
+                Batches.READS_MAX,
+                (batch, series, due) -> batches.watch(read(BatchGrpc.getReadMethod(), batch, due)));
+        this.writePipeline = pipeline(
+                true,
+                Batches.WRITES_MAX,
+                (batch, series, due) -> batches.watch(write(BatchGrpc.getWriteMethod(), batch, series, due)));
+    }
+
+    private Pipeline pipeline(boolean ofWrites, int requestsMax, Pipeline.Sender sender) {
+        return new Pipeline(
+                calls.requestTimeout(),
+                () -> sessions.new Series(),
+                new Pipeline.Batching(ofWrites, requestsMax, batches::support, sender));
+    }
+
+    private Deadline due() {
+        return Deadline.after(calls.requestTimeout());
+    }
+
+    private <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request, Deadline due) {
+        return reads.submit(
+                due, deadline -> calls.anywhere(method, request, Metadata::new, Effect.NONE, deadline.left()));
+    }
+
+    /** @param headers the headers of a serializable query */
+    CompletableFuture<QueryResponse> query(QueryRequest request, Supplier<Metadata> headers) {
+        return request.getSerializable()
+                ? read(MachineGrpc.getQueryMethod(), request, headers)
+                : readPipeline.add(queries, request);
     }
 
     <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request) {
-        return read(method, request, Metadata::new);
+        return read(method, request, due());
     }
 
     <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request, Supplier<Metadata> headers) {
@@ -55,7 +122,10 @@ final class KvCalls {
 
     CompletableFuture<RangeResponse> read(KeyRange range, GetOptions options) {
         RangeRequest request = options.request(range);
-        return reads.submit(deadline -> read(request, options, deadline));
+        boolean lookup = request.getRangeEnd().isEmpty() && request.getRevision() <= 0;
+        return lookup && !request.getSerializable() && options.minRevision() <= 0
+                ? readPipeline.add(gets, request)
+                : reads.submit(deadline -> read(request, options, deadline));
     }
 
     /**
@@ -82,8 +152,49 @@ final class KvCalls {
     }
 
     /** Sends a write through its session RPC if a session is used, and otherwise through its plain RPC. */
-    <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> plain, MethodDescriptor<Q, A> inSession, Q request) {
-        return writes.submit(deadline -> new Write<>(plain, inSession, request, null, deadline).start());
+    private <Q, A> CompletableFuture<A> write(
+            MethodDescriptor<Q, A> plain, MethodDescriptor<Q, A> inSession, Q request, Deadline due) {
+        return writes.submit(due, deadline -> new Write<>(plain, inSession, request, null, deadline).start());
+    }
+
+    CompletableFuture<PutResponse> put(PutRequest request) {
+        return writePipeline.add(puts, request);
+    }
+
+    CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request) {
+        return request.getRangeEnd().isEmpty() ? writePipeline.add(deletes, request) : delete(request, due());
+    }
+
+    private CompletableFuture<DeleteRangeResponse> delete(DeleteRangeRequest request, Deadline due) {
+        return write(KVGrpc.getDeleteRangeMethod(), SessionGrpc.getDeleteRangeMethod(), request, due);
+    }
+
+    /** Sends a write that is applied after the earlier ones with the same protocol and name; see {@link Pipeline}. */
+    <Q, A> CompletableFuture<A> inOrder(Protocol<Q, A> protocol, String name, Q request, boolean blocking) {
+        return writePipeline.add(protocol, name, request, blocking);
+    }
+
+    private CompletableFuture<TxnResponse> commit(TxnRequest txn) {
+        boolean small = txn.getCompareList().stream()
+                        .allMatch(compare -> compare.getRangeEnd().isEmpty())
+                && txn.getSuccessList().stream().allMatch(KvCalls::mayShareBatch)
+                && txn.getFailureList().stream().allMatch(KvCalls::mayShareBatch);
+        return small ? writePipeline.add(txns, txn) : commit(txn, due());
+    }
+
+    /** Returns false for an operation that would end a batch, or whose cost the size of its request does not show. */
+    private static boolean mayShareBatch(RequestOp op) {
+        return switch (op.getRequestCase()) {
+            case REQUEST_PUT, REQUEST_APPEND, REQUEST_SUBMIT, REQUEST_MOVE_CURSOR -> true;
+            case REQUEST_RANGE -> op.getRequestRange().getRangeEnd().isEmpty();
+            case REQUEST_DELETE_RANGE ->
+                op.getRequestDeleteRange().getRangeEnd().isEmpty();
+            case REQUEST_TXN, REQUEST_TRIM, REQUEST_RETAIN, REQUEST_DELETE_LOG, REQUEST_NOT_SET -> false;
+        };
+    }
+
+    private CompletableFuture<TxnResponse> commit(TxnRequest txn, Deadline due) {
+        return write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn, due);
     }
 
     CompletableFuture<TxnResponse> write(Txn txn) {
@@ -94,7 +205,7 @@ final class KvCalls {
             return CompletableFuture.failedFuture(wouldSkipRecords);
         }
         PendingCall<TxnResponse> result = new PendingCall<>(true);
-        result.after(write(KVGrpc.getTxnMethod(), SessionGrpc.getTxnMethod(), txn.request()), (response, failure) -> {
+        result.after(commit(txn.request()), (response, failure) -> {
             boolean responseLost = failure instanceof CairnException known && known.applied() == Applied.YES;
             if (responseLost && txn.hasBranches()) {
                 String message = "the transaction ran, but its response was lost, so it is unknown which branch ran";
@@ -123,11 +234,7 @@ final class KvCalls {
 
     /** Sends a write through an RPC that takes a request id but does not require one. */
     <Q, A> CompletableFuture<A> write(MethodDescriptor<Q, A> method, Q request) {
-        return write(method, method, request);
-    }
-
-    SessionPool.Series newSeries() {
-        return sessions.new Series();
+        return write(method, method, request, due());
     }
 
     /** Sends the next write of a {@link SessionPool.Series}, whose writes must not be reordered. */

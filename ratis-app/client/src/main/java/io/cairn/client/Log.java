@@ -2,7 +2,7 @@ package io.cairn.client;
 
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
-import io.cairn.client.internal.AppendQueues.Append;
+import io.cairn.client.internal.Appends.Append;
 import io.cairn.client.internal.Calls;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
@@ -27,7 +27,7 @@ import java.util.function.Function;
  * <p>A log uses the permissions of the key with the same name. Reading requires read permission, appending requires
  * write permission, and removing records requires both.
  *
- * <p>Appends that are made while a request for the log is in flight are queued, and sent in call order as the next batch. Large batches are pipelined, with up to four in flight. Each append succeeds or fails as if it had been sent alone, and the appends that are
+ * <p>Appends that are made while a request for the log is in flight are queued, and sent in call order as the next batch, which other logs may share. Large batches are pipelined, with up to four in flight. Each append succeeds or fails as if it had been sent alone, and the appends that are
  * queued behind a failed append are still sent. Closing the client waits for the queued appends.
  *
  * <p>An append whose outcome is {@link CairnException.Applied#UNKNOWN UNKNOWN} is applied at most once. It also cannot

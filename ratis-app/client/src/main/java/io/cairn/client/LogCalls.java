@@ -21,7 +21,7 @@ import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
-import io.cairn.client.internal.AppendQueues;
+import io.cairn.client.internal.Appends;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Deadline;
 import io.cairn.client.internal.FollowStream;
@@ -35,7 +35,7 @@ import java.util.function.Function;
 final class LogCalls implements AutoCloseable {
     private final Calls calls;
     private final KvCalls keys;
-    private final AppendQueues appends;
+    private final Appends appends;
     private final FollowStream subscribers;
     private final Consumers consumers = new Consumers();
 
@@ -43,9 +43,7 @@ final class LogCalls implements AutoCloseable {
         this.calls = calls;
         this.keys = keys;
         this.subscribers = new FollowStream(calls.connections(), calls.requestTimeout());
-        this.appends = new AppendQueues(
-                calls.requestTimeout(),
-                keys::newSeries,
+        this.appends = new Appends(
                 this::send,
                 (request, series, deadline) -> keys.pipeline(LogGrpc.getAppendMethod(), request, series, deadline));
     }
@@ -65,14 +63,14 @@ final class LogCalls implements AutoCloseable {
                         .toList());
     }
 
-    /** See {@link AppendQueues#add}. */
-    CompletableFuture<Long> append(String log, AppendQueues.Append append, boolean blocking) {
+    /** Queues an append, and blocks while there is no space for it. */
+    CompletableFuture<Long> append(String log, Appends.Append append, boolean blocking) {
         return append(log, append, blocking, Sequenced::value);
     }
 
     <R> CompletableFuture<R> append(
-            String log, AppendQueues.Append append, boolean blocking, Function<Sequenced<Long>, R> map) {
-        return calls.application().start(true, () -> appends.add(log, append, blocking), map);
+            String log, Appends.Append append, boolean blocking, Function<Sequenced<Long>, R> map) {
+        return calls.application().start(true, () -> keys.inOrder(appends, log, append, blocking), map);
     }
 
     ReadResponse read(ReadRequest.Builder request) {

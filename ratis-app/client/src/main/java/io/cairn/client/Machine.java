@@ -1,9 +1,9 @@
 package io.cairn.client;
 
-import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.QueryRequest;
+import io.cairn.api.machine.SubmitRequest;
 import io.cairn.client.internal.Calls;
-import io.cairn.client.internal.CommandQueue;
+import io.cairn.client.internal.Commands;
 import io.cairn.client.internal.Results;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
@@ -32,11 +32,7 @@ public final class Machine {
     private final Async async;
 
     Machine(Calls calls, KvCalls keys) {
-        this(new Async(
-                calls,
-                keys,
-                new CommandQueue(calls.requestTimeout(), keys::newSeries, keys::write),
-                GetOptions.DEFAULTS));
+        this(new Async(calls, keys, new Commands(keys::write), GetOptions.DEFAULTS));
     }
 
     private Machine(Async async) {
@@ -143,15 +139,15 @@ public final class Machine {
 
     /**
      * The asynchronous variant of {@link Machine}. Its futures follow the contract of {@link Kv.Async}, except that
-     * submitting a command blocks while the client's command queue is full.
+     * submitting a command blocks while the client's queue of appends and commands is full.
      */
     public static final class Async {
         private final Calls calls;
         private final KvCalls keys;
-        private final CommandQueue commands;
+        private final Commands commands;
         private final GetOptions consistency;
 
-        private Async(Calls calls, KvCalls keys, CommandQueue commands, GetOptions consistency) {
+        private Async(Calls calls, KvCalls keys, Commands commands, GetOptions consistency) {
             this.keys = keys;
             this.commands = commands;
             this.calls = calls;
@@ -189,7 +185,11 @@ public final class Machine {
 
         private <R> CompletableFuture<R> submit(
                 Bytes command, String idempotencyKey, boolean blocking, Function<Sequenced<Bytes>, R> map) {
-            return calls.application().start(true, () -> commands.add(command, idempotencyKey, blocking), map);
+            SubmitRequest request = SubmitRequest.newBuilder()
+                    .setCommand(Wire.toWire(command))
+                    .setIdempotencyKey(idempotencyKey)
+                    .build();
+            return calls.application().start(true, () -> keys.inOrder(commands, "", request, blocking), map);
         }
 
         /** See {@link Machine#query(Request)}. */
@@ -209,8 +209,7 @@ public final class Machine {
                     .setSerializable(consistency.isSerializable())
                     .build();
             return calls.startRead(
-                    () -> keys.read(MachineGrpc.getQueryMethod(), request, consistency::headers),
-                    response -> Wire.fromWire(response.getResult()));
+                    () -> keys.query(request, consistency::headers), response -> Wire.fromWire(response.getResult()));
         }
 
         /** See {@link Machine#query(String)}. */

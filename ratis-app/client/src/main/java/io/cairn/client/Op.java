@@ -7,7 +7,7 @@ import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.api.machine.SubmitRequest;
-import io.cairn.client.internal.AppendQueues;
+import io.cairn.client.internal.Appends;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
@@ -97,7 +97,7 @@ public final class Op {
     /** Appends at least one record to a log. The result is a {@link Kv.AppendResult}. */
     public static Op append(String log, List<Bytes> records) {
         return new Op(RequestOp.newBuilder()
-                .setRequestAppend(AppendQueues.Append.at(0, records).request(log)));
+                .setRequestAppend(Appends.Append.at(0, records).request(log)));
     }
 
     /**
@@ -108,8 +108,8 @@ public final class Op {
      */
     public static Op appendAt(String log, long position, List<Bytes> records) {
         return new Op(RequestOp.newBuilder()
-                .setRequestAppend(AppendQueues.Append.at(Log.checkPosition(position), records)
-                        .request(log)));
+                .setRequestAppend(
+                        Appends.Append.at(Log.checkPosition(position), records).request(log)));
     }
 
     /** Removes the records before a position, as {@link Log#trim} does. The result is a {@link Kv.TrimResult}. */

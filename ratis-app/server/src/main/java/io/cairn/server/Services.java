@@ -26,6 +26,7 @@ import io.cairn.server.etcd.auth.Passwords;
 import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.concurrency.ElectionService;
 import io.cairn.server.etcd.concurrency.LockService;
+import io.cairn.server.etcd.kv.BatchService;
 import io.cairn.server.etcd.kv.KvService;
 import io.cairn.server.etcd.kv.SessionService;
 import io.cairn.server.etcd.lease.LeaseService;
@@ -184,6 +185,7 @@ final class Services {
                 new ClusterService(context, members),
                 new AuthService(context, passwords, tokens),
                 new MachineService(session.optionalSessions(), machineHost::query),
+                new BatchService(session.optionalSessions(), machineHost::query, counts),
                 new MachineAdminService(context, machineHost),
                 new HealthService(),
                 new TrafficService(context, traffic),

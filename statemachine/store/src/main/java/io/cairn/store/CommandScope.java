@@ -1,6 +1,7 @@
 package io.cairn.store;
 
 import io.cairn.store.command.Command;
+import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.command.Scope;
 import io.cairn.store.command.Sender;
 import io.cairn.store.entry.EntryBudget;
@@ -9,14 +10,20 @@ import io.cairn.store.model.FaultException;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.row.RowOverlay;
 import java.util.List;
+import java.util.function.Consumer;
 
-/** The {@link Scope} of one command. */
+/**
+ * The {@link Scope} of one command.
+ *
+ * @param partCheck throws if a part of the command that needs this permission must not run
+ */
 record CommandScope(
         Execution.Context entry,
         EntryRules rules,
         List<Object> features,
         AtomicSteps steps,
         Sender sender,
+        Consumer<RequiredPermission> partCheck,
         boolean inTransaction)
         implements Scope {
     @Override
@@ -56,12 +63,15 @@ record CommandScope(
 
     @Override
     public Scope ofTransaction() {
-        return new CommandScope(entry, rules, features, steps, sender, true);
+        return new CommandScope(entry, rules, features, steps, sender, partCheck, true);
     }
 
     @Override
     public Outcome applyPart(Command part) {
-        return steps.run(part, sender.tenant(), () -> part.apply(this));
+        return steps.run(part, sender.tenant(), () -> {
+            partCheck.accept(part.terms().permission());
+            return part.apply(this);
+        });
     }
 
     @Override

@@ -9,6 +9,7 @@ import io.cairn.store.command.Command;
 import io.cairn.store.command.Envelope;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.RequestId;
+import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.command.Scope;
 import io.cairn.store.command.Sender;
 import io.cairn.store.command.Terms;
@@ -141,12 +142,19 @@ final class Execution {
 
     private Outcome execute(Envelope sent) {
         Terms terms = sent.command().terms();
-        Scope scope = new CommandScope(entry, rules, features, steps, senderOf(sent, terms), false);
+        Scope scope = new CommandScope(
+                entry,
+                rules,
+                features,
+                steps,
+                senderOf(sent, terms),
+                permission -> {
+                    authorize(sent, permission);
+                    checkFence(permission);
+                },
+                false);
         return steps.run(sent.command(), scope.sender().tenant(), () -> {
-            Reason denied = access().denial(state.rows(), sent.by(), terms.permission());
-            if (denied != null) {
-                throw new CommandRejectedException(denied);
-            }
+            authorize(sent, terms.permission());
             return runOnce(sent.command(), sent.id(), terms, scope);
         });
     }
@@ -174,7 +182,18 @@ final class Execution {
 
     private Outcome run(Command command, Terms terms, Scope scope) {
         AlarmRules.check(clusterMetadata(), terms, scope.sender().hasSpace());
-        CommandRejectedException.require(!machineState().fences(terms.permission()), Reason.MACHINE_SUSPENDED);
+        checkFence(terms.permission());
         return command.apply(scope);
+    }
+
+    private void authorize(Envelope sent, RequiredPermission permission) {
+        Reason denied = access().denial(state.rows(), sent.by(), permission);
+        if (denied != null) {
+            throw new CommandRejectedException(denied);
+        }
+    }
+
+    private void checkFence(RequiredPermission permission) {
+        CommandRejectedException.require(!machineState().fences(permission), Reason.MACHINE_SUSPENDED);
     }
 }

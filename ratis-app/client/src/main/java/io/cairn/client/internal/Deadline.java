@@ -12,4 +12,8 @@ public record Deadline(long nanos) {
     public Duration left() {
         return Duration.ofNanos(Math.max(0, nanos - System.nanoTime()));
     }
+
+    Deadline orEarlier(Deadline other) {
+        return other.nanos - nanos < 0 ? other : this;
+    }
 }

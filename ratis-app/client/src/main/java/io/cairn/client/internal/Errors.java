@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.batch.BatchedError;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.error.ApiError.Effect;
 import io.cairn.api.error.ErrorTrailers;
@@ -77,6 +78,12 @@ public final class Errors {
             case APPLIED -> Applied.YES;
         };
         return new CairnException(kind(error.kind()), applied, message, cause);
+    }
+
+    /** Creates the exception for one request of a batch. It has changed nothing, unless the error reports a lost result. */
+    static CairnException of(BatchedError error) {
+        Status status = Status.fromCodeValue(error.getCode()).withDescription(error.getMessage());
+        return of(ReportedReason.attach(status, error.getDetails()), true, false, "");
     }
 
     /**

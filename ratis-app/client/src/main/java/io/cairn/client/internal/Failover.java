@@ -25,7 +25,7 @@ public final class Failover<Q, A> {
     /**
      * The pause after all endpoints have failed. It is short compared with an election, and long compared with a call.
      */
-    private static final Duration PAUSE = Duration.ofMillis(100);
+    static final Duration PAUSE = Duration.ofMillis(100);
 
     /**
      * The minimum time that must be left to start another attempt. If the deadline cut an attempt short, the outcome of

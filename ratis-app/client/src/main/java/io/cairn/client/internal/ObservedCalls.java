@@ -1,5 +1,8 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.batch.BatchParts;
+import io.cairn.api.batch.BatchRequest;
+import io.cairn.api.batch.BatchResponse;
 import io.cairn.api.session.SessionGrpc;
 import io.cairn.client.CallObserver;
 import io.grpc.CallOptions;
@@ -13,9 +16,11 @@ import io.grpc.MethodDescriptor;
 import io.grpc.MethodDescriptor.MethodType;
 import io.grpc.Status;
 import java.time.Duration;
+import java.util.Objects;
 import java.util.concurrent.Executor;
+import org.jspecify.annotations.Nullable;
 
-/** Reports a connection's calls to a {@link CallObserver}. */
+/** Reports a connection's calls to a {@link CallObserver}. A batch is reported as the calls that it replaces. */
 record ObservedCalls(CallObserver observer, Executor executor) implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
@@ -37,10 +42,40 @@ record ObservedCalls(CallObserver observer, Executor executor) implements Client
 
     private final class Observed<Q, A> extends SimpleForwardingClientCall<Q, A> {
         private final String method;
+        private volatile @Nullable BatchRequest batch;
+        private volatile @Nullable BatchResponse results;
 
         private Observed(ClientCall<Q, A> call, String method) {
             super(call);
             this.method = method;
+        }
+
+        @Override
+        public void sendMessage(Q request) {
+            if (request instanceof BatchRequest requests) {
+                batch = requests;
+            }
+            super.sendMessage(request);
+        }
+
+        private void report(Status status, Duration took) {
+            BatchRequest requests = batch;
+            BatchResponse response = results;
+            if (requests == null) {
+                observer.ended(method, status.getCode().name(), took);
+            } else if (response != null) {
+                BatchParts.forEach(
+                        requests,
+                        response,
+                        (own, request, result) -> observer.ended(
+                                name(own), BatchParts.code(result).name(), took));
+            } else {
+                requests.getRequestsList().stream()
+                        .map(BatchParts::method)
+                        .filter(Objects::nonNull)
+                        .forEach(own ->
+                                observer.ended(name(own), status.getCode().name(), took));
+            }
         }
 
         @Override
@@ -49,10 +84,17 @@ record ObservedCalls(CallObserver observer, Executor executor) implements Client
             super.start(
                     new SimpleForwardingClientCallListener<>(listener) {
                         @Override
+                        public void onMessage(A response) {
+                            if (response instanceof BatchResponse all) {
+                                results = all;
+                            }
+                            super.onMessage(response);
+                        }
+
+                        @Override
                         public void onClose(Status status, Metadata trailers) {
                             Duration took = Duration.ofNanos(System.nanoTime() - began);
-                            executor.execute(() ->
-                                    observer.ended(method, status.getCode().name(), took));
+                            executor.execute(() -> report(status, took));
                             super.onClose(status, trailers);
                         }
                     },

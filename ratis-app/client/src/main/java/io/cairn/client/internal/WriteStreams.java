@@ -47,7 +47,7 @@ final class WriteStreams implements ClientInterceptor {
     /**
      * The largest request that starts or joins a stream without being pipelined. Any peer reads this much. A request that is too long to read resets a stream without a reason, whereas a separate call gets its error.
      */
-    private static final int REQUEST_BYTES_MAX = WriteQueues.BATCH_BYTES_MAX;
+    private static final int REQUEST_BYTES_MAX = Pipeline.MESSAGE_BYTES_MAX;
 
     /** The status of a write whose stream has failed for a reason that may belong to another write. */
     private static final Status INTERRUPTED = Status.UNAVAILABLE.withDescription("the stream of writes was closed");

@@ -302,6 +302,10 @@ public enum MetricFamily {
             "Round-trip time from this peer to the follower in the label To. Only a leader measures it.",
             "peer",
             "To"),
+    BATCHED_REQUESTS_TOTAL(
+            "cairn_batched_requests_total",
+            Type.COUNTER,
+            "Number of requests that were served in batches. Each also counts as a call of its own gRPC method."),
     GRPC_SERVER_STARTED_TOTAL(
             "grpc_server_started_total",
             Type.COUNTER,

@@ -41,7 +41,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements cairn.v1.Machine, which serves commands and queries for the application's state machine. Never blocks. */
 public final class MachineService implements MachineGrpc.AsyncService, BindableService {
-    private static final RequiredPermission MAY_QUERY = Range.permissionToRead(KeyRange.single(Submit.PERMISSION_KEY));
+    public static final RequiredPermission MAY_QUERY = Range.permissionToRead(KeyRange.single(Submit.PERMISSION_KEY));
 
     /** The maximum number of commands per request, which bounds the outcome that a session stores. */
     private static final int COMMANDS_MAX = 256;
@@ -70,7 +70,8 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
         return new Submit(fromWire(request.getCommand()), request.getIdempotencyKey());
     }
 
-    private static @Nullable ApiError check(List<SubmitRequest> commands) {
+    /** Returns null if the commands are valid. */
+    public static @Nullable ApiError check(List<SubmitRequest> commands) {
         if (commands.isEmpty() || commands.size() > COMMANDS_MAX) {
             return ApiError.COMMAND_COUNT;
         }
@@ -83,6 +84,10 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
         long sequence = ((Outcome.MachineResult) outcome).sequence();
         SubmitResponse.Builder response = SubmitResponse.newBuilder().setResult(result(outcome));
         return (sequence == Outcome.NO_SEQUENCE ? response : response.setSequence(sequence)).build();
+    }
+
+    public static QueryResponse queryResponse(Outcome outcome) {
+        return QueryResponse.newBuilder().setResult(result(outcome)).build();
     }
 
     private static ByteString result(Outcome outcome) {
@@ -143,13 +148,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
                     context.view(request.getSerializable()),
                     caller.client(),
                     view -> caller.check(view, MAY_QUERY));
-            context.replies()
-                    .write(
-                            outcome,
-                            call,
-                            done -> QueryResponse.newBuilder()
-                                    .setResult(result(done))
-                                    .build());
+            context.replies().write(outcome, call, MachineService::queryResponse);
         }
     }
 }

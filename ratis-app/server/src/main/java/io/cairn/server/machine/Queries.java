@@ -127,14 +127,31 @@ final class Queries implements AutoCloseable {
 
     private synchronized void dispatch() {
         while (running.size() < RUNNING_MAX && !waiting.isEmpty()) {
-            Run run = new Run(Objects.requireNonNull(waiting.poll()));
-            running.add(run);
-            threads.execute(run);
+            Run first = admitNext();
+            threads.execute(() -> work(first));
+        }
+    }
+
+    private synchronized Run admitNext() {
+        Run run = new Run(Objects.requireNonNull(waiting.poll()));
+        running.add(run);
+        return run;
+    }
+
+    /** Runs queries while some are waiting. Handing each one to another thread would cost more than a small query. */
+    private void work(Run first) {
+        for (Run run = first; run != null; run = ended(run)) {
+            // A query that timed out, or the state machine itself, may have interrupted this thread.
+            Thread.interrupted();
+            run.run();
         }
     }
 
     /** Returns the reason why a query must not start, or null if it may start. */
     private synchronized @Nullable String refusal(Call call) {
+        if (abandoned.isEmpty()) {
+            return null;
+        }
         if (abandoned.stream().anyMatch(run -> run.call.query().equals(call.query()))) {
             return "this query timed out before, and is still running";
         }
@@ -183,10 +200,11 @@ final class Queries implements AutoCloseable {
         }
     }
 
-    private synchronized void ended(Run run) {
+    /** Returns the next query for the thread of a query that has ended, or null if there is none. */
+    private synchronized @Nullable Run ended(Run run) {
         running.remove(run);
         abandoned.remove(run);
-        dispatch();
+        return running.size() < RUNNING_MAX && !waiting.isEmpty() ? admitNext() : null;
     }
 
     private static void fail(Call call, Reason reason) {
@@ -236,8 +254,6 @@ final class Queries implements AutoCloseable {
                 call.outcome().complete(outcome());
             } catch (RuntimeException | Error e) {
                 call.outcome().completeExceptionally(e);
-            } finally {
-                ended(this);
             }
         }
 

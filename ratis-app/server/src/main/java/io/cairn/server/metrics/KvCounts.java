@@ -42,6 +42,8 @@ public final class KvCounts {
         } else if (outcome instanceof Outcome.Txn txn) {
             txns.inc();
             txn.outcomes().forEach(this::add);
+        } else if (outcome instanceof Outcome.Submitted batch) {
+            batch.outcomes().forEach(this::add);
         } else if (outcome instanceof Outcome.Granted) {
             leasesGranted.inc();
         } else if (outcome instanceof Outcome.Revoked) {

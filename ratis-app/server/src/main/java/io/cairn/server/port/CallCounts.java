@@ -39,6 +39,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
     private final MetricRegistry registry;
     private final Counter received;
     private final Counter sent;
+    private final Counter batched;
     private final Map<String, ServerMethodDefinition<?, ?>> served = new HashMap<>();
 
     /** The methods that have series, by their own names and by the names under which they are counted. */
@@ -48,6 +49,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
         this.registry = registry;
         this.received = registry.counter(MetricFamily.ETCD_NETWORK_CLIENT_GRPC_RECEIVED_BYTES_TOTAL.series());
         this.sent = registry.counter(MetricFamily.ETCD_NETWORK_CLIENT_GRPC_SENT_BYTES_TOTAL.series());
+        this.batched = registry.counter(MetricFamily.BATCHED_REQUESTS_TOTAL.series());
         for (ServerServiceDefinition service : services) {
             for (ServerMethodDefinition<?, ?> method : service.getMethods()) {
                 add(method);
@@ -68,6 +70,14 @@ final class CallCounts extends ServerStreamTracer.Factory {
         Method method = method(fullMethodName);
         method.started.inc();
         return new Call(method);
+    }
+
+    /** Counts a request of a batch as a call of a served method. */
+    void add(String fullMethodName, Status.Code code, long nanos) {
+        Method method = method(fullMethodName);
+        method.started.inc();
+        method.ended(code, nanos);
+        batched.inc();
     }
 
     private void add(ServerMethodDefinition<?, ?> method) {
@@ -145,6 +155,11 @@ final class CallCounts extends ServerStreamTracer.Factory {
             this.handling = handling;
         }
 
+        private void ended(Status.Code code, long nanos) {
+            handling.update(nanos, TimeUnit.NANOSECONDS);
+            handled(code).inc();
+        }
+
         private Counter handled(Status.Code code) {
             return handled.computeIfAbsent(code, this::register);
         }
@@ -178,8 +193,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
 
         @Override
         public void streamClosed(Status status) {
-            method.handling.update(System.nanoTime() - since, TimeUnit.NANOSECONDS);
-            method.handled(status.getCode()).inc();
+            method.ended(status.getCode(), System.nanoTime() - since);
         }
     }
 }

@@ -90,7 +90,8 @@ public final class GrpcServices implements AutoCloseable {
                     NestedTxnParser.readableIn(service.bindService()),
                     admission,
                     authorization,
-                    new TrafficInterceptor(telemetry.traffic()));
+                    new TrafficInterceptor(telemetry.traffic()),
+                    new BatchInterceptor(this::counts, telemetry.traffic()));
             MethodRules.requireAll(admitted);
             ServerServiceDefinition limited = RequestLimiter.around(
                     admitted, context.limits(), budgets, context.replies().failures());

@@ -9,6 +9,7 @@ import static java.util.Map.entry;
 
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.TrafficGrpc;
+import io.cairn.api.batch.BatchGrpc;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.ClusterGrpc;
 import io.cairn.api.etcd.KVGrpc;
@@ -118,6 +119,8 @@ final class MethodRules {
                 entry(SessionGrpc.getPutMethod(), HANDLER),
                 entry(SessionGrpc.getDeleteRangeMethod(), HANDLER),
                 entry(SessionGrpc.getTxnMethod(), HANDLER),
+                entry(BatchGrpc.getWriteMethod(), HANDLER),
+                entry(BatchGrpc.getReadMethod(), HANDLER),
                 entry(MachineGrpc.getSubmitMethod(), HANDLER),
                 entry(MachineGrpc.getSubmitStreamMethod(), HANDLER),
                 entry(MachineGrpc.getSubmitAllMethod(), HANDLER),

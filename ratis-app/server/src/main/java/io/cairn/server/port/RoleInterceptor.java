@@ -1,6 +1,7 @@
 package io.cairn.server.port;
 
 import com.google.protobuf.ByteString;
+import io.cairn.api.batch.BatchGrpc;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
@@ -44,7 +45,7 @@ final class RoleInterceptor implements ServerInterceptor {
 
     private static final String OWN_SERVICES = "cairn.";
     private static final Set<String> OWN_DATA_SERVICES =
-            Set.of(SessionGrpc.SERVICE_NAME, LogGrpc.SERVICE_NAME, MachineGrpc.SERVICE_NAME);
+            Set.of(SessionGrpc.SERVICE_NAME, LogGrpc.SERVICE_NAME, MachineGrpc.SERVICE_NAME, BatchGrpc.SERVICE_NAME);
 
     /** Methods served before the peer has caught up. */
     private static final Set<String> SERVED_EARLY = Set.of("etcdserverpb.Maintenance/Status", "cairn.v1.Admin/Status");

@@ -11,6 +11,7 @@ import io.cairn.server.traffic.TrafficMonitor;
 import io.grpc.ForwardingServerCall.SimpleForwardingServerCall;
 import io.grpc.ForwardingServerCallListener.SimpleForwardingServerCallListener;
 import io.grpc.Metadata;
+import io.grpc.MethodDescriptor;
 import io.grpc.ServerCall;
 import io.grpc.ServerCallHandler;
 import io.grpc.Status;
@@ -96,9 +97,13 @@ final class SampledCall<Q, R> extends SimpleForwardingServerCall<Q, R> {
     }
 
     private String method() {
+        return name(getMethodDescriptor());
+    }
+
+    static String name(MethodDescriptor<?, ?> method) {
         // "Read" or "List" alone would not show that the method operates on logs.
-        String subject = LogGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName()) ? "Log" : "";
-        return subject + getMethodDescriptor().getBareMethodName();
+        String subject = LogGrpc.SERVICE_NAME.equals(method.getServiceName()) ? "Log" : "";
+        return subject + method.getBareMethodName();
     }
 
     private int size(Object message) {

@@ -35,7 +35,9 @@ record TrafficInterceptor(TrafficMonitor traffic) implements ServerInterceptor {
                 : call;
         // Always wrap streams, because a recording may start while they are open.
         boolean sampled = !method.getType().serverSendsOneMessage()
-                || traffic.isRecorded() && !TrafficGrpc.SERVICE_NAME.equals(method.getServiceName());
+                || traffic.isRecorded()
+                        && !BatchInterceptor.isBatch(method)
+                        && !TrafficGrpc.SERVICE_NAME.equals(method.getServiceName());
         return sampled
                 ? new SampledCall<>(recorded, sender(call, headers), traffic).start(headers, next)
                 : next.startCall(recorded, headers);
@@ -51,7 +53,7 @@ record TrafficInterceptor(TrafficMonitor traffic) implements ServerInterceptor {
         };
     }
 
-    private static Sender sender(ServerCall<?, ?> call, Metadata headers) {
+    static Sender sender(ServerCall<?, ?> call, Metadata headers) {
         Principal principal = Caller.ofCall().principal();
         return new Sender(principal == null ? "" : principal.user(), Origin.address(call, headers));
     }

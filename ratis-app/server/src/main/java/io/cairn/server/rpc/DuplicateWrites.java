@@ -7,6 +7,7 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.store.View;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.Envelope;
+import io.cairn.store.command.Terms;
 import io.cairn.store.command.Trait;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.model.Outcome;
@@ -107,9 +108,14 @@ public record DuplicateWrites(Proposals next, Reads reads, Function<ClientId, Ex
         }
     }
 
-    /** A key inside a transaction does not count, because the transaction's outcome is not recorded. */
+    /**
+     * A key inside a transaction does not count, because the transaction's outcome is not recorded. Neither does a key
+     * among combined requests, which the client repeats one by one.
+     */
     private static boolean hasKey(Command write) {
-        return write.terms().has(Trait.HAS_IDEMPOTENCY_KEY)
+        Terms terms = write.terms();
+        return terms.has(Trait.HAS_IDEMPOTENCY_KEY)
+                && !terms.has(Trait.COMBINES_REQUESTS)
                 && write.parts().stream().allMatch(KeyedWrite.class::isInstance);
     }
 

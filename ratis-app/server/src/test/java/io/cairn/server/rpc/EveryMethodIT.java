@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.batch.BatchGrpc;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AuthGrpc;
 import io.cairn.api.etcd.ClusterGrpc;
@@ -65,6 +66,7 @@ class EveryMethodIT {
                         LockGrpc.getServiceDescriptor(),
                         LogGrpc.getServiceDescriptor(),
                         MachineGrpc.getServiceDescriptor(),
+                        BatchGrpc.getServiceDescriptor(),
                         ElectionGrpc.getServiceDescriptor(),
                         HealthGrpc.getServiceDescriptor())
                 .flatMap(service -> service.getMethods().stream());

@@ -30,7 +30,7 @@ public interface Scope {
     /** Returns the scope for the operations of a transaction. */
     Scope ofTransaction();
 
-    /** Applies one of a command's parts. If the part fails, only its own changes are rolled back. */
+    /** Authorizes and applies one of a command's parts. If the part fails, only its own changes are rolled back. */
     Outcome applyPart(Command part);
 
     /** Returns whether a replay has reached its target, after which no further part may begin. */

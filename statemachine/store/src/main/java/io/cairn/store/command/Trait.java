@@ -20,6 +20,9 @@ public enum Trait {
      */
     COMMITS_CURSOR,
 
+    /** Its parts are separate requests, whose permissions are checked only as each part is applied. */
+    COMBINES_REQUESTS,
+
     /** It counts against the limit on leases. */
     CREATES_LEASE,
 

@@ -112,10 +112,9 @@ public sealed interface Outcome {
     record Failed(long revision, Throwable cause) implements Outcome {}
 
     /**
-     * The results of an {@code SubmitAll}.
+     * The results of a {@code SubmitAll} or a {@code WriteAll}.
      *
-     * @param outcomes a {@link MachineResult}, {@link Failed}, {@link Rejected} or {@link AlreadyApplied} for each
-     *     command, in order. Commands that did not fit into the entry have not run, and are left out at the end
+     * @param outcomes the outcome of each part, in order. The parts after the end of the batch have not run, and are left out
      */
     record Submitted(long revision, List<Outcome> outcomes) implements Outcome {}
 

@@ -8,6 +8,7 @@ public final class SessionTags {
     public static final Tags ALL = new Tags();
 
     static final Tag OPEN_SESSION = ALL.add(50, OpenSession::read);
+    static final Tag WRITE_ALL = ALL.add(53, WriteAll::read);
     static final Tag RETAIN_IDEMPOTENCY_KEYS = ALL.add(69, RetainIdempotencyKeys::read);
 
     private SessionTags() {}

@@ -5,6 +5,7 @@ import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.RequestId;
 import io.cairn.store.command.Scope;
+import io.cairn.store.command.Terms;
 import io.cairn.store.command.Trait;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.entry.Owners;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * session.next     varint: the slot that is taken next
  * session.SLOT     nonce:fixed64 user sequence:varint outcome*     newest first; see {@link OutcomeCodec}
- * local.session.SLOT   nonce:fixed64 user sequence:varint outcome     for a write that calls the state machine
+ * local.session.SLOT   nonce:fixed64 user sequence:varint outcome     for a batch, or a write that calls the state machine
  * </pre>
  */
 public final class Sessions {
@@ -41,9 +42,12 @@ public final class Sessions {
 
     /**
      * The maximum size of a stored outcome. It is enough for a transaction that returns a few small keys, and amounts to
-     * 64 MiB for all slots. For a batch of state machine commands, the limit applies to each result.
+     * 64 MiB for all slots. For a batch, the limit applies to each result.
      */
     static final int OUTCOME_BYTES_MAX = 4096;
+
+    /** The maximum size of the stored results of one batch, which is enough for 256 results of any permitted size. */
+    static final int BATCH_BYTES_MAX = 256 * OUTCOME_BYTES_MAX;
 
     private static final Bytes NEXT = Bytes.utf8("session.next");
 
@@ -107,7 +111,8 @@ public final class Sessions {
         if (id.sequence() <= row.sequence()) {
             return repeat(write, row.outcomes().isEmpty() ? localOutcome(id) : row.outcomeOf(id));
         }
-        if (write.terms().has(Trait.CALLS_MACHINE)) {
+        Terms terms = write.terms();
+        if (terms.has(Trait.COMBINES_REQUESTS) || terms.has(Trait.CALLS_MACHINE)) {
             return submit(id, apply);
         }
         Outcome outcome = apply.get();
@@ -127,10 +132,9 @@ public final class Sessions {
     }
 
     /**
-     * Applies a write that calls the state machine. The outcome is stored in one of the {@link LocalRows}, whose size
+     * Applies a batch, or a write that calls the state machine. The outcome is stored in one of the {@link LocalRows}, whose size
      * may differ between peers and therefore must not count against the budget. The session's own row is charged before
-     * the write runs. Charging it afterwards could fail when the commands of an {@code SubmitAll} can no
-     * longer be rolled back.
+     * the write runs. Charging it afterwards could fail when the parts of a batch can no longer be rolled back.
      */
     private Outcome submit(RequestId id, Supplier<Outcome> apply) {
         byte[] row = new Row(id.nonce(), user, id.sequence(), List.of()).encode();
@@ -156,14 +160,21 @@ public final class Sessions {
      * command succeeded.
      */
     private static Outcome withoutLargeResults(Outcome outcome) {
-        if (outcome instanceof Outcome.Submitted batch) {
-            return new Outcome.Submitted(
-                    batch.revision(),
-                    batch.outcomes().stream().map(Sessions::withoutLargeResults).toList());
+        if (!(outcome instanceof Outcome.Submitted batch)) {
+            return OutcomeCodec.size(outcome) <= OUTCOME_BYTES_MAX
+                    ? outcome
+                    : new Outcome.AlreadyApplied(outcome.revision());
         }
-        return OutcomeCodec.size(outcome) <= OUTCOME_BYTES_MAX
-                ? outcome
-                : new Outcome.AlreadyApplied(outcome.revision());
+        List<Outcome> kept = new ArrayList<>(batch.outcomes().size());
+        long bytes = 0;
+        for (Outcome part : batch.outcomes()) {
+            long size = OutcomeCodec.size(part);
+            boolean failed = FAILURES.contains(part.getClass());
+            boolean fits = size <= OUTCOME_BYTES_MAX && bytes + size <= BATCH_BYTES_MAX;
+            bytes += fits && !failed ? size : 0;
+            kept.add(fits || failed ? part : new Outcome.AlreadyApplied(part.revision()));
+        }
+        return new Outcome.Submitted(batch.revision(), kept);
     }
 
     private @Nullable Outcome localOutcome(RequestId id) {

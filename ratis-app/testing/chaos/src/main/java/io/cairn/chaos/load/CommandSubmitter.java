@@ -8,6 +8,7 @@ import io.cairn.common.Bytes;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.CompletableFuture;
 
 /** Submits the commands of {@link JournalMachine} round-robin. */
 final class CommandSubmitter implements Actor {
@@ -51,19 +52,23 @@ final class CommandSubmitter implements Actor {
 
     /** Submits a command and waits for its outcome. Each verb ignores the arguments that it does not need. */
     Ending submit(String verb, String timer, long delayMillis) {
+        return send(caller, journal, verb, timer, delayMillis).join();
+    }
+
+    static CompletableFuture<Ending> send(
+            LogCaller caller, String journal, String verb, String timer, long delayMillis) {
         String command = String.join(" ", journal, verb, caller.unique(), timer, Long.toString(delayMillis));
         boolean bad = verb.equals(JournalMachine.REJECT) || verb.equals(JournalMachine.FAIL);
         return caller.append(
-                        journal,
-                        bad ? Way.BAD_COMMAND : Way.COMMAND,
-                        List.of(command),
-                        0,
-                        () -> caller.client()
-                                .machine()
-                                .async()
-                                .submit(Bytes.utf8(command))
-                                .thenApply(number -> Long.parseLong(number.text())))
-                .join();
+                journal,
+                bad ? Way.BAD_COMMAND : Way.COMMAND,
+                List.of(command),
+                0,
+                () -> caller.client()
+                        .machine()
+                        .async()
+                        .submit(Bytes.utf8(command))
+                        .thenApply(number -> Long.parseLong(number.text())));
     }
 
     @Override

@@ -149,6 +149,16 @@ final class LogCaller implements AutoCloseable {
         }
     }
 
+    /** Like {@link #query}, but without waiting. The returned future completes once the call is recorded or has failed. */
+    CompletableFuture<?> queryAsync(String journal) {
+        long called = System.nanoTime();
+        return client().machine()
+                .async()
+                .query(journal)
+                .handle((next, failure) ->
+                        failure == null ? extent(journal, 0, Long.parseLong(next.text()), called) : failure);
+    }
+
     private Extent extent(String log, long first, long next, long called) {
         Extent extent = new Extent(log, peer(), first, next, called, System.nanoTime());
         recorder.record(extent);

@@ -102,6 +102,7 @@ public final class LogWorkload {
 
         actors.add(new BulkAppender(anywhere(), bulk, numbers()));
         actors.add(new TrimmedShards(anywhere(), trimmedPrefix, numbers()));
+        actors.add(new BurstWriter(anywhere(), List.of(kept, trimmed), journal));
         workload.add(actors, readers);
     }
 

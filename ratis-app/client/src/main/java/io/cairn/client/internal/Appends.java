@@ -1,5 +1,7 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.batch.BatchedRequest;
+import io.cairn.api.batch.BatchedResult;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.AppendResponse;
 import io.cairn.client.CairnException;
@@ -7,7 +9,6 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Sequenced;
 import io.cairn.common.Bytes;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.EnumSet;
@@ -18,10 +19,10 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Batches a client's appends, with one queue per log. Each append has the outcome that it would have if the appends
- * were sent individually and in order. Thread-safe.
+ * Sends appends. Each append has the outcome that it would have if the appends to its log were sent individually and in
+ * order. Its result has the position of its first record. Thread-safe.
  */
-public final class AppendQueues {
+public final class Appends implements Protocol<Appends.Append, Sequenced<Long>> {
     /**
      * The bytes counted for each record in addition to its length. This covers the record's framing and bounds the
      * number of tiny records.
@@ -44,7 +45,7 @@ public final class AppendQueues {
     }
 
     /** Sends a request while earlier ones are in flight, as {@link Calls#pipeline} does. Returns null if that is not possible now. */
-    public interface Pipeline {
+    public interface PipelinedSender {
         @Nullable
         Supplier<CompletableFuture<AppendResponse>> send(
                 AppendRequest request, SessionPool.Series series, Deadline deadline);
@@ -92,42 +93,85 @@ public final class AppendQueues {
         }
     }
 
-    private final WriteQueues<Append, Sequenced<Long>> queues;
+    private final Sender sender;
+    private final PipelinedSender pipeline;
 
-    public AppendQueues(Duration timeout, Supplier<SessionPool.Series> newSeries, Sender sender, Pipeline pipeline) {
-        this.queues = new WriteQueues<>(timeout, newSeries, new Appends(sender, pipeline));
+    public Appends(Sender sender, PipelinedSender pipeline) {
+        this.sender = sender;
+        this.pipeline = pipeline;
     }
 
-    /** Queues an append, as {@link WriteQueues#add} does. The result has the position of its first record. */
-    public CompletableFuture<Sequenced<Long>> add(String log, Append append, boolean blocking) {
-        return queues.add(log, append, blocking);
+    @Override
+    public long bytes(Append append) {
+        long bytes = append.needsOwnRequest() ? Pipeline.MESSAGE_BYTES_MAX / REQUESTS_MAX : 0;
+        for (Bytes record : append.records()) {
+            bytes += record.length() + RECORD_OVERHEAD;
+        }
+        return bytes;
     }
 
-    private record Appends(Sender sender, Pipeline pipeline) implements WriteQueues.Protocol<Append, Sequenced<Long>> {
-        @Override
-        public long bytes(Append append) {
-            long bytes = append.needsOwnRequest() ? WriteQueues.BATCH_BYTES_MAX / REQUESTS_MAX : 0;
-            for (Bytes record : append.records()) {
-                bytes += record.length() + RECORD_OVERHEAD;
-            }
-            return bytes;
-        }
+    @Override
+    public CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> send(
+            String log, List<Append> batch, SessionPool.Series series, Deadline deadline) {
+        return new Batch(sender, log, batch, series, deadline).send(batch.size());
+    }
 
-        @Override
-        public CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> send(
-                String log, List<Append> batch, SessionPool.Series series, Deadline deadline) {
-            return new Batch(sender, log, batch, series, deadline).send(batch.size());
-        }
+    @Override
+    public boolean isPipelined() {
+        return true;
+    }
 
-        @Override
-        public @Nullable Supplier<CompletableFuture<List<CompletableFuture<Sequenced<Long>>>>> sendPipelined(
-                String log, List<Append> appends, SessionPool.Series series, Deadline deadline) {
-            Batch batch = new Batch(sender, log, appends, series, deadline);
-            List<List<Append>> runs = batch.runs(appends.size());
-            Supplier<CompletableFuture<AppendResponse>> sent =
-                    runs.size() == 1 ? pipeline.send(batch.request(appends), series, deadline) : null;
-            return sent == null ? null : () -> batch.results(runs, sent.get().thenApply(List::of));
+    @Override
+    public @Nullable Supplier<CompletableFuture<List<CompletableFuture<Sequenced<Long>>>>> sendPipelined(
+            String log, List<Append> appends, SessionPool.Series series, Deadline deadline) {
+        Batch batch = new Batch(sender, log, appends, series, deadline);
+        List<List<Append>> runs = batch.runs(appends.size());
+        Supplier<CompletableFuture<AppendResponse>> sent =
+                runs.size() == 1 ? pipeline.send(request(log, appends), series, deadline) : null;
+        return sent == null ? null : () -> batch.results(runs, sent.get().thenApply(List::of));
+    }
+
+    /** Appends that cannot all share one part get one each, since a shared part may have to be repeated after the later ones. */
+    @Override
+    public List<BatchedRequest> parts(String log, List<Append> appends) {
+        boolean oneRun = true;
+        for (int i = 1; i < appends.size() && oneRun; i++) {
+            oneRun = appends.get(i).continues(appends.get(i - 1));
         }
+        return oneRun
+                ? List.of(part(log, appends))
+                : appends.stream().map(append -> part(log, List.of(append))).toList();
+    }
+
+    private static BatchedRequest part(String log, List<Append> run) {
+        return BatchedRequest.newBuilder().setAppend(request(log, run)).build();
+    }
+
+    @Override
+    public List<Sequenced<Long>> results(List<Append> run, BatchedResult result) {
+        return positions(run, result.getAppend());
+    }
+
+    private static AppendRequest request(String log, List<Append> run) {
+        AppendRequest.Builder request = run.get(0).request(log);
+        run.subList(1, run.size()).forEach(append -> append.addTo(request));
+        return request.build();
+    }
+
+    private static List<Sequenced<Long>> positions(List<Append> run, AppendResponse response) {
+        List<Sequenced<Long>> positions = new ArrayList<>(run.size());
+        long position = response.getPosition();
+        long later = 0;
+        for (Append append : run) {
+            later += append.records().size();
+        }
+        for (Append append : run) {
+            later -= append.records().size();
+            positions.add(new Sequenced<>(
+                    position, response.hasSequence() ? response.getSequence() - later : Sequenced.UNKNOWN));
+            position += append.records().size();
+        }
+        return positions;
     }
 
     private record Batch(
@@ -137,12 +181,14 @@ public final class AppendQueues {
             List<List<Append>> runs = runs(count);
             // Nothing may overtake the appends that this attempt leaves out.
             series.setPipelining(runs.size() == 1 && count == appends.size());
-            return results(runs, sender.send(runs.stream().map(this::request).toList(), series, deadline));
+            return results(
+                    runs,
+                    sender.send(runs.stream().map(run -> request(log, run)).toList(), series, deadline));
         }
 
         CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> results(
                 List<List<Append>> runs, CompletableFuture<List<AppendResponse>> call) {
-            return call.thenApply(responses -> positions(runs, responses))
+            return call.thenApply(responses -> completed(runs, responses))
                     .exceptionallyCompose(failure -> isolate(runs, Calls.cause(failure)));
         }
 
@@ -159,29 +205,14 @@ public final class AppendQueues {
             return runs;
         }
 
-        private AppendRequest request(List<Append> run) {
-            AppendRequest.Builder request = run.get(0).request(log);
-            run.subList(1, run.size()).forEach(append -> append.addTo(request));
-            return request.build();
-        }
-
-        private static List<CompletableFuture<Sequenced<Long>>> positions(
+        private static List<CompletableFuture<Sequenced<Long>>> completed(
                 List<List<Append>> runs, List<AppendResponse> responses) {
-            List<CompletableFuture<Sequenced<Long>>> positions = new ArrayList<>();
+            List<CompletableFuture<Sequenced<Long>>> results = new ArrayList<>();
             for (int i = 0; i < runs.size(); i++) {
-                AppendResponse response = responses.get(i);
-                long position = response.getPosition();
-                long later = runs.get(i).stream()
-                        .mapToLong(append -> append.records().size())
-                        .sum();
-                for (Append append : runs.get(i)) {
-                    later -= append.records().size();
-                    positions.add(CompletableFuture.completedFuture(new Sequenced<>(
-                            position, response.hasSequence() ? response.getSequence() - later : Sequenced.UNKNOWN)));
-                    position += append.records().size();
-                }
+                positions(runs.get(i), responses.get(i))
+                        .forEach(position -> results.add(CompletableFuture.completedFuture(position)));
             }
-            return positions;
+            return results;
         }
 
         private CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> isolate(

@@ -12,7 +12,7 @@ import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.Sequenced;
-import io.cairn.client.internal.AppendQueues.Append;
+import io.cairn.client.internal.Appends.Append;
 import io.cairn.common.Bytes;
 import io.cairn.testkit.Await;
 import java.time.Duration;
@@ -30,7 +30,7 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
-class AppendQueuesTest {
+class AppendsTest {
     private record Sent(
             List<AppendRequest> requests, Deadline deadline, CompletableFuture<List<AppendResponse>> response) {
         List<String> records() {
@@ -42,9 +42,16 @@ class AppendQueuesTest {
     }
 
     private final Queue<Sent> sent = new ConcurrentLinkedQueue<>();
-    private AppendQueues queues = queues(Await.LONG);
+    private Queues queues = queues(Await.LONG);
 
-    private AppendQueues queues(Duration timeout) {
+    /** A pipeline to a cluster that accepts no batches. */
+    private record Queues(Pipeline pipeline, Appends appends) {
+        CompletableFuture<Sequenced<Long>> add(String log, Append append, boolean blocking) {
+            return pipeline.add(appends, log, append, blocking);
+        }
+    }
+
+    private Queues queues(Duration timeout) {
         return queues(timeout, (request, series, deadline) -> {
             Sent batch = new Sent(request, deadline, new CompletableFuture<>());
             sent.add(batch);
@@ -52,9 +59,14 @@ class AppendQueuesTest {
         });
     }
 
-    private static AppendQueues queues(Duration timeout, AppendQueues.Sender sender) {
-        return new AppendQueues(
-                timeout, () -> new SessionPool(null).new Series(), sender, (request, series, deadline) -> null);
+    private static Queues queues(Duration timeout, Appends.Sender sender) {
+        Pipeline.Batching none =
+                new Pipeline.Batching(true, Batches.WRITES_MAX, () -> Batches.Support.NO, (batch, series, deadline) -> {
+                    throw new AssertionError("a batch was sent");
+                });
+        return new Queues(
+                new Pipeline(timeout, () -> new SessionPool(null).new Series(), none),
+                new Appends(sender, (request, series, deadline) -> null));
     }
 
     private CompletableFuture<Long> append(String... records) {
@@ -139,7 +151,7 @@ class AppendQueuesTest {
             });
         }
 
-        assertEquals(expected, appends.stream().map(AppendQueuesTest::ending).toList());
+        assertEquals(expected, appends.stream().map(AppendsTest::ending).toList());
     }
 
     private static String ending(CompletableFuture<Long> append) {
@@ -174,9 +186,9 @@ class AppendQueuesTest {
     @Test
     void shouldNotMakeOneLogWaitForAnother() {
         append("a");
-        queues.add("other", Append.at(0, List.of(Bytes.EMPTY)), false);
+        IntStream.range(0, 20).forEach(i -> queues.add("other" + i, Append.at(0, List.of(Bytes.EMPTY)), false));
 
-        assertEquals(2, sent.size());
+        assertEquals(21, sent.size());
     }
 
     @Test
@@ -205,8 +217,8 @@ class AppendQueuesTest {
 
     @Test
     void shouldBlockWhileTheQueueIsFull() throws Exception {
-        String batch = "x".repeat(WriteQueues.BATCH_BYTES_MAX - AppendQueues.RECORD_OVERHEAD);
-        IntStream.rangeClosed(0, WriteQueues.BATCHES_MAX).forEach(i -> append(batch));
+        String batch = "x".repeat(Pipeline.MESSAGE_BYTES_MAX - Appends.RECORD_OVERHEAD);
+        IntStream.rangeClosed(0, Pipeline.MESSAGES_MAX).forEach(i -> append(batch));
 
         FutureTask<CompletableFuture<Long>> blocked = new FutureTask<>(() -> append("b"));
         Thread caller = new Thread(blocked);
@@ -241,7 +253,7 @@ class AppendQueuesTest {
     void shouldGiveUpOnSpaceAtTheDeadline() {
         queues = queues(Duration.ofMillis(50));
         append("a");
-        append("x".repeat(WriteQueues.BATCHES_MAX * WriteQueues.BATCH_BYTES_MAX));
+        append("x".repeat(Pipeline.MESSAGES_MAX * Pipeline.MESSAGE_BYTES_MAX));
 
         assertEquals("OVERLOADED NO", failure(append("b")));
     }
@@ -279,10 +291,10 @@ class AppendQueuesTest {
         List<Bytes> record = List.of(Bytes.utf8("r"));
         queues.add("l", Append.at(0, record), true);
         queues.add("l", Append.at(0, record), true);
-        Deadline roundTrip = Deadline.after(Duration.ofNanos(2 * WriteQueues.GATHER_NANOS_MAX));
+        Deadline roundTrip = Deadline.after(Duration.ofNanos(2 * Chain.GATHER_NANOS_MAX));
         Await.until("a round trip", () -> roundTrip.left().isZero());
 
-        Deadline held = Deadline.after(Duration.ofNanos(WriteQueues.GATHER_NANOS_MAX));
+        Deadline held = Deadline.after(Duration.ofNanos(Chain.GATHER_NANOS_MAX));
         acknowledge(1);
 
         assertTrue(sent.isEmpty() || held.left().isZero(), "sent without waiting");
