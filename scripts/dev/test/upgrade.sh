@@ -127,12 +127,14 @@ has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
 
 is_healthy() { cairn doctor 2>&1 | grep '^no problems found' >/dev/null; }
 
-step "the last release founds a cluster, and its client begins to write"
+step "the last release founds a cluster, and the clients of both builds begin to write"
 root=$work/peers
 found release
 "${JAVA[@]}" -cp "$RELEASE/ratis-app/target/cairn/lib/*" "$PROGRAMS/Load.java" "$CAIRN_ENDPOINTS" stop-load >load.log 2>&1 &
 pid[load]=$!
 sign='filled the log' serving load
+"${JAVA[@]}" -cp "$CAIRN_DIST/lib/*" "$PROGRAMS/Bursts.java" "$CAIRN_ENDPOINTS" stop-load >bursts.log 2>&1 &
+pid[bursts]=$!
 
 step "one peer of this build, which gets a snapshot of the release; each build leads"
 replace current
@@ -192,8 +194,9 @@ serving n1
 
 touch stop-load
 wait "${pid[load]}" || die "the client saw an error"
-unset 'pid[load]'
-cat load.log
+wait "${pid[bursts]}" || die "the client of this build saw an error"
+unset 'pid[load]' 'pid[bursts]'
+cat load.log bursts.log
 eventually is_healthy
 stop n1 n2 n3
 
