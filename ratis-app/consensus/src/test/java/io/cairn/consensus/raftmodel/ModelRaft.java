@@ -58,6 +58,7 @@ public abstract class ModelRaft implements MemberChanges {
     /** Null unless this peer leads. */
     private ModelLeader leading;
 
+    @SuppressWarnings("this-escape") // The parts only store the reference.
     protected ModelRaft(
             long id,
             ModelRaftLog raftLog,
