@@ -2,14 +2,15 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Shard;
 import io.cairn.store.row.RowTable;
-import java.util.ArrayDeque;
 import java.util.Arrays;
-import java.util.Deque;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
-import java.util.TreeMap;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -44,9 +45,9 @@ public final class ShardIndex {
     }
 
     private final long bytesMax;
-    private final NavigableMap<Long, Part> byStart = new TreeMap<>();
-    private final Deque<Part> byAge = new ArrayDeque<>();
-    private long bytes;
+    private final NavigableMap<Long, Part> byStart = new ConcurrentSkipListMap<>();
+    private final Queue<Part> byAge = new ConcurrentLinkedQueue<>();
+    private final AtomicLong bytes = new AtomicLong();
 
     public ShardIndex(long bytesMax) {
         this.bytesMax = bytesMax;
@@ -85,26 +86,25 @@ public final class ShardIndex {
         return part;
     }
 
-    private synchronized @Nullable Part find(long after, long end) {
+    private @Nullable Part find(long after, long end) {
         Map.Entry<Long, Part> floor = byStart.floorEntry(after);
         return floor != null && floor.getValue().through > after && floor.getValue().viewEnd <= end
                 ? floor.getValue()
                 : null;
     }
 
-    private synchronized long nextStart(long after) {
+    private long nextStart(long after) {
         return Objects.requireNonNullElse(byStart.higherKey(after), Long.MAX_VALUE);
     }
 
-    private synchronized void add(Part part) {
+    private void add(Part part) {
         if (byStart.putIfAbsent(part.after, part) == null) {
             byAge.add(part);
-            bytes += part.bytes();
+            bytes.addAndGet(part.bytes());
         }
-        while (bytes > bytesMax) {
-            Part oldest = byAge.remove();
+        for (Part oldest; bytes.get() > bytesMax && (oldest = byAge.poll()) != null; ) {
             byStart.remove(oldest.after);
-            bytes -= oldest.bytes();
+            bytes.addAndGet(-oldest.bytes());
         }
     }
 }
