@@ -33,6 +33,7 @@ import io.cairn.server.etcd.auth.SimpleTokens;
 import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.concurrency.ElectionService;
 import io.cairn.server.etcd.concurrency.LockService;
+import io.cairn.server.etcd.kv.BatchService;
 import io.cairn.server.etcd.kv.KvService;
 import io.cairn.server.etcd.lease.LeaseService;
 import io.cairn.server.etcd.maintenance.AuthorizedMembers;
@@ -137,15 +138,16 @@ public final class TestServer implements AutoCloseable {
         ServiceContext context = new ServiceContext(peer, new AuthenticatedWrites(peer, peer), peer, limits, replies);
         maintenanceService = new MaintenanceService(context, peer, QUOTA, peer, peer, peer);
         AuthorizedMembers members = new AuthorizedMembers(context, peer);
+        KvCounts counts = new KvCounts(registry);
+        MachineService.Querying noMachine = (query, after, caller, check) -> after.thenApply(view -> {
+            view.close();
+            throw ApiError.NO_STATE_MACHINE.exception();
+        });
         List<BindableService> services = List.of(
-                new KvService(context, peer, new KvCounts(registry)),
+                new KvService(context, peer, counts),
                 new LogService(context, subscriptions, new CursorLags(Clock.SYSTEM)),
-                new MachineService(
-                        context,
-                        (query, after, caller, check) -> after.thenApply(view -> {
-                            view.close();
-                            throw ApiError.NO_STATE_MACHINE.exception();
-                        })),
+                new MachineService(context, noMachine),
+                new BatchService(context, noMachine, counts),
                 new LeaseService(context, peer, budgets.renewals()),
                 new LockService(context, peer, pump),
                 new ElectionService(context, peer, pump),
