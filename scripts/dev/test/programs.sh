@@ -6,8 +6,8 @@ set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
-# These need the shaded jars, or libraries that only their own tests download.
-readonly EXCLUDED='/(EmbeddedProbe|JoinProbe|Junit|Spring|Races)\.java$'
+# These need the shaded jars, an earlier release, or libraries that only their own tests download.
+readonly EXCLUDED='/(EmbeddedProbe|JoinProbe|Junit|Spring|Races|untyped/Ledger)\.java$'
 
 require_build
 find_java javac
