@@ -29,6 +29,9 @@ final class MemberReports {
      */
     private static final int REST_FACTOR = 3;
 
+    /** An empty entry also passes a link that is too thin for the clients' writes, so a test sends this much. */
+    private static final int LINK_TEST_BYTES = 96 << 10;
+
     /** @param overdue whether work was overdue when the request was sent */
     private record Report(long term, boolean overdue, long entryBytes, EstimateResponse response, long nanos) {}
 
@@ -158,10 +161,14 @@ final class MemberReports {
                 .orElse(0);
     }
 
-    /** Asks for the condition alone, which a member states without delay. Completes with whether it has responded. */
+    /**
+     * Asks for the condition alone, which a member states without delay, and tests the link to the member. Completes with
+     * whether the member has responded to both.
+     */
     CompletableFuture<Boolean> requestCondition(long member, Duration timeout) {
         return calls.quickCall(member, PeerRequest.newBuilder().setTerm(TermRequest.getDefaultInstance()), timeout)
                 .thenAccept(response -> stated(member, response.getTerm()))
+                .thenCompose(stated -> calls.ping(member, LINK_TEST_BYTES, timeout))
                 .handle((done, failure) -> failure == null);
     }
 

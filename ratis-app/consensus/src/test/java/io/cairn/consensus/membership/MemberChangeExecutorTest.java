@@ -124,7 +124,7 @@ class MemberChangeExecutorTest {
             PeerResponse.Builder response = PeerResponse.newBuilder().setResponder(read.getTarget());
             if (read.hasTerm()) {
                 response.getTermBuilder().setStopping(stoppingAddresses.contains(address));
-            } else {
+            } else if (!read.hasPing()) {
                 notified.add(address + " " + read.getTarget() + " " + read.getCallCase());
                 whenNotified.run();
                 response.setRemoved(RemovedResponse.getDefaultInstance());
