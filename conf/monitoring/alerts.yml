@@ -99,6 +99,14 @@ groups:
           summary: "The Raft log of {{ $labels.instance }} is close to its size limit."
           runbook: docs/reference/alerts.md#cairnraftlogalmostfull
 
+      - alert: CairnSnapshotsFailing
+        expr: cairn_snapshot_failing == 1 and ignoring (cause, rule) cairn_finding{rule="snapshots_failing"} == 1
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} cannot take snapshots ({{ $labels.cause }})."
+          runbook: docs/reference/alerts.md#cairnsnapshotsfailing
+
       - alert: CairnSnapshotOverdue
         expr: (cairn_snapshot_age_seconds > 7200 or cairn_snapshot_age_seconds < 0) and delta(etcd_debugging_mvcc_current_revision[2h]) > 0
         for: 45m

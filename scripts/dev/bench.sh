@@ -27,6 +27,9 @@
 #   api        watches, leases and other calls, compared with etcd
 #   bytes      write amplification while the fifth GiB is appended to 16 logs, and reads of a long log
 #   huge       recovery of a wiped peer with 10 GB of records (needs 45 GB of disk)
+#   files      the CPU time of appends to stores of 8 GiB and 800 GiB, which are imitated by their number of files
+#   terabytes  snapshots, recovery, a check, backups and a restore of a store of 4 TiB, imitated likewise
+#   expiry     disk usage while 10 GB are appended, of which nine tenths expire
 #   idle       memory usage after a load, the threads and CPU time of idle peers, and one CLI call
 #   warmup     one writer in the first minute and after three minutes, and a restart then
 #   steady     throughput after five minutes of writes, when the JIT compiler has finished
@@ -64,6 +67,8 @@ source "$BENCH/outages.sh"
 source "$BENCH/failover.sh"
 # shellcheck source=bench/floods.sh
 source "$BENCH/floods.sh"
+# shellcheck source=bench/stores.sh
+source "$BENCH/stores.sh"
 
 # A * marks the rows that use etcd's load generator. The number after `generate` is the minimum number of requests per
 # measurement. Groups with a single client vary the most, so they run more rounds.

@@ -30,6 +30,8 @@ readonly LOG_LIBRARIES=$DIR/log-lib
 readonly IDLE_PERCENT=20
 # The maximum time to wait for a cluster to become idle.
 settle_seconds=5
+# The build that runs as the system "cairn".
+own_home=$CAIRN_HOME
 # The pids of the processes that start_process has started.
 processes=()
 
@@ -83,7 +85,7 @@ start_cluster() {
 }
 
 # home_of cairn|base
-home_of() { if [[ $1 == base ]]; then say "$BASE_HOME"; else say "$CAIRN_HOME"; fi; }
+home_of() { if [[ $1 == base ]]; then say "$BASE_HOME"; else say "$own_home"; fi; }
 
 # client_port_of SYSTEM SERVER: prints the client port. The next two ports are the peer port and the metrics port.
 client_port_of() {

@@ -8,7 +8,7 @@
 #   p50, p99, ms, cpu            in milliseconds
 #   written, copied              in bytes per byte
 #   requests, errors, timeouts   counts
-#   switches, mb, threads
+#   switches, mb, threads, files
 # WORDS is the label of a table row. A load may read the variables "words" and "round" of its turn.
 
 # Each line holds the row label, system, round, figure and value, separated by tabs. Each group starts a new file.

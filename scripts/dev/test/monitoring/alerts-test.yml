@@ -150,6 +150,22 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'cairn_finding{rule="snapshots_failing",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_snapshot_failing{cause="permission",job="bad",instance="a"}', values: 1+0x60}
+      - {series: 'cairn_snapshot_failing{cause="disk_full",job="bad",instance="a"}', values: 0+0x60}
+      - {series: 'cairn_finding{rule="snapshots_failing",job="good",instance="a"}', values: 0+0x60}
+    alert_rule_test:
+      - {alertname: CairnSnapshotsFailing, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnSnapshotsFailing
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: {job: bad, instance: a, cause: permission, severity: critical}
+            exp_annotations:
+              summary: a cannot take snapshots (permission).
+              runbook: docs/reference/alerts.md#cairnsnapshotsfailing
+
+  - interval: 1m
+    input_series:
       - {series: 'cairn_finding{rule="raft_log_almost_full",job="bad",instance="a"}', values: 1+0x200}
       - {series: 'cairn_finding{rule="raft_log_almost_full",job="good",instance="a"}', values: 0+0x200}
     alert_rule_test:

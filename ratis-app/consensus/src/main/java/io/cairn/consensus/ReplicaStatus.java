@@ -4,6 +4,7 @@ import io.cairn.store.model.Versions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -17,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param notReady why clients should use another peer, as a clause such as "knows no leader"; empty if it is ready
  * @param snapshotNoSpace why a snapshot that this peer needs does not fit on its disk, as a clause; otherwise empty
  * @param snapshotFailure why this peer keeps failing to fetch a snapshot that it needs, as a clause; otherwise empty
+ * @param ownSnapshotFailure why this peer keeps failing to take a snapshot
  * @param active the versions that are active as of the last entry that this peer has applied
  * @param supported the highest versions that this peer can run
  * @param clockSkewMillis how far this peer's clock is ahead of the cluster's time; 0 if that is not known
@@ -38,6 +40,7 @@ public record ReplicaStatus(
         List<TransferStatus> transfers,
         String snapshotNoSpace,
         String snapshotFailure,
+        Optional<SnapshotFailure> ownSnapshotFailure,
         Versions active,
         Versions supported,
         long clockSkewMillis,

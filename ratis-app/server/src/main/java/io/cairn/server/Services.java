@@ -124,7 +124,7 @@ final class Services {
                 replicated.consensus().replica().snapshotFiles(),
                 replicated.consensus().snapshots(),
                 replicated::local,
-                replicated.store()::verify);
+                replicated.store()::verifyFile);
         EntrySender entries = new EntrySender(replicated.consensus().replica().committed(), peer::clusterId);
         ArchiveProgress archives = ArchiveProgress.sharedWith(replicated.network());
         PeerGauges.registerArchive(host.metrics(), peer, replicated, archives::worstAgeMillis);

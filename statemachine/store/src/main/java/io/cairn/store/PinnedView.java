@@ -41,6 +41,7 @@ import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.StatePart;
 import io.cairn.store.model.Tenant;
 import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.model.Versions;
@@ -159,8 +160,8 @@ public final class PinnedView implements View {
     }
 
     @Override
-    public int stateHash(LongConsumer throttle) {
-        return StateHash.of(pin, keys(), throttle);
+    public StatePart hashPart(Bytes from, long bytesMax, LongConsumer throttle) {
+        return StateHash.of(pin, keys(), from, bytesMax, throttle);
     }
 
     @Override

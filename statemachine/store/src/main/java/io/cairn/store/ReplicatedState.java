@@ -5,6 +5,7 @@ import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.rocksdb.Checkpoint;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -78,14 +79,21 @@ public interface ReplicatedState extends AutoCloseable {
     boolean requestFlush();
 
     /**
-     * Links or copies the database files into a new directory, without syncing them. The files hold the published state
-     * or a later state.
+     * Brings a checkpoint up to date, without syncing its files. They hold the published state or a later state.
      *
-     * @throws IOException on failure; an unusable directory may be left behind
+     * @throws IOException on failure, or if the files would not include the entry; an unusable directory may be left behind
      * @throws io.cairn.store.model.FaultException if the store's list of files is corrupt, or one of the files is
      *     missing
      */
-    void writeCheckpoint(Path directory) throws IOException;
+    void updateCheckpoint(Checkpoint checkpoint, EntryId included) throws IOException;
+
+    /** Writes a checkpoint into a new directory; see {@link #updateCheckpoint}. */
+    default void writeCheckpoint(Path directory) throws IOException {
+        updateCheckpoint(new Checkpoint(directory), EntryId.START);
+    }
+
+    /** Returns whether a file is a link to one of the database's files. */
+    boolean hasFile(Path link) throws IOException;
 
     /**
      * Switches to the files of a snapshot on the same file system, but only if they are ahead of this state, so that
@@ -97,11 +105,12 @@ public interface ReplicatedState extends AutoCloseable {
     boolean install(Path files) throws IOException;
 
     /**
-     * Verifies the checksum of every block of every file.
+     * Verifies the checksum of every block of a file, if the database has one of this name. A small database is
+     * verified in full.
      *
      * @throws io.cairn.store.model.FaultException if a block is corrupt
      */
-    void verify();
+    void verifyFile(String name);
 
     /** Flushes and closes the state. Runs on the apply thread. */
     @Override

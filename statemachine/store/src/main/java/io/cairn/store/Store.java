@@ -1,5 +1,6 @@
 package io.cairn.store;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.batch.CommittedEntry;
 import io.cairn.store.batch.Entry;
@@ -35,6 +36,7 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.offline.Inspection;
+import io.cairn.store.rocksdb.Checkpoint;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.RowOverlay;
@@ -511,11 +513,19 @@ public final class Store implements ReplicatedState {
     }
 
     @Override
-    public void writeCheckpoint(Path directory) throws IOException {
+    public void updateCheckpoint(Checkpoint checkpoint, EntryId included) throws IOException {
         try (PinnedView view = pinned()) {
-            view.database().writeCheckpoint(directory);
+            view.database().writeCheckpoint(checkpoint, included);
         } catch (RocksDBException e) {
-            throw new IOException("cannot write a snapshot to " + directory + ": " + e.getMessage(), e);
+            throw new IOException("cannot write a snapshot to " + checkpoint.directory() + ": " + e.getMessage(), e);
+        }
+    }
+
+    @Override
+    public boolean hasFile(Path link) throws IOException {
+        try (PinnedView view = pinned()) {
+            return DurableFiles.areLinked(
+                    link, Path.of(view.database().rocks().getName()).resolve(link.getFileName()));
         }
     }
 
@@ -560,6 +570,11 @@ public final class Store implements ReplicatedState {
     }
 
     @Override
+    public void verifyFile(String name) {
+        tables().verifyFile(name);
+    }
+
+    /** See {@link Tables#verify}. */
     public void verify() {
         tables().verify(bytes -> {});
     }

@@ -1,20 +1,25 @@
 package io.cairn.store;
 
+import io.cairn.common.Bytes;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.Levels;
-import io.cairn.store.engine.Rewrite;
 import io.cairn.store.keys.HistoryCollector;
 import io.cairn.store.model.RewriteBudget;
+import io.cairn.store.model.StatePart;
+import io.cairn.store.recordfile.RecordFileFormat;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.rocksdb.TableScrub;
 import io.cairn.store.row.Family;
 import java.io.File;
+import java.util.Arrays;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Set;
 import java.util.function.LongConsumer;
 import java.util.function.LongSupplier;
-import java.util.function.Predicate;
+import java.util.stream.Stream;
+import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.RocksDBException;
 
 /**
@@ -24,7 +29,7 @@ import org.rocksdb.RocksDBException;
 public final class Tables {
     private static final Set<Family> ALL = EnumSet.allOf(Family.class);
 
-    private static final Set<Family> USER_DATA = EnumSet.of(Family.USER_DATA, Family.RECORDS);
+    private static final Set<Family> USER_DATA = EnumSet.of(Family.USER_DATA, Family.RECORDS, Family.EXPIRING);
 
     /** The families whose tables count against the quota. */
     private static final Set<Family> QUOTA_TABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE, Family.META);
@@ -38,6 +43,9 @@ public final class Tables {
     private static final String TABLE_BYTES = "rocksdb.live-sst-files-size";
 
     private static final String MEMTABLE_BYTES = "rocksdb.cur-size-all-mem-tables";
+
+    /** The size of a store that takes only seconds to read. */
+    private static final long SMALL_BYTES_MAX = 1L << 30;
 
     private final Store store;
 
@@ -76,7 +84,7 @@ public final class Tables {
      * rows.
      */
     public long bytesOnDisk() {
-        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL) + blobFiles().bytes() + recordFileBytes();
+        return sum(TABLE_BYTES, ALL) + sum(MEMTABLE_BYTES, ALL) + blobBytes() + recordFileBytes();
     }
 
     /**
@@ -84,9 +92,7 @@ public final class Tables {
      * overwritten data. It excludes record files, which a rewrite does not free.
      */
     public long userDataBytesOnDisk() {
-        return sum(TABLE_BYTES, USER_DATA)
-                + sum(MEMTABLE_BYTES, USER_DATA)
-                + blobFiles().bytes();
+        return sum(TABLE_BYTES, USER_DATA) + sum(MEMTABLE_BYTES, USER_DATA) + blobBytes();
     }
 
     /**
@@ -94,7 +100,7 @@ public final class Tables {
      * them.
      */
     public boolean isFragmented() {
-        return blobFiles().isFragmented();
+        return blobFiles().stream().anyMatch(BlobFiles::isFragmented);
     }
 
     /** Measures the free space on the disk of the tables. */
@@ -110,9 +116,14 @@ public final class Tables {
         }
     }
 
-    private BlobFiles blobFiles() {
+    private long blobBytes() {
+        return blobFiles().stream().mapToLong(BlobFiles::bytes).sum();
+    }
+
+    private List<BlobFiles> blobFiles() {
         try (PinnedView view = store.pinned()) {
-            return view.database().blobFiles();
+            return List.of(
+                    view.database().blobFiles(Family.RECORDS), view.database().blobFiles(Family.EXPIRING));
         }
     }
 
@@ -158,18 +169,72 @@ public final class Tables {
      * @throws java.io.UncheckedIOException if a file cannot be opened because the process is out of file descriptors
      */
     public void verify(LongConsumer throttle) {
-        Database verified;
-        try (PinnedView view = store.pinned()) {
-            verified = view.database();
-            verified.retain();
+        check(database -> {
+            TableScrub.run(database.rocks(), database.families().withRecords(), throttle);
+            database.recordFiles().verify(throttle);
+        });
+    }
+
+    /**
+     * Like {@link #verify(LongConsumer)}, for the bytes that hashing the rows has not verified. Call it right after each part
+     * was hashed, so that the part's tables are read from the operating system's cache. A store of a single part is cheap to
+     * read twice, so its tables bypass that cache.
+     */
+    public void verifyRest(StatePart part, LongConsumer throttle) {
+        check(database -> {
+            TableScrub.verifyTables(
+                    database.rocks(), table -> part.includes(start(table)), part.isWholeStore(), throttle);
+            if (part.isLast()) {
+                TableScrub.verifyBlobFiles(
+                        database.rocks(), database.families().withRecords(), file -> file.garbageBytes() > 0, throttle);
+                database.recordFiles().verify(throttle);
+            }
+        });
+    }
+
+    private static Bytes start(LiveFileMetaData table) {
+        int family = Stream.of(Family.values())
+                .filter(known -> Arrays.equals(known.label(), table.columnFamilyName()))
+                .findAny()
+                .orElseThrow()
+                .ordinal();
+        return StatePart.position(family, table.smallestKey());
+    }
+
+    /** Like {@link #verify(LongConsumer)}, for the file of this name if the store has one, or for all files of a small store. */
+    void verifyFile(String name) {
+        if (bytesOnDisk() <= SMALL_BYTES_MAX) {
+            verify(bytes -> {});
+            return;
         }
+        check(database -> {
+            TableScrub.verifyNamed(database.rocks(), database.families().withRecords(), name);
+            if (RecordFileFormat.isRecordFile(name)) {
+                database.recordFiles().verify(bytes -> {});
+            }
+        });
+    }
+
+    private interface Check {
+        void run(Database database) throws RocksDBException;
+    }
+
+    private void check(Check check) {
+        Database database = retained();
         try {
-            TableScrub.run(verified.rocks(), verified.handle(Family.RECORDS), throttle);
-            verified.recordFiles().verify(throttle);
+            check.run(database);
         } catch (RocksDBException e) {
             throw RocksFailures.verifying(e);
         } finally {
-            verified.release();
+            database.release();
+        }
+    }
+
+    /** Returns the database for long work, during which a view would keep deleted rows on disk. The caller releases it. */
+    private Database retained() {
+        try (PinnedView view = store.pinned()) {
+            view.database().retain();
+            return view.database();
         }
     }
 
@@ -180,7 +245,7 @@ public final class Tables {
      * @return false if some files were not rewritten, because a step did not fit the budget
      */
     public boolean defragment(RewriteBudget budget) {
-        return rewrite(ALL, blobs -> true, budget);
+        return rewrite(database -> new Defragment(database, store, budget).all());
     }
 
     /**
@@ -188,13 +253,13 @@ public final class Tables {
      * records may remain.
      */
     public boolean defragmentUserData(RewriteBudget budget) {
-        return rewrite(USER_DATA, BlobFiles::isWorthRewriting, budget);
+        return rewrite(database -> new Defragment(database, store, budget).userData());
     }
 
     /** Returns an estimate of the most bytes that one of RocksDB's own compactions could write now. */
     public long compactionBytesMax() {
         try (PinnedView view = store.pinned()) {
-            return ALL.stream()
+            return view.database().families().existing().stream()
                     .mapToLong(family -> Levels.of(view.database(), family).compactionBytesMax())
                     .max()
                     .orElse(0);
@@ -209,28 +274,25 @@ public final class Tables {
      */
     public boolean pauseCompactions(boolean paused) {
         try (PinnedView view = store.pinned()) {
-            view.database().pauseCompactions(paused);
+            view.database().families().pauseCompactions(paused);
             return true;
         } catch (RocksDBException e) {
             return false;
         }
     }
 
-    private boolean rewrite(Set<Family> families, Predicate<BlobFiles> copiesBlobs, RewriteBudget budget) {
-        try (PinnedView view = store.pinned()) {
-            Rewrite rewrite = new Rewrite(view.database(), budget);
-            // The records come first, because dropping their blob files frees space for the other steps.
-            boolean complete = rewrite.tables(Family.RECORDS, store.usage().bytes());
-            for (Family family : families) {
-                if (family != Family.RECORDS) {
-                    complete &= rewrite.tables(
-                            family, USER_DATA.contains(family) ? store.usage().bytes() : Long.MAX_VALUE);
-                }
-            }
-            BlobFiles blobs = view.database().blobFiles();
-            return (!copiesBlobs.test(blobs) || rewrite.blobFiles(blobs.isFragmented())) && complete;
+    private interface Steps {
+        boolean run(Database database) throws RocksDBException;
+    }
+
+    private boolean rewrite(Steps steps) {
+        Database database = retained();
+        try {
+            return steps.run(database);
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
+        } finally {
+            database.release();
         }
     }
 }

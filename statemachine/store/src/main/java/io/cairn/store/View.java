@@ -29,6 +29,7 @@ import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.StatePart;
 import io.cairn.store.model.Tenant;
 import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.model.Versions;
@@ -133,15 +134,15 @@ public interface View extends AutoCloseable {
      * Returns a CRC-32C over all data that a client can read, equal on peers at the same entry. Reads the whole store.
      */
     default int stateHash() {
-        return stateHash(bytes -> {});
+        return hashPart(Bytes.EMPTY, Long.MAX_VALUE, bytes -> {}).hash();
     }
 
     /**
-     * Computes the hash like {@link #stateHash()}, with a throttle. Does not fill the block cache.
+     * Like {@link #stateHash()}, for the rows from a {@linkplain StatePart position} on, until they have {@code bytesMax}. Does not fill the block cache.
      *
      * @param throttle a callback that receives the size of each row that was read. It may block, or throw to abort.
      */
-    int stateHash(LongConsumer throttle);
+    StatePart hashPart(Bytes from, long bytesMax, LongConsumer throttle);
 
     /** Returns the amount of data in the logs and the state machine. Costs one lookup. */
     UserDataUsage usage();

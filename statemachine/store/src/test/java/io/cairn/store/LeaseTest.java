@@ -28,6 +28,7 @@ import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.row.Family;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -227,7 +228,7 @@ class LeaseTest {
 
     private static void dropLeases(Path live) throws Exception {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        for (Family family : Family.values()) {
+        for (Family family : EnumSet.complementOf(EnumSet.of(Family.EXPIRING))) {
             families.add(new ColumnFamilyDescriptor(family.label()));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();
@@ -237,7 +238,7 @@ class LeaseTest {
             handles.forEach(ColumnFamilyHandle::close);
         }
         try (org.rocksdb.Options options = new org.rocksdb.Options()) {
-            assertTrue(RocksDB.listColumnFamilies(options, live.toString()).size() < Family.values().length);
+            assertTrue(RocksDB.listColumnFamilies(options, live.toString()).size() < families.size());
         }
     }
 }

@@ -61,8 +61,11 @@ public final class BackupCommand extends CommandGroup {
         @Parameters(paramLabel = "TARGET", description = TARGET + ". The directory is created if it does not exist")
         private String target = "";
 
-        @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for the transfer (default: 1h)")
-        private Duration timeout = Duration.ofHours(1);
+        @Option(
+                names = "--timeout",
+                paramLabel = "DURATION",
+                description = "timeout for the transfer (default: 1h, plus 1m for each GiB of data)")
+        private Duration timeout = BackupSaver.BY_SIZE;
 
         @Option(
                 names = "--allow-stale",

@@ -73,8 +73,11 @@ final class BackupScheduleCommand extends ClientCommand {
                     + " backup")
     private boolean continuous;
 
-    @Option(names = "--timeout", paramLabel = "DURATION", description = "timeout for each transfer (default: 1h)")
-    private Duration timeout = Duration.ofHours(1);
+    @Option(
+            names = "--timeout",
+            paramLabel = "DURATION",
+            description = "timeout for each transfer (default: 1h, plus 1m for each GiB of data)")
+    private Duration timeout = BackupSaver.BY_SIZE;
 
     @Mixin
     private final StagingOption staging = new StagingOption();

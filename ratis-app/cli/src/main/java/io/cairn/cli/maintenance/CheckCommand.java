@@ -90,7 +90,7 @@ public final class CheckCommand extends ClientCommand {
                         + switch (member.result()) {
                             case WORKING -> member.note() + ", " + ByteSize.format(member.readBytes()) + " so far";
                             case ABSENT -> member.note();
-                            default -> "done";
+                            default -> "waiting for the others";
                         })
                 .collect(Collectors.joining("; "));
     }

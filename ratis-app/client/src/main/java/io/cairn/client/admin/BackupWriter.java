@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -85,10 +86,14 @@ final class BackupWriter implements AutoCloseable {
             throw new BrokenStreamException("the peer sent a second header");
         }
         Manifest manifest = decode(head.getManifest());
-        Transfer begun = new Transfer(head, manifest, new IncomingFiles(files, manifest, file -> {}, verifications));
+        Transfer begun = new Transfer(
+                head,
+                manifest,
+                new IncomingFiles(files, manifest, file -> {}, verifications, ConcurrentHashMap.newKeySet()));
         transfer = begun;
-        for (FileSum file : manifest.files()) {
-            linkIfOffered(begun.incoming(), file);
+        for (Map.Entry<FileSum, Path> file :
+                earlier.omitted(manifest, head.getKnowsNumbers()).entrySet()) {
+            link(begun.incoming(), file.getKey(), file.getValue());
         }
         begun.incoming().scan();
         report(begun);
@@ -102,12 +107,8 @@ final class BackupWriter implements AutoCloseable {
         }
     }
 
-    private void linkIfOffered(IncomingFiles incoming, FileSum file) throws IOException, CorruptFilesException {
-        Path from = earlier.directoryOf(file);
-        if (from == null) {
-            return;
-        }
-        if (!incoming.link(from, file)) {
+    private void link(IncomingFiles incoming, FileSum file, Path from) throws IOException, CorruptFilesException {
+        if (!incoming.link(from, file, false)) {
             throw new CorruptFilesException(List.of(file));
         }
         linked.put(file.name(), file);

@@ -395,10 +395,8 @@ public final class Backups {
             Progress progress,
             Purpose purpose)
             throws IOException, ReusableFiles.CorruptFilesException {
-        SaveBackupRequest request = SaveBackupRequest.newBuilder()
-                .addAllHave(earlier.offer())
-                .setStale(purpose == Purpose.STALE)
-                .build();
+        SaveBackupRequest request =
+                earlier.offer().setStale(purpose == Purpose.STALE).build();
         CallOptions options = CallOptions.DEFAULT.withDeadlineAfter(deadline - System.nanoTime(), TimeUnit.NANOSECONDS);
         Context.CancellableContext context = Context.current().withCancellation();
         Context before = context.attach();

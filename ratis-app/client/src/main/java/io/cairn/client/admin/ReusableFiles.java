@@ -1,6 +1,7 @@
 package io.cairn.client.admin;
 
 import io.cairn.api.admin.BackupFile;
+import io.cairn.api.admin.SaveBackupRequest;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.Manifest;
 import io.cairn.common.snapshot.Manifest.FileSum;
@@ -8,24 +9,27 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.Nullable;
 
 /** Files of earlier backups in the same directory, which a new backup can link instead of receiving them again. */
 final class ReusableFiles {
+    /** The maximum number of files to offer by name, size and checksum, because the request must fit in one message. */
+    private static final int LISTED_MAX = 30_000;
+
     /**
-     * The maximum number of files to offer for reuse, because the list must fit in one message. The limit costs little,
-     * because it omits only files of the oldest backups, most of which the peer no longer has.
+     * The maximum number of files to offer by number, which takes about one byte each. The limit costs little, because it
+     * omits only files of the oldest backups, most of which the peer no longer has.
      */
-    private static final int MAX_FILES = 50_000;
+    private static final int MAX_FILES = 1_200_000;
 
     private final Map<FileSum, Path> directories = new LinkedHashMap<>();
 
     private ReusableFiles() {}
 
-    /** Signals that files of earlier backups no longer match their manifests, or are gone. */
+    /** Signals that files of earlier backups cannot be reused, because they are corrupt, gone or not the peer's. */
     static final class CorruptFilesException extends Exception {
         private static final long serialVersionUID = 1L;
         private final transient List<FileSum> files;
@@ -61,14 +65,64 @@ final class ReusableFiles {
         Path directory = backup.resolve(Manifest.FILES);
         for (FileSum file : manifest.files()) {
             if (directories.size() < MAX_FILES
+                    && !directories.containsKey(file)
                     && Files.isRegularFile(directory.resolve(file.name()), LinkOption.NOFOLLOW_LINKS)) {
-                directories.putIfAbsent(file, directory);
+                directories.put(file, directory);
             }
         }
     }
 
     /** Returns the files that the peer need not send. */
-    List<BackupFile> offer() {
+    SaveBackupRequest.Builder offer() {
+        SaveBackupRequest.Builder request = SaveBackupRequest.newBuilder();
+        if (!offersNumbers()) {
+            return request.addAllHave(listed());
+        }
+        long previous = 0;
+        for (long number : numbers()) {
+            request.addHaveNumbers(number - previous);
+            previous = number;
+        }
+        return request;
+    }
+
+    private boolean offersNumbers() {
+        return directories.size() > LISTED_MAX;
+    }
+
+    private long[] numbers() {
+        return directories.keySet().stream()
+                .mapToLong(FileSum::number)
+                .filter(number -> number > 0)
+                .sorted()
+                .distinct()
+                .toArray();
+    }
+
+    /**
+     * Returns the files of a manifest that the peer does not send, each with the directory of an earlier backup that has it.
+     *
+     * @throws CorruptFilesException if an offered number stands for another file, as it does in the backups of another peer
+     */
+    Map<FileSum, Path> omitted(Manifest manifest, boolean peerKnowsNumbers) throws CorruptFilesException {
+        Map<FileSum, Path> omitted = new LinkedHashMap<>();
+        long[] numbers = offersNumbers() && peerKnowsNumbers ? numbers() : new long[0];
+        for (FileSum file : manifest.files()) {
+            Path directory = directories.get(file);
+            boolean offered = offersNumbers() ? Arrays.binarySearch(numbers, file.number()) >= 0 : directory != null;
+            if (offered && directory == null) {
+                throw new CorruptFilesException(directories.keySet().stream()
+                        .filter(own -> !manifest.lists(own))
+                        .toList());
+            }
+            if (offered && directory != null) {
+                omitted.put(file, directory);
+            }
+        }
+        return omitted;
+    }
+
+    private List<BackupFile> listed() {
         return directories.keySet().stream()
                 .map(file -> BackupFile.newBuilder()
                         .setName(file.name())
@@ -80,11 +134,5 @@ final class ReusableFiles {
 
     void forget(FileSum file) {
         directories.remove(file);
-    }
-
-    /** Returns the directory of an earlier backup that has this file, or null if no backup has it. */
-    @Nullable
-    Path directoryOf(FileSum file) {
-        return directories.get(file);
     }
 }

@@ -31,6 +31,7 @@ final class FileVerifier {
     private final Path files;
     private final IncomingFiles.FileCheck blocks;
     private final TaskGroup tasks;
+    private final Set<FileSum> intact;
 
     /** The files that are being verified or were verified. Bounded by the manifest. */
     private final Set<FileSum> submitted = new LinkedHashSet<>();
@@ -39,7 +40,8 @@ final class FileVerifier {
 
     private final AtomicLong verifiedBytes = new AtomicLong();
 
-    FileVerifier(Path files, IncomingFiles.FileCheck blocks, TaskGroup tasks) {
+    FileVerifier(Path files, IncomingFiles.FileCheck blocks, TaskGroup tasks, Set<FileSum> intact) {
+        this.intact = intact;
         this.files = files;
         this.blocks = blocks;
         this.tasks = tasks;
@@ -47,7 +49,12 @@ final class FileVerifier {
 
     /** Does nothing if the file was already submitted. */
     void submit(FileSum file, Origin origin) {
-        if (submitted.add(file)) {
+        if (!submitted.add(file)) {
+            return;
+        }
+        if (intact.contains(file)) {
+            verifiedBytes.addAndGet(file.size());
+        } else {
             tasks.submit(() -> run(file, origin));
         }
     }
@@ -61,6 +68,7 @@ final class FileVerifier {
     private void run(FileSum file, Origin origin) throws IOException {
         try {
             verify(file, origin);
+            intact.add(file);
             verifiedBytes.addAndGet(file.size());
         } catch (CorruptSnapshotException e) {
             corrupt.put(file, e);

@@ -16,6 +16,7 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Set;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
@@ -29,6 +30,7 @@ public final class IncomingFiles implements AutoCloseable {
     private final Path files;
     private final Manifest manifest;
     private final FileVerifier verifier;
+    private final Set<FileSum> intact;
 
     /** The files that are not complete, in the order in which they are fetched. Only the first is being written. */
     private final Deque<PartialFile> partial = new ArrayDeque<>();
@@ -43,11 +45,14 @@ public final class IncomingFiles implements AutoCloseable {
      * Does not touch the directory. Call {@link #scan} before the first write.
      *
      * @param tasks a new group, which runs the blocking verification of complete files
+     * @param intact the files in the directory that are verified and durable, and are not read again. This class keeps the
+     *     set up to date from several threads, so that a later attempt can continue with it
      */
-    public IncomingFiles(Path files, Manifest manifest, FileCheck blocks, TaskGroup tasks) {
+    public IncomingFiles(Path files, Manifest manifest, FileCheck blocks, TaskGroup tasks, Set<FileSum> intact) {
+        this.intact = intact;
         this.files = files;
         this.manifest = manifest;
-        this.verifier = new FileVerifier(files, blocks, tasks);
+        this.verifier = new FileVerifier(files, blocks, tasks, intact);
     }
 
     private static final class PartialFile {
@@ -83,22 +88,27 @@ public final class IncomingFiles implements AutoCloseable {
     public record Missing(String file, long offset, int length) {}
 
     /**
-     * Hard-links a file from a directory on the same file system, unless the file is already complete. The link is
-     * verified on another thread. Call {@link #scan} after the last link.
+     * Hard-links a file from a directory on the same file system, unless the file is already complete. Call
+     * {@link #scan} after the last link.
      *
+     * @param trusted false to verify the link on another thread
      * @return false if the file in that directory is gone or has another size, so that it must be fetched
      */
-    public boolean link(Path from, FileSum file) throws IOException {
+    public boolean link(Path from, FileSum file, boolean trusted) throws IOException {
         Path target = files.resolve(file.name());
         if (DurableFiles.exists(target) && DurableFiles.attributes(target).size() == file.size()) {
             return true;
         }
         try {
             Verification.size(from, file);
+            intact.remove(file);
             DurableFiles.delete(target);
             Files.createLink(target, from.resolve(file.name()));
         } catch (CorruptSnapshotException | NoSuchFileException unusable) {
             return false;
+        }
+        if (trusted) {
+            intact.add(file);
         }
         verifier.submit(file, Origin.LINKED);
         return true;
@@ -117,6 +127,7 @@ public final class IncomingFiles implements AutoCloseable {
             long size = DurableFiles.attributes(path).size();
             received += size;
             if (size < file.size()) {
+                intact.remove(file);
                 partial.add(new PartialFile(file, size));
             } else {
                 verifier.submit(file, Origin.RESUMED);

@@ -6,9 +6,10 @@ import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.time.Instant;
-import java.util.HashSet;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
-import java.util.Set;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
@@ -16,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * Describes a snapshot: its last included entry and each file's name, size and checksum. The encoding is checksummed,
  * canonical text, so any changed byte is detected.
  */
-public record Manifest(SnapshotInfo info, List<FileSum> files) {
+public final class Manifest {
     /** The only supported format; any other is rejected with an error that names it. */
     static final int FORMAT = 1;
 
@@ -27,30 +28,56 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
     public static final String FILES = "files";
 
     /**
-     * The maximum number of files in a manifest. It is enough for 128 GiB in RocksDB's smallest usual files of 2 MiB.
-     * The limit bounds the memory that another peer's manifest can take on this peer.
+     * The maximum number of files in a manifest, which bounds the memory that another peer's manifest can take. A store
+     * merges its files long before it has this many.
      */
-    static final int MAX_FILES = 65_536;
+    static final int MAX_FILES = 1 << 21;
 
-    /** The maximum size of an encoded manifest. It is enough for {@link #MAX_FILES} lines with the longest name. */
-    static final int MAX_BYTES = 8 << 20;
+    /** The maximum size of an encoded manifest. It is enough for {@link #MAX_FILES} of RocksDB's files. */
+    public static final int MAX_BYTES = 96 << 20;
 
-    public Manifest {
-        files = List.copyOf(files);
+    private static final Comparator<FileSum> BY_NAME = Comparator.comparing(FileSum::name);
+
+    private final SnapshotInfo info;
+    private final List<FileSum> files;
+    private final List<FileSum> sorted;
+    private final long bytes;
+
+    /** @throws IllegalArgumentException if there are too many files or bytes, or a name is listed twice */
+    public Manifest(SnapshotInfo info, List<FileSum> files) {
         if (files.size() > MAX_FILES) {
             throw new IllegalArgumentException(files.size() + " files, at most " + MAX_FILES);
         }
-        Set<String> names = new HashSet<>();
+        this.info = info;
+        this.files = List.copyOf(files);
+        this.sorted = new ArrayList<>(files);
+        sorted.sort(BY_NAME);
+        this.bytes = totalOf(sorted);
+    }
+
+    private static long totalOf(List<FileSum> sorted) {
         long total = 0;
-        for (FileSum file : files) {
-            if (!names.add(file.name())) {
+        String previous = "";
+        for (FileSum file : sorted) {
+            if (file.name().equals(previous)) {
                 throw new IllegalArgumentException(file.name() + " is listed twice");
             }
             if (Long.MAX_VALUE - total < file.size()) {
                 throw new IllegalArgumentException(file.name() + ": size " + file.size() + " is out of range");
             }
             total += file.size();
+            previous = file.name();
         }
+        return total;
+    }
+
+    public SnapshotInfo info() {
+        return info;
+    }
+
+    /** Returns the files, in the order in which they are sent. */
+    public List<FileSum> files() {
+        return files;
     }
 
     /** Returns when the snapshot was created, by the clock of the peer that created it. */
@@ -60,17 +87,26 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
 
     /** Returns the total size of the files. */
     public long bytes() {
-        return files.stream().mapToLong(FileSum::size).sum();
+        return bytes;
     }
 
     /** @return the file with this name; null if the manifest does not list it */
     public @Nullable FileSum file(String name) {
-        for (FileSum file : files) {
-            if (file.name().equals(name)) {
-                return file;
+        int low = 0;
+        for (int high = sorted.size(); low < high; ) {
+            int middle = (low + high) >>> 1;
+            if (sorted.get(middle).name().compareTo(name) < 0) {
+                low = middle + 1;
+            } else {
+                high = middle;
             }
         }
-        return null;
+        return low < sorted.size() && sorted.get(low).name().equals(name) ? sorted.get(low) : null;
+    }
+
+    /** Returns whether a file with this name, size and checksum is listed. */
+    public boolean lists(FileSum file) {
+        return file.equals(file(file.name()));
     }
 
     public byte[] encode() {
@@ -100,6 +136,21 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
         DurableFiles.writeNew(file, encode());
     }
 
+    @Override
+    public boolean equals(@Nullable Object other) {
+        return other instanceof Manifest that && info.equals(that.info) && files.equals(that.files);
+    }
+
+    @Override
+    public int hashCode() {
+        return info.hashCode();
+    }
+
+    @Override
+    public String toString() {
+        return info + " with " + files.size() + " files";
+    }
+
     /**
      * One file of a snapshot. Names may come from other peers, so they are restricted to prevent path traversal:
      * letters, digits, dot, dash and underscore, with no leading dot.
@@ -113,6 +164,8 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
 
         private static final Pattern VALID_NAME = Pattern.compile("[\\w-][\\w.-]*");
 
+        private static final Pattern NUMBERED = Pattern.compile("(\\d{1,18})\\.(?:sst|blob)");
+
         public FileSum {
             if (name.length() > MAX_NAME || !VALID_NAME.matcher(name).matches()) {
                 throw new IllegalArgumentException("not a file name of a snapshot: '" + printable(name) + "'");
@@ -120,6 +173,12 @@ public record Manifest(SnapshotInfo info, List<FileSum> files) {
             if (size < 0) {
                 throw new IllegalArgumentException(name + ": size " + size);
             }
+        }
+
+        /** Returns the number of a table or a blob file, which no other such file of the snapshot has; otherwise 0. */
+        public long number() {
+            Matcher numbered = NUMBERED.matcher(name);
+            return numbered.matches() ? Long.parseLong(numbered.group(1)) : 0;
         }
 
         /** Returns the path of this file in the directory of a snapshot or backup. */

@@ -22,7 +22,8 @@ final class ManifestText {
 
     static byte[] encode(Manifest manifest) {
         SnapshotInfo info = manifest.info();
-        List<String> lines = new ArrayList<>(List.of(
+        StringBuilder text = new StringBuilder(String.join(
+                "\n",
                 MAGIC + Manifest.FORMAT,
                 "term " + info.term(),
                 "index " + info.index(),
@@ -30,10 +31,13 @@ final class ManifestText {
                 "created " + info.createdMillis(),
                 "cluster " + HEX.toHexDigits(info.clusterId()),
                 "files " + manifest.files().size()));
-        for (FileSum file : manifest.files()) {
-            lines.add(HEX.toHexDigits(file.crc32c()) + " " + file.size() + " " + file.name());
-        }
-        return CheckedText.encode(lines);
+        manifest.files().forEach(file -> append(text, file));
+        return CheckedText.encode(List.of(text.toString()));
+    }
+
+    private static void append(StringBuilder text, FileSum file) {
+        text.append('\n').append(HEX.toHexDigits(file.crc32c()));
+        text.append(' ').append(file.size()).append(' ').append(file.name());
     }
 
     static Manifest decode(byte[] bytes) throws CorruptSnapshotException {

@@ -9,7 +9,6 @@ import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 import java.nio.file.attribute.BasicFileAttributes;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -54,15 +53,14 @@ public final class Verification {
 
     /** Reads and verifies the manifest and all files. */
     public static void everything(Path directory, Manifest manifest) throws IOException {
-        everything(directory, manifest, new HashSet<>(), bytes -> {});
+        everything(directory, manifest, file -> false, bytes -> {});
     }
 
     /**
-     * @param verified the identities of the files that are already verified. Snapshots share files, so this method
-     *     skips the files in the set, and adds each file that it verifies
+     * @param skipped selects the files whose contents are verified elsewhere
      * @param throttle a callback that receives the size of each read
      */
-    public static void everything(Path directory, Manifest manifest, Set<Object> verified, LongConsumer throttle)
+    public static void everything(Path directory, Manifest manifest, Skipped skipped, LongConsumer throttle)
             throws IOException {
         if (!Manifest.read(directory.resolve(Manifest.NAME)).equals(manifest)) {
             throw new CorruptSnapshotException(Manifest.NAME, "belongs to another snapshot");
@@ -70,14 +68,16 @@ public final class Verification {
         shape(directory, manifest);
         Path files = directory.resolve(Manifest.FILES);
         for (FileSum file : manifest.files()) {
-            Path path = files.resolve(file.name());
-            Object inode = DurableFiles.attributes(path).fileKey();
-            Object identity = List.of(inode == null ? path : inode, file);
-            if (!verified.contains(identity)) {
-                compare(file, crc32c(path, throttle));
-                verified.add(identity);
+            if (!skipped.includes(file)) {
+                compare(file, crc32c(files.resolve(file.name()), throttle));
             }
         }
+    }
+
+    /** Selects the files that need not be read. */
+    @FunctionalInterface
+    public interface Skipped {
+        boolean includes(FileSum file) throws IOException;
     }
 
     /**
@@ -160,8 +160,8 @@ public final class Verification {
     /** @param throttle a callback that receives the size of each read */
     private static int crc32c(Path file, LongConsumer throttle) throws IOException {
         CRC32C sum = new CRC32C();
-        ByteBuffer buffer = ByteBuffer.allocate(BUFFER);
         try (FileChannel channel = FileChannel.open(file, StandardOpenOption.READ)) {
+            ByteBuffer buffer = ByteBuffer.allocate((int) Math.min(BUFFER, channel.size() + 1));
             while (channel.read(buffer) >= 0) {
                 throttle.accept(buffer.position());
                 sum.update(buffer.flip());

@@ -230,6 +230,6 @@ final class LeaderPolicy {
         Optional<Long> successor = health.successors(voter -> voter.isAvailable() && voter.hasSpace()).stream()
                 .findFirst();
         successor.ifPresent(id -> nextYieldNanos = health.nanos() + YIELD_INTERVAL.toNanos());
-        return successor.map(id -> new LeaderAction.Transfer(id, "the local disk is nearly full"));
+        return successor.map(id -> new LeaderAction.Transfer(id, "the local disk or Raft log is nearly full"));
     }
 }

@@ -62,6 +62,11 @@ public enum MetricFamily {
             "Index of the last entry that the newest snapshot includes, or 0 if there is no snapshot."),
     SNAPSHOT_AGE_SECONDS(
             "cairn_snapshot_age_seconds", Type.GAUGE, "Age of the newest snapshot, or -1 if there is no snapshot."),
+    SNAPSHOT_FAILING(
+            "cairn_snapshot_failing",
+            Type.GAUGE,
+            "1 while the peer keeps failing to take a snapshot or to purge its Raft log for this cause, otherwise 0.",
+            "cause"),
     APPLY_GAP_SECONDS(
             "cairn_apply_gap_seconds",
             Type.HISTOGRAM,

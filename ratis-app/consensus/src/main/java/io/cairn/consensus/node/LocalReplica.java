@@ -154,6 +154,7 @@ record LocalReplica(
                 storage.transfers().inProgress(),
                 noSpace,
                 fetcher.lastingFailure(),
+                storage.snapshots().snapshotter().failure(),
                 context.store().cluster().versions(),
                 supported,
                 clockSkewMillis(),

@@ -64,7 +64,7 @@ record NodeSignals(
 
     @Override
     public boolean shouldYield() {
-        return storage.pressure().shouldYield();
+        return storage.pressure().shouldYield() || storage.snapshots().isStuck();
     }
 
     @Override

@@ -167,7 +167,8 @@ public final class RaftNode implements Consensus, AutoCloseable {
                         applier,
                         storage.transfers().fetcher(),
                         context.network().service(),
-                        storage.pressure()::rejectsEntries,
+                        peer -> storage.pressure().rejectsEntries(peer)
+                                || (peer == context.id() && storage.snapshots().rejectsEntries()),
                         storage.snapshots().costs(),
                         context.threads().timer()),
                 identity.clusterId(),

@@ -58,7 +58,7 @@ record RequestPath(
                 raft::clusterCommit, () -> context.progress().delivered().index(), storage::isCutOff, local);
         var groupCommit = new GroupCommit(raft, clock::millis, memory, schedule::writeDelayNanos, local, timer, wake);
         var forwarder = new Forwarder(context.id(), groupCommit, context.calls(), timer, wake);
-        var admission = new WriteAdmission(hasJoined, schedule::isRaftLogFull, lag::entries, local);
+        var admission = new WriteAdmission(hasJoined, storage.snapshots()::isRaftLogFull, lag::entries, local);
         Proposer proposer = resources.push(new Proposer(
                 context.identity(),
                 forwarder,
@@ -86,7 +86,7 @@ record RequestPath(
         ticker.keepRecent(stored);
         listeners.add(ticker);
         context.serve(CallCase.CLOCK, clock);
-        context.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
+        context.serve(CallCase.PROPOSE, new ProposeService(groupCommit, storage.snapshots()::isRaftLogFull));
         return new RequestPath(clock, lag, groupCommit, forwarder, proposer, readIndex, reads, gate);
     }
 }

@@ -13,17 +13,24 @@ import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.command.Batch;
 import io.cairn.store.model.CrashPoint;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** Appends other peers' batches while this peer is the leader. Undecodable batches never reach the Raft log. */
 public final class ProposeService implements PeerService.Call {
     private final ProposalTarget raft;
+    private final BooleanSupplier raftLogFull;
 
-    public ProposeService(ProposalTarget raft) {
+    /** @param raftLogFull whether batches must be retried after a purge */
+    public ProposeService(ProposalTarget raft, BooleanSupplier raftLogFull) {
         this.raft = raft;
+        this.raftLogFull = raftLogFull;
     }
 
     @Override
     public CompletableFuture<PeerResponse.Builder> handle(PeerRequest request) {
+        if (raftLogFull.getAsBoolean()) {
+            throw new PeerRefusalException(Refusal.Reason.TOO_BUSY, "the Raft log is full");
+        }
         long term = request.getPropose().getTerm();
         byte[] bytes = request.getPropose().getBatch().toByteArray();
         Proposed proposed = new Proposed(term, request.getPropose().getAfter(), decode(bytes), bytes);

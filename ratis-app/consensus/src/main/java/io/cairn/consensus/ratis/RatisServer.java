@@ -59,7 +59,10 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs Ratis behind the peer port, with Cairn's workarounds from the {@code workaround} package. Thread-safe. */
 public final class RatisServer implements AutoCloseable {
-    private static final Duration START_TIMEOUT = Duration.ofSeconds(60);
+    /** Ratis reads the whole Raft log when it opens it, which can be several GiB for a large store. */
+    private static final Duration OPEN_TIMEOUT = Duration.ofMinutes(10);
+
+    private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(60);
 
     /**
      * @param directory Ratis' storage directory
@@ -216,8 +219,10 @@ public final class RatisServer implements AutoCloseable {
     }
 
     private void addGroup(RaftGroup group) throws IOException {
-        await(server().groupManagementAsync(
-                        GroupManagementRequest.newAdd(ClientId.randomId(), server().getId(), 1, group, false)));
+        await(
+                OPEN_TIMEOUT,
+                server().groupManagementAsync(
+                                GroupManagementRequest.newAdd(ClientId.randomId(), server().getId(), 1, group, false)));
         openRaftLog(group.getGroupId());
     }
 
@@ -301,8 +306,15 @@ public final class RatisServer implements AutoCloseable {
 
     private void removeGroup(Division division) throws IOException {
         machine(division).closing();
-        closeLog(() -> await(server().groupManagementAsync(GroupManagementRequest.newRemove(
-                ClientId.randomId(), server().getId(), 1, division.getMemberId().getGroupId(), false, false))));
+        closeLog(() -> await(
+                CLOSE_TIMEOUT,
+                server().groupManagementAsync(GroupManagementRequest.newRemove(
+                        ClientId.randomId(),
+                        server().getId(),
+                        1,
+                        division.getMemberId().getGroupId(),
+                        false,
+                        false))));
     }
 
     /** Stops the workarounds, and lets Ratis close the division. */
@@ -349,13 +361,13 @@ public final class RatisServer implements AutoCloseable {
         }
     }
 
-    private static void await(CompletableFuture<?> future) throws IOException {
+    private static void await(Duration timeout, CompletableFuture<?> future) throws IOException {
         try {
-            future.get(START_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS);
+            future.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
         } catch (ExecutionException e) {
             throw new IOException(e.getCause());
         } catch (TimeoutException e) {
-            throw new IOException("Ratis did not open or close the Raft log within " + START_TIMEOUT);
+            throw new IOException("Ratis did not open or close the Raft log within " + timeout);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new IOException("interrupted");

@@ -151,11 +151,7 @@ public record SnapshotInstall(DataDirectory directory, ReplicatedState store, Sn
                 store.cluster().revision(),
                 System.currentTimeMillis(),
                 directory.identity().clusterId());
-        SnapshotStore.SnapshotSource checkpoint = files -> {
-            store.writeCheckpoint(files);
-            Inspection.requireIncluded(files, lastIncluded);
-        };
-        snapshots.create(info, checkpoint, () -> false);
+        snapshots.take(info, checkpoint -> store.updateCheckpoint(checkpoint, lastIncluded), () -> false);
         return lastIncluded;
     }
 }

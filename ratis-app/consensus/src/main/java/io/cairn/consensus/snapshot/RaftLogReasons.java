@@ -2,6 +2,7 @@ package io.cairn.consensus.snapshot;
 
 import io.cairn.consensus.SnapshotControl.RaftLogExtent;
 import io.cairn.consensus.SnapshotControl.SegmentStatus;
+import io.cairn.consensus.SnapshotFailure;
 import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import java.util.Comparator;
 import java.util.List;
@@ -14,13 +15,18 @@ import java.util.Optional;
  * @param holds holds of peers that need more of the Raft log
  * @param holdLimitBytes the Raft log size at which holds are ignored
  */
-record RaftLogReasons(long covered, List<RaftLogHolds.Hold> holds, long holdLimitBytes) {
+record RaftLogReasons(
+        long covered, List<RaftLogHolds.Hold> holds, long holdLimitBytes, Optional<SnapshotFailure> failure) {
     private static final long MIB = 1 << 20;
 
     SegmentStatus explain(Segment segment) {
         RaftLogExtent extent = segment.extent();
         if (segment.open()) {
             return new SegmentStatus(extent, "open", "the segment that is being written");
+        }
+        if (failure.isPresent()) {
+            return new SegmentStatus(
+                    extent, "snapshot", "the peer " + failure.get().describe());
         }
         if (extent.lastIndex() > covered) {
             return new SegmentStatus(

@@ -41,7 +41,7 @@ record SnapshotAdmin(
      */
     private static final Duration DELETION_POLL_INTERVAL = Duration.ofMillis(5);
 
-    /** The timeout for replacing a corrupt snapshot, which reads the whole store. */
+    /** The timeout for replacing a corrupt snapshot, which reads one file and takes a snapshot. */
     private static final Duration REPLACE_TIMEOUT = Duration.ofMinutes(30);
 
     /**
@@ -165,7 +165,7 @@ record SnapshotAdmin(
 
     private SnapshotResult purge(RaftLogExtent before, Snapshotter.Taken taken, Consumer<String> onFailure)
             throws IOException {
-        schedule.raftLogMeasured(raftLog.files().bytes());
+        snapshotter.measure();
         EntryId target = schedule.forcedPurgeTarget();
         if (target != null) {
             try {
@@ -198,7 +198,8 @@ record SnapshotAdmin(
     @Override
     public List<String> verify(LongConsumer throttle) throws IOException {
         List<String> replaced = new ArrayList<>();
-        for (var corrupt : state.snapshots().verifyAll(throttle).entrySet()) {
+        for (var corrupt :
+                state.snapshots().verifyAll(state.store()::hasFile, throttle).entrySet()) {
             Snapshot snapshot = corrupt.getKey();
             String what = "snapshot " + snapshot.lastIncluded() + " ("
                     + corrupt.getValue().getMessage() + ")";
@@ -229,7 +230,7 @@ record SnapshotAdmin(
 
     @Override
     public List<SegmentStatus> explainRaftLog() {
-        RaftLogReasons reasons = schedule.reasons(state.snapshots().newestIndex());
+        RaftLogReasons reasons = schedule.reasons(state.snapshots().newestIndex(), snapshotter.failure());
         try {
             return raftLog.segments().stream().map(reasons::explain).toList();
         } catch (IOException e) {

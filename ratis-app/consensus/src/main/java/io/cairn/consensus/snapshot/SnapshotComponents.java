@@ -88,6 +88,21 @@ public final class SnapshotComponents implements AutoCloseable {
         return schedule;
     }
 
+    /** See {@link SnapshotSchedule#isRaftLogFull}. */
+    public boolean isRaftLogFull() {
+        return schedule.isRaftLogFull(state.progress().meter().bytes());
+    }
+
+    /** Returns whether this peer's Raft log has no room for a leader's entries. Thread-safe. */
+    public boolean rejectsEntries() {
+        return schedule.rejectsEntries(state.progress().meter().bytes());
+    }
+
+    /** Returns whether the Raft log is full, and stays so. Thread-safe. */
+    public boolean isStuck() {
+        return isRaftLogFull() && snapshotter.failure().isPresent();
+    }
+
     public CatchUpCosts costs() {
         return state;
     }

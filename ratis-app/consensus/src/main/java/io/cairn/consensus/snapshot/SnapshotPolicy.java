@@ -35,6 +35,11 @@ public record SnapshotPolicy(
     /** Fraction of the Raft log limit up to which snapshotted entries are retained for lagging followers. */
     private static final double RETAIN_UNTIL = 0.75;
 
+    /** A store retains this fraction of its size as Raft log, because a transfer of the store takes that much longer than a replay. */
+    private static final long STORE_BYTES_PER_RETAINED_BYTE = 2048;
+
+    private static final long STORE_BYTES_PER_RETAINED_ENTRY = 1 << 20;
+
     boolean isDue(long bytes, long entries, Duration age) {
         return entries > 0
                 && (bytes >= everyBytes
@@ -70,7 +75,20 @@ public record SnapshotPolicy(
      * space.
      */
     boolean isFull(long raftLogBytes) {
-        return raftLogBytes >= raftLogMaxBytes - SEGMENTS_AHEAD * segmentBytes;
+        return raftLogBytes >= fullBytes(raftLogMaxBytes, segmentBytes);
+    }
+
+    /** Returns the size of the Raft log at which writes stop. */
+    public static long fullBytes(long raftLogMaxBytes, long segmentBytes) {
+        return raftLogMaxBytes - SEGMENTS_AHEAD * segmentBytes;
+    }
+
+    /**
+     * Returns whether a follower must stop accepting entries. It does so later than a leader stops appending them, so that
+     * peers that are all equally full can still commit the first entry of a new leader.
+     */
+    boolean rejectsEntries(long raftLogBytes) {
+        return isFull(raftLogBytes - segmentBytes);
     }
 
     /**
@@ -95,8 +113,8 @@ public record SnapshotPolicy(
      * Returns how many bytes of entries must follow a snapshot before the Raft log is purged up to that snapshot. The
      * delay lets lagging followers catch up from the Raft log.
      */
-    long retainBytes() {
-        return everyBytes;
+    long retainBytes(long storeBytes) {
+        return Math.max(everyBytes, storeBytes / STORE_BYTES_PER_RETAINED_BYTE);
     }
 
     /**
@@ -105,7 +123,8 @@ public record SnapshotPolicy(
      *
      * @param archived whether a continuous backup reads the Raft log. Unlike a follower, it cannot replace missed entries with a snapshot, so as many are retained as the heap allows
      */
-    long retainEntries(boolean archived) {
-        return (archived ? raftLogEntriesMax : Math.min(everyEntries, raftLogEntriesMax)) / 2;
+    long retainEntries(boolean archived, long storeBytes) {
+        long wanted = Math.max(everyEntries / 2, storeBytes / STORE_BYTES_PER_RETAINED_ENTRY);
+        return archived ? raftLogEntriesMax / 2 : Math.min(wanted, raftLogEntriesMax / 2);
     }
 }

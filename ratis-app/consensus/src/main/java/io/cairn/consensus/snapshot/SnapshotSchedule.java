@@ -1,10 +1,12 @@
 package io.cairn.consensus.snapshot;
 
 import io.cairn.common.concurrent.Clock;
+import io.cairn.consensus.SnapshotFailure;
 import io.cairn.store.model.EntryId;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -61,6 +63,11 @@ public final class SnapshotSchedule {
     private final Deque<ApplyPoint> unpurged = new ArrayDeque<>();
 
     private volatile long raftLogBytes;
+
+    /** The size of the Raft log at the last measurement, minus the bytes that had been applied by then. */
+    private volatile long unappliedBase;
+
+    private long storeBytes;
     private ApplyPoint last;
     private long lastNanos;
     private Duration lastTook = Duration.ZERO;
@@ -78,10 +85,20 @@ public final class SnapshotSchedule {
         this.lastNanos = clock.nanoTime();
     }
 
-    /** Records the Raft log's size on disk. */
-    public void raftLogMeasured(long bytes) {
+    /**
+     * Records the Raft log's size on disk.
+     *
+     * @param appliedBytes {@link ApplyPoint#bytes} before the measurement
+     */
+    public void raftLogMeasured(long bytes, long appliedBytes) {
         raftLogBytes = bytes;
+        unappliedBase = bytes - appliedBytes;
         throttle.update(policy.headroomBytes(bytes), holds.remainingCatchUpMillis());
+    }
+
+    /** Records the size of the newest snapshot. */
+    void storeMeasured(long bytes) {
+        storeBytes = bytes;
     }
 
     /**
@@ -130,8 +147,8 @@ public final class SnapshotSchedule {
     public @Nullable EntryId purgeTarget(ApplyPoint applied) {
         return newestPurgeable(snapshot -> policy.isUrgent(raftLogBytes)
                 || snapshot.index() <= requestedIndex
-                || applied.bytes() - snapshot.bytes() >= policy.retainBytes()
-                || applied.index() - snapshot.index() >= policy.retainEntries(holds.isArchived()));
+                || applied.bytes() - snapshot.bytes() >= policy.retainBytes(storeBytes)
+                || applied.index() - snapshot.index() >= policy.retainEntries(holds.isArchived(), storeBytes));
     }
 
     /**
@@ -182,9 +199,19 @@ public final class SnapshotSchedule {
         return raftLogBytes;
     }
 
-    /** Returns whether writes must wait until a purge has freed space. Thread-safe. */
-    public boolean isRaftLogFull() {
-        return policy.isFull(raftLogBytes);
+    /**
+     * Returns whether writes must wait until a purge has freed space. Nothing is measured during a snapshot, so the bytes
+     * that were applied since the last measurement count too. Thread-safe.
+     *
+     * @param appliedBytes the present {@link ApplyPoint#bytes}
+     */
+    public boolean isRaftLogFull(long appliedBytes) {
+        return policy.isFull(unappliedBase + appliedBytes);
+    }
+
+    /** Like {@link #isRaftLogFull}, for the entries that a follower gets from its leader. */
+    boolean rejectsEntries(long appliedBytes) {
+        return policy.rejectsEntries(unappliedBase + appliedBytes);
     }
 
     /**
@@ -196,7 +223,7 @@ public final class SnapshotSchedule {
     }
 
     /** Explains why Raft log segments are retained. Thread-safe. */
-    RaftLogReasons reasons(long covered) {
-        return new RaftLogReasons(covered, holds.holds(), policy.holdLimitBytes());
+    RaftLogReasons reasons(long covered, Optional<SnapshotFailure> failure) {
+        return new RaftLogReasons(covered, holds.holds(), policy.holdLimitBytes(), failure);
     }
 }

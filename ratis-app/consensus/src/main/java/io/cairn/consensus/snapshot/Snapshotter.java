@@ -7,18 +7,18 @@ import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.consensus.ApplyGaps;
 import io.cairn.consensus.FailStop;
+import io.cairn.consensus.SnapshotFailure;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.ratis.storage.PurgeableRaftLog;
 import io.cairn.consensus.snapshot.SnapshotSchedule.ApplyPoint;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
-import io.cairn.store.offline.Inspection;
 import io.cairn.store.snapshot.Snapshot;
 import java.io.IOException;
 import java.nio.file.NoSuchFileException;
-import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -62,6 +62,8 @@ public final class Snapshotter implements SnapshotRequests {
     private final FailStop failStop;
     private final Clock clock;
     private final Scheduler scheduler;
+    private final Retries snapshots;
+    private final Retries purges;
     private final AtomicInteger abandoned = new AtomicInteger();
 
     /** Limits how often failures are logged. A failure can recur ten times per second, and its stack trace is long. */
@@ -89,6 +91,8 @@ public final class Snapshotter implements SnapshotRequests {
         this.failStop = failStop;
         this.clock = clock;
         this.scheduler = scheduler;
+        this.snapshots = new Retries(clock);
+        this.purges = new Retries(clock);
         this.failureLogInterval = LogInterval.immediate(clock);
     }
 
@@ -119,22 +123,37 @@ public final class Snapshotter implements SnapshotRequests {
     }
 
     private void snapshotAndPurge() throws IOException {
-        schedule.raftLogMeasured(raftLog.files().bytes());
+        measure();
         long unreadable = raftLog.unreadableIndex();
         if (unreadable > 0 && unreadable <= state.applied().index()) {
             purgeUnreadable(unreadable);
         }
         try {
-            if (schedule.isDue(state.applied())) {
+            if (snapshots.isPending() ? !snapshots.mustWait() : schedule.isDue(state.applied())) {
                 take();
             }
         } finally {
             // On a full disk, the purge may be what the snapshot needs to succeed.
             EntryId target = schedule.purgeTarget(state.applied());
-            if (target != null) {
+            if (target == null) {
+                purges.succeeded();
+            } else {
                 purge(target);
             }
         }
+    }
+
+    /** Tells the schedule the sizes of the Raft log and of the store. Call only on the scheduler. */
+    void measure() throws IOException {
+        long appliedBytes = state.applied().bytes();
+        schedule.raftLogMeasured(raftLog.files().bytes(), appliedBytes);
+        Snapshot newest = state.snapshots().newest();
+        schedule.storeMeasured(newest == null ? 0 : newest.bytes());
+    }
+
+    /** Returns why snapshots or purges keep failing, if they do. */
+    public Optional<SnapshotFailure> failure() {
+        return snapshots.lasting().or(purges::lasting);
     }
 
     /**
@@ -163,6 +182,17 @@ public final class Snapshotter implements SnapshotRequests {
      */
     @Nullable
     Taken take() throws IOException {
+        try {
+            Taken taken = takeAndRetire();
+            snapshots.succeeded();
+            return taken;
+        } catch (IOException | RuntimeException e) {
+            snapshots.failed(e);
+            throw e;
+        }
+    }
+
+    private @Nullable Taken takeAndRetire() throws IOException {
         int abandonedBefore = abandoned.get();
         ApplyPoint applied = state.applied();
         long start = clock.nanoTime();
@@ -202,7 +232,10 @@ public final class Snapshotter implements SnapshotRequests {
                 clock.currentTimeMillis(),
                 state.clusterId().getAsLong());
         Snapshot snapshot = state.snapshots()
-                .create(info, files -> writeCheckpoint(files, lastIncluded), () -> abandoned.get() != abandonedBefore);
+                .take(
+                        info,
+                        files -> stopIfCorrupt(() -> state.store().updateCheckpoint(files, lastIncluded)),
+                        () -> abandoned.get() != abandonedBefore);
 
         if (snapshot == null) {
             LOG.info("snapshot {} abandoned for an install or a shutdown", lastIncluded);
@@ -214,10 +247,9 @@ public final class Snapshotter implements SnapshotRequests {
      * Writes a checkpoint of the store. If the store is corrupt, this method stops the peer immediately, while the
      * store can still be rebuilt from the earlier snapshots and the Raft log.
      */
-    private void writeCheckpoint(Path directory, EntryId lastIncluded) throws IOException {
+    private void stopIfCorrupt(Task checkpoint) throws IOException {
         try {
-            state.store().writeCheckpoint(directory);
-            Inspection.requireIncluded(directory, lastIncluded);
+            checkpoint.run();
         } catch (FaultException fault) {
             failStop.stop(String.valueOf(fault.getMessage()), fault);
             // The fault is handled. To a client that requested the snapshot, this peer is unavailable.
@@ -229,7 +261,13 @@ public final class Snapshotter implements SnapshotRequests {
     void purge(EntryId target) throws IOException {
         state.progress().purgeLimit().raise(target);
         CrashPoint.PURGE_ALLOWED.reached();
-        Blocking.get(raftLog.purge(PURGE_TIMEOUT), PURGE_TIMEOUT, "Raft log purge failed for snapshot " + target);
+        try {
+            Blocking.get(raftLog.purge(PURGE_TIMEOUT), PURGE_TIMEOUT, "Raft log purge failed for snapshot " + target);
+        } catch (IOException e) {
+            purges.failed(e);
+            throw e;
+        }
+        purges.succeeded();
         CrashPoint.PURGED.reached();
         schedule.purged(target);
     }
@@ -249,7 +287,7 @@ public final class Snapshotter implements SnapshotRequests {
             LOG.error("snapshot {} is corrupt and was set aside: {}", snapshot.lastIncluded(), found.getMessage());
             try {
                 state.snapshots().quarantine(snapshot, found.file());
-                state.store().verify();
+                state.store().verifyFile(found.file());
                 LOG.warn("the live store is intact; taking a new snapshot");
                 take();
             } catch (FaultException fault) {

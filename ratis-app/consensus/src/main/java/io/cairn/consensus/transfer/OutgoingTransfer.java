@@ -64,6 +64,11 @@ final class OutgoingTransfer {
         }
     }
 
+    /** Returns whether the peer has been silent for longer than even installing its snapshot could explain. */
+    boolean isAbandoned(long nanos) {
+        return isSilent(nanos, TransferLimits.extended(TransferLimits.HOLD_IDLE_MAX, transferred.bytes()));
+    }
+
     boolean isSilent(long nanos, Duration longest) {
         return nanos - heardAt > longest.toNanos();
     }

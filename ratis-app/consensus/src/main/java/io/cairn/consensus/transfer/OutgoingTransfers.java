@@ -95,7 +95,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
     /** Returns whether the peer needs a newer snapshot because the Raft log after its previous snapshot was purged. */
     private static boolean isOutrun(@Nullable OutgoingTransfer before, long minIndex, long now) {
         return before != null
-                && !before.isSilent(now, TransferLimits.HOLD_IDLE_MAX)
+                && !before.isAbandoned(now)
                 && (before.isOutrun()
                         || minIndex > before.transferred().lastIncluded().index());
     }
@@ -155,7 +155,7 @@ public final class OutgoingTransfers implements RaftLogHolds {
             // has sent it the Raft log instead.
             boolean isPast = commit > transfer.transferred().lastIncluded().index();
             boolean caughtUp = (transfer.isComplete() || isPast) && commit >= target;
-            if (caughtUp || transfer.isSilent(now, TransferLimits.HOLD_IDLE_MAX)) {
+            if (caughtUp || transfer.isAbandoned(now)) {
                 byPeer.remove(transfer.peer(), transfer);
             }
         }

@@ -77,8 +77,8 @@ public final class SnapshotDownload {
         if (addresses.isEmpty()) {
             throw new IOException("this peer knows of no other peer to fetch a snapshot from");
         }
-        SnapshotReceiver receiver =
-                new SnapshotReceiver(directory, hello.self().getName(), local, copySources, blocks, () -> 0, clock);
+        SnapshotReceiver receiver = new SnapshotReceiver(
+                directory, hello.self().getName(), local, copySources, blocks, () -> 0, Long.MAX_VALUE, clock);
         long start = clock.nanoTime();
         LogInterval logInterval = LogInterval.immediate(clock);
         Backoff backoff = new Backoff(RETRY_DELAY_MAX);

@@ -93,6 +93,7 @@ public final class SnapshotFetcher implements SnapshotInstaller, AutoCloseable {
                 state.copySources(),
                 self.blocks(),
                 self.raft()::term,
+                TransferLimits.REREAD_BYTES_MAX,
                 clock);
         this.sources = new SnapshotSources(self.id());
         this.space = new SpaceCheck(self.freeBytes(), clock);

@@ -1,5 +1,6 @@
 package io.cairn.consensus.transfer;
 
+import com.google.protobuf.ByteString;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
@@ -12,6 +13,7 @@ import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.directory.CopySources;
 import io.cairn.consensus.peer.PeerCalls.PeerRefusalException;
 import io.cairn.consensus.snapshot.Blocking;
+import io.cairn.protocol.ChunkRequest;
 import io.cairn.protocol.PeerRequest;
 import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.Refusal;
@@ -27,6 +29,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
@@ -51,6 +54,11 @@ final class SnapshotReceiver {
     private final BlockCheck blocks;
     private final Clock clock;
     private final LongSupplier raftTerm;
+    private final long rereadBytesMax;
+
+    /** The files in the directory that an earlier attempt has verified. */
+    private final Set<FileSum> intact = ConcurrentHashMap.newKeySet();
+
     private final AtomicLong fetchedBytes = new AtomicLong();
     private final AtomicLong reusedBytes = new AtomicLong();
     private volatile @Nullable IncomingTransfer receiving;
@@ -94,6 +102,8 @@ final class SnapshotReceiver {
      * @param name this peer's name
      * @param local snapshots whose files need not be fetched
      * @param raftTerm the local term. No snapshot from a later term is received, unless the local term is 0.
+     * @param rereadBytesMax the largest snapshot whose files are read although a local snapshot has them. For a larger one,
+     *     that is left to the full check that follows each transfer.
      */
     SnapshotReceiver(
             Path directory,
@@ -102,7 +112,9 @@ final class SnapshotReceiver {
             CopySources copySources,
             BlockCheck blocks,
             LongSupplier raftTerm,
+            long rereadBytesMax,
             Clock clock) {
+        this.rereadBytesMax = rereadBytesMax;
         this.directory = directory;
         this.name = name;
         this.local = local;
@@ -130,7 +142,7 @@ final class SnapshotReceiver {
             }
             throw refusal;
         }
-        Manifest manifest = Manifest.decode(offer.getManifest().toByteArray());
+        Manifest manifest = Manifest.decode(manifest(offer, sender).toByteArray());
         EntryId lastIncluded = EntryId.lastOf(manifest.info());
         if (!lastIncluded.equals(new EntryId(offer.getTerm(), offer.getIndex())) || lastIncluded.index() < minIndex) {
             throw new IOException("the offered snapshot " + lastIncluded + " does not match the request");
@@ -151,13 +163,14 @@ final class SnapshotReceiver {
         ExecutorService verifiers =
                 Executors.newFixedThreadPool(TransferLimits.VERIFIER_THREADS, DaemonThreads.named("snapshot-verifier"));
         try (IncomingSnapshot incoming = IncomingSnapshot.begin(
-                directory, manifest, file -> verifyBlocks(peer, manifest, file), new TaskGroup(verifiers))) {
+                directory, manifest, file -> verifyBlocks(peer, manifest, file), new TaskGroup(verifiers), intact)) {
             IncomingTransfer begun = begin(peer, offer.getName(), lastIncluded, incoming);
             guard.progressed(begun);
             receiving = begun;
             receiveIntact(begun, sender, incoming, guard);
             blocks.verifyStructure(directory.resolve(Manifest.FILES));
             incoming.finish();
+            intact.clear();
             guard.progressed(begun);
         } catch (FaultException corruption) {
             throw reject(peer, offer.getName(), manifest, corruption);
@@ -167,6 +180,25 @@ final class SnapshotReceiver {
         }
         LOG.info("fetched and verified the snapshot {}", lastIncluded);
         return lastIncluded;
+    }
+
+    /** Fetches the part of a long manifest that the offer had no room for. */
+    private static ByteString manifest(SnapshotResponse offer, Sender sender) throws IOException {
+        ByteString manifest = offer.getManifest();
+        while (manifest.size() < Math.min(offer.getManifestBytes(), Manifest.MAX_BYTES)) {
+            ChunkRequest.Builder rest = ChunkRequest.newBuilder()
+                    .setTerm(offer.getTerm())
+                    .setIndex(offer.getIndex())
+                    .setOffset(manifest.size());
+            ByteString part = await(sender.call(PeerRequest.newBuilder().setChunk(rest)))
+                    .getChunk()
+                    .getData();
+            if (part.isEmpty()) {
+                throw new IOException("the sender has cut the manifest short");
+            }
+            manifest = manifest.concat(part);
+        }
+        return manifest;
     }
 
     private void verifyBlocks(long peer, Manifest manifest, Path file) throws IOException {
@@ -202,7 +234,7 @@ final class SnapshotReceiver {
     private IncomingTransfer begin(long peer, String peerName, EntryId lastIncluded, IncomingSnapshot incoming) {
         long before = incoming.bytesReceived();
         try {
-            local.linkExistingFiles(incoming);
+            local.linkExistingFiles(incoming, incoming.bytesTotal() > rereadBytesMax);
         } catch (IOException e) {
             LOG.warn("could not reuse all local files; fetching the rest: {}", e.toString());
         }

@@ -48,6 +48,7 @@ final class SnapshotService implements AutoCloseable {
 
     private static final class InUse {
         private final Pin pin;
+        private final ByteString manifest;
         /** The files whose last chunk has been sent to a receiver. */
         private final Set<SentFile> sent = new HashSet<>();
 
@@ -55,6 +56,13 @@ final class SnapshotService implements AutoCloseable {
 
         private InUse(Pin pin) {
             this.pin = pin;
+            this.manifest =
+                    UnsafeByteOperations.unsafeWrap(pin.snapshot().manifest().encode());
+        }
+
+        ByteString manifestFrom(long offset) {
+            int start = (int) Math.max(0, Math.min(offset, manifest.size()));
+            return manifest.substring(start, Math.min(manifest.size(), start + TransferLimits.MANIFEST_PART_BYTES));
         }
     }
 
@@ -150,7 +158,7 @@ final class SnapshotService implements AutoCloseable {
         if (wanted.getRaftTerm() != 0 && wanted.getRaftTerm() < source.term().getAsLong()) {
             throw new PeerRefusalException(Refusal.Reason.WRONG_TERM, "in a later term than the receiver");
         }
-        use(offered);
+        InUse use = use(offered);
         outgoing.begun(
                 request.getSender(), wanted.getName(), offered.lastIncluded(), offered.bytes(), wanted.getMinIndex());
         return PeerResponse.newBuilder()
@@ -159,7 +167,8 @@ final class SnapshotService implements AutoCloseable {
                         .setIndex(offered.lastIncluded().index())
                         .setName(source.name())
                         .addAllSources(source.sources().get())
-                        .setManifest(ByteString.copyFrom(offered.manifest().encode())));
+                        .setManifest(use.manifestFrom(0))
+                        .setManifestBytes(use.manifest.size()));
     }
 
     /**
@@ -197,6 +206,11 @@ final class SnapshotService implements AutoCloseable {
             throw new PeerRefusalException(Refusal.Reason.NOT_FOUND, "the snapshot is no longer available");
         }
         use.lastUseNanos = clock.nanoTime();
+        if (request.getFile().isEmpty()) {
+            return ChunkResponse.newBuilder()
+                    .setData(use.manifestFrom(request.getOffset()))
+                    .build();
+        }
         SentFile file = new SentFile(call.getSender(), request.getFile());
         if (request.getOffset() == 0 && use.sent.remove(file)) {
             verify(use, file.name());
@@ -248,7 +262,9 @@ final class SnapshotService implements AutoCloseable {
         long now = clock.nanoTime();
         for (Iterator<InUse> all = inUse.values().iterator(); all.hasNext(); ) {
             InUse use = all.next();
-            if (now - use.lastUseNanos > TransferLimits.PIN_IDLE_MAX.toNanos()) {
+            Duration idleMax = TransferLimits.extended(
+                    TransferLimits.PIN_IDLE_MAX, use.pin.snapshot().bytes());
+            if (now - use.lastUseNanos > idleMax.toNanos()) {
                 use.pin.close();
                 all.remove();
             }

@@ -80,5 +80,19 @@ final class TransferLimits {
      */
     static final long CHUNKS_PER_SECOND_MIN = 4;
 
+    /** The most bytes of a manifest in one response. Any manifest of Cairn 1.2, which expects all of it in the offer, is shorter. */
+    static final int MANIFEST_PART_BYTES = 4 << 20;
+
+    /** The largest snapshot whose reused files a running peer reads again, which then takes a few seconds. */
+    static final long REREAD_BYTES_MAX = 1L << 30;
+
+    /** The slowest rate at which a receiver links and examines the files of a snapshot, by their size. */
+    private static final long EXAMINED_BYTES_PER_SECOND = 4L << 30;
+
     private TransferLimits() {}
+
+    /** Extends a limit on a receiver's silence by the time that it may need to prepare or install a snapshot of this size. */
+    static Duration extended(Duration limit, long snapshotBytes) {
+        return limit.plusSeconds(snapshotBytes / EXAMINED_BYTES_PER_SECOND);
+    }
 }

@@ -33,7 +33,7 @@ class ProposeServiceTest {
 
     @BeforeEach
     void serve() {
-        service.serve(CallCase.PROPOSE, new ProposeService(raft));
+        service.serve(CallCase.PROPOSE, new ProposeService(raft, () -> false));
     }
 
     private PeerResponse propose(byte[] batch) throws Exception {

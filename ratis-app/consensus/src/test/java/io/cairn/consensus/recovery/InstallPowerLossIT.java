@@ -23,6 +23,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.List;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -69,8 +70,8 @@ class InstallPowerLossIT {
 
     private Path receive() throws IOException {
         SnapshotStore source = SnapshotStore.open(directory.resolve("sent"), 2);
-        try (IncomingSnapshot incoming =
-                IncomingSnapshot.begin(on("incoming"), sent.manifest(), file -> {}, new TaskGroup(Runnable::run))) {
+        try (IncomingSnapshot incoming = IncomingSnapshot.begin(
+                on("incoming"), sent.manifest(), file -> {}, new TaskGroup(Runnable::run), new HashSet<>())) {
             Missing next = incoming.nextMissing(0, SnapshotStore.MAX_CHUNK);
             while (next != null) {
                 incoming.write(

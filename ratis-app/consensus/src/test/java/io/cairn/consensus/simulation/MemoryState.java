@@ -17,6 +17,7 @@ import io.cairn.store.model.DedupEntry;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Versions;
+import io.cairn.store.rocksdb.Checkpoint;
 import io.cairn.store.state.StoreMetadata;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -159,7 +160,7 @@ final class MemoryState implements ReplicatedState {
     }
 
     @Override
-    public void writeCheckpoint(Path directory) {
+    public void updateCheckpoint(Checkpoint checkpoint, EntryId included) {
         throw new UnsupportedOperationException("a simulated snapshot has no files");
     }
 
@@ -169,7 +170,12 @@ final class MemoryState implements ReplicatedState {
     }
 
     @Override
-    public void verify() {}
+    public void verifyFile(String name) {}
+
+    @Override
+    public boolean hasFile(Path link) {
+        return false;
+    }
 
     @Override
     public void close() {}

@@ -96,8 +96,8 @@ final class ModelSnapshots {
         checkBound();
         SnapshotSchedule.ApplyPoint applied = applied();
 
-        schedule.raftLogMeasured((disk.raftLog.next() - disk.raftLog.start()) * Scenario.ENTRY_BYTES);
-        if (schedule.isRaftLogFull()) {
+        schedule.raftLogMeasured((disk.raftLog.next() - disk.raftLog.start()) * Scenario.ENTRY_BYTES, 0);
+        if (schedule.isRaftLogFull(0)) {
             peer.record(Event.LOG_FULL, () -> "from " + (disk.raftLog.start() + 1) + " to " + disk.raftLog.next());
         }
         if (schedule.isDue(applied) || (wanted && schedule.isBehind(applied))) {

@@ -110,12 +110,12 @@ final class SimulatedPeer {
                 world.time,
                 thread,
                 loop::wake);
-        service.serve(CallCase.PROPOSE, new ProposeService(groupCommit));
+        service.serve(CallCase.PROPOSE, new ProposeService(groupCommit, this::isRaftLogFull));
         return new Proposer(
                 identity,
                 new Forwarder(id, groupCommit, calls, thread, loop::wake),
                 SimulatedAdmission.of(
-                        schedule::isRaftLogFull,
+                        this::isRaftLogFull,
                         raft::commit,
                         () -> progress.delivered().index(),
                         snapshots.fetcher::inProgress,
@@ -176,5 +176,9 @@ final class SimulatedPeer {
         if (world.chance(0.3)) {
             disk.store = state.contents();
         }
+    }
+
+    private boolean isRaftLogFull() {
+        return snapshots.schedule.isRaftLogFull(0);
     }
 }

@@ -6,6 +6,7 @@ import io.cairn.consensus.SnapshotControl.RaftLogExtent;
 import io.cairn.consensus.SnapshotControl.SegmentStatus;
 import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /** In these tests, snapshots cover the entries up to index 100. */
@@ -15,7 +16,8 @@ class RaftLogReasonsTest {
             List.of(
                     new RaftLogHolds.Hold(70, "transfer to n2: it waits"),
                     new RaftLogHolds.Hold(60, "transfer to n3: it waits")),
-            104L << 20);
+            104L << 20,
+            Optional.empty());
 
     private SegmentStatus explain(long first, long last, boolean open) {
         return reasons.explain(new Segment(new RaftLogExtent(first, last, 10), open));

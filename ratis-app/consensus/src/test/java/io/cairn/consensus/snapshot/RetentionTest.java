@@ -42,7 +42,7 @@ class RetentionTest {
 
     private void measure(long raftLogBytes, long heldFrom) {
         holds = heldFrom == NO_HOLD ? List.of() : List.of(new RaftLogHolds.Hold(heldFrom, "transfer"));
-        schedule.raftLogMeasured(raftLogBytes);
+        schedule.raftLogMeasured(raftLogBytes, 0);
     }
 
     private EntryId target(long appliedIndex, long appliedBytes, long raftLogBytes, long heldFrom) {
@@ -157,5 +157,23 @@ class RetentionTest {
         schedule.purged(at(10));
         assertNull(forcedTarget(0, 15));
         assertEquals(at(20), forcedTarget(HOLD_LIMIT, 15));
+    }
+
+    @Test
+    void shouldCountWhatIsAppliedWhileNothingIsMeasured() {
+        schedule.raftLogMeasured(50 << 20, 1000);
+        assertFalse(schedule.isRaftLogFull(1000 + (33 << 20)));
+        assertTrue(schedule.isRaftLogFull(1000 + (34 << 20)));
+        assertFalse(schedule.rejectsEntries(1000 + (41 << 20)));
+        assertTrue(schedule.rejectsEntries(1000 + (42 << 20)));
+    }
+
+    @Test
+    void shouldRetainMoreForALargerStore() {
+        taken(at(10), 500);
+        schedule.storeMeasured(64 << 20);
+        assertNull(target(73, 500 + 32_767, 0, NO_HOLD));
+        assertEquals(at(10), target(74, 600, 0, NO_HOLD));
+        assertEquals(at(10), target(11, 500 + 32_768, 0, NO_HOLD));
     }
 }

@@ -6,9 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.consensus.SnapshotControl.SnapshotResult;
+import io.cairn.consensus.SnapshotFailure;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.apply.AppliedEntries;
 import io.cairn.consensus.ratis.RatisLog;
@@ -246,13 +248,13 @@ class SnapshotterTest {
         }
         start(NEVER, NEVER, NOT_TODAY);
         assertAfterAWhile("the log is measured", () -> schedule.raftLogBytes() == 7 * RatisLog.SEGMENT_BYTES);
-        assertFalse(schedule.isRaftLogFull());
+        assertFalse(isRaftLogFull());
         raftLog.addFile(applied + 7, applied + 7);
-        assertAfterAWhile("writes are rejected", schedule::isRaftLogFull);
+        assertAfterAWhile("writes are rejected", this::isRaftLogFull);
         assertNewestAfterAWhile(0);
         entries.put();
         assertNewestAfterAWhile(applied + 1);
-        assertAfterAWhile("writes are taken again", () -> !schedule.isRaftLogFull());
+        assertAfterAWhile("writes are taken again", () -> !isRaftLogFull());
         assertEquals(applied + 2, raftLog.files().firstIndex(), "the log behind the snapshot is gone");
     }
 
@@ -267,7 +269,7 @@ class SnapshotterTest {
         start(NEVER, NEVER, NOT_TODAY);
         entries.put();
 
-        assertAfterAWhile("the purge succeeds", () -> raftLog.failingPurges.get() < 0 && !schedule.isRaftLogFull());
+        assertAfterAWhile("the purge succeeds", () -> raftLog.failingPurges.get() < 0 && !isRaftLogFull());
         assertEquals(applied + 2, firstIndex());
     }
 
@@ -514,5 +516,29 @@ class SnapshotterTest {
         start(NEVER, NEVER, NOT_TODAY);
         snapshotter.stop();
         assertEquals(1, snapshots.list().size());
+    }
+
+    private boolean isRaftLogFull() {
+        return schedule.isRaftLogFull(entries.progress().meter().bytes());
+    }
+
+    @Test
+    void shouldReportAFailingSnapshotUntilARetrySucceeds() throws Exception {
+        start(NEVER, 1, NOT_TODAY);
+        DurableFiles.delete(directory.resolve("snapshots"));
+        Files.createFile(directory.resolve("snapshots"));
+        entries.put();
+        raftLog.addFile(1, entries.last());
+
+        assertAfterAWhile("the failure is reported", () -> snapshotter.failure().isPresent());
+        assertEquals(
+                SnapshotFailure.Cause.IO_ERROR,
+                snapshotter.failure().orElseThrow().cause());
+        assertTrue(admin.explainRaftLog().get(0).toString().contains("cannot take snapshots"));
+
+        Files.delete(directory.resolve("snapshots"));
+        time.advance(Retries.INTERVAL);
+        assertNewestAfterAWhile(entries.last());
+        assertTrue(snapshotter.failure().isEmpty());
     }
 }

@@ -87,10 +87,15 @@ final class BackupSender implements Streaming {
             throws IOException, InterruptedException {
         CrashPoint.BACKUP_PINNED.reached();
         Set<BackupFile> have = new HashSet<>(request.getHaveList());
+        Set<Long> numbers = numbers(request);
         call.onNext(SaveBackupResponse.newBuilder().setHead(head(files)).build());
+        ByteString proof = proof(files, request.getStale());
+        files.releaseState();
         try {
             for (FileSum file : files.manifest().files()) {
-                if (!have.contains(message(file)) && !send(files, file, call, client)) {
+                if (!have.contains(message(file))
+                        && !numbers.contains(file.number())
+                        && !send(files, file, call, client)) {
                     return;
                 }
             }
@@ -99,10 +104,20 @@ final class BackupSender implements Streaming {
             throw new IOException(
                     "this peer's snapshot is corrupt (" + found.getMessage() + "); run cairn doctor, and retry", found);
         }
-        call.onNext(SaveBackupResponse.newBuilder()
-                .setProof(proof(files, request.getStale()))
-                .build());
+        call.onNext(SaveBackupResponse.newBuilder().setProof(proof).build());
         call.onCompleted();
+    }
+
+    private static Set<Long> numbers(SaveBackupRequest request) {
+        Set<Long> numbers = new HashSet<>();
+        long number = 0;
+        for (long difference : request.getHaveNumbersList()) {
+            number += difference;
+            numbers.add(number);
+        }
+        // This stands for the files without a number.
+        numbers.remove(0L);
+        return numbers;
     }
 
     /** Treats corruption in the live store as if a client's read had found it. */
@@ -123,7 +138,8 @@ final class BackupSender implements Streaming {
         BackupHead.Builder head = BackupHead.newBuilder()
                 .setManifest(UnsafeByteOperations.unsafeWrap(files.manifest().encode()))
                 .setRevision(files.state().revision())
-                .setPeer(peerName.get());
+                .setPeer(peerName.get())
+                .setKnowsNumbers(true);
         files.manifest().files().forEach(file -> head.addFiles(message(file)));
         return head.build();
     }

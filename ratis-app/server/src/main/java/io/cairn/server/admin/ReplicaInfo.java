@@ -6,6 +6,7 @@ import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
+import io.cairn.consensus.SnapshotFailure;
 import io.cairn.consensus.directory.RepairEvidence;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.store.cluster.ClusterState;
@@ -120,6 +121,12 @@ public record ReplicaInfo(
                 .setSpares(AdminMessages.spares(status, options.name()))
                 .setSnapshotNoSpace(status.snapshotNoSpace())
                 .setSnapshotFailure(status.snapshotFailure())
+                .setOwnSnapshotFailure(status.ownSnapshotFailure()
+                        .map(SnapshotFailure::describe)
+                        .orElse(""))
+                .setOwnSnapshotFailureCause(status.ownSnapshotFailure()
+                        .map(failure -> failure.cause().label())
+                        .orElse(""))
                 .build();
     }
 

@@ -76,7 +76,7 @@ final class ConfigAssembly {
                         given(Setting.INITIAL_CLUSTER_STATE).isFirst("existing", "new"),
                         nonEmpty(Setting.INITIAL_CLUSTER_TOKEN).text()),
                 new ConsensusOptions.SnapshotOptions(
-                        size(Setting.RAFT_LOG_MAX_BYTES, Limits.LOG_BYTES_MIN),
+                        raftLogMaxBytes(),
                         size(Setting.SNAPSHOT_RAFT_LOG_BYTES, Limits.SNAPSHOT_RAFT_LOG_BYTES_MIN),
                         Limits.atLeast(entries, Quantities.count(entries), Limits.SNAPSHOT_ENTRIES_MIN),
                         duration(Setting.SNAPSHOT_AGE, Limits.SNAPSHOT_AGE_MIN),
@@ -105,7 +105,7 @@ final class ConfigAssembly {
                         maxRequestBytes(),
                         count(Setting.MAX_TXN_OPS, Limits.TXN_OPS_MIN, Limits.TXN_OPS_MAX),
                         maxConcurrentStreams()),
-                size(Setting.QUOTA_BACKEND_BYTES, 1),
+                quotaBytes(),
                 MaintenanceSettings.autoCompaction(layers),
                 MaintenanceSettings.corruptionChecks(layers),
                 duration(Setting.WATCH_PROGRESS_NOTIFY_INTERVAL, Limits.WATCH_PROGRESS_MIN),
@@ -179,6 +179,22 @@ final class ConfigAssembly {
                             + " to an address of this machine");
         }
         return endpoint;
+    }
+
+    private long quotaBytes() throws ConfigException {
+        long bytes = size(Setting.QUOTA_BACKEND_BYTES, 1);
+        if (bytes > Limits.QUOTA_BYTES_MAX) {
+            throw given(Setting.QUOTA_BACKEND_BYTES)
+                    .invalid("must be at most 4TiB, which is the largest supported store");
+        }
+        return bytes;
+    }
+
+    private long raftLogMaxBytes() throws ConfigException {
+        long bytes = size(Setting.RAFT_LOG_MAX_BYTES, Limits.LOG_BYTES_MIN);
+        return given(Setting.RAFT_LOG_MAX_BYTES).isDefault()
+                ? Math.max(bytes, quotaBytes() / Limits.QUOTA_BYTES_PER_LOG_BYTE)
+                : bytes;
     }
 
     private long size(Setting setting, long min) throws ConfigException {

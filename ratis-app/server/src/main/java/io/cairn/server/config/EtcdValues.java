@@ -19,7 +19,7 @@ final class EtcdValues {
             Setting.COMPACT_HASH_CHECK_TIME);
 
     /** The quota that represents etcd's "no quota". It is larger than any disk. */
-    private static final String UNLIMITED = "1024TiB";
+    private static final String UNLIMITED = "4TiB";
 
     static final String DEFAULT_NAME = "default";
 

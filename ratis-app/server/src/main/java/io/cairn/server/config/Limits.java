@@ -10,6 +10,15 @@ final class Limits {
      */
     static final long LOG_BYTES_MIN = 64L << 20;
 
+    /** The maximum of {@code --quota-backend-bytes}, which is the largest store whose number of files is tested. */
+    static final long QUOTA_BYTES_MAX = 4L << 40;
+
+    /**
+     * By default, the Raft log may take this fraction of a large quota. A snapshot then takes longer, and so does a transfer,
+     * for which the Raft log must be retained.
+     */
+    static final long QUOTA_BYTES_PER_LOG_BYTE = 1024;
+
     /**
      * The minimum of {@code --snapshot-raft-log-bytes}. With a lower value, a peer would take snapshots almost
      * constantly.

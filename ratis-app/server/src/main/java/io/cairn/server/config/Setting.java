@@ -96,7 +96,10 @@ enum Setting {
             "",
             "accept only peer certificates valid for one of these host names or IP addresses; empty allows any"),
     PEER_CRL_FILE("FILE", "", "revocation list (PEM or DER) for peer certificates"),
-    RAFT_LOG_MAX_BYTES("SIZE", "128MiB", "hard limit on the size of the Raft log on disk; at least 64MiB"),
+    RAFT_LOG_MAX_BYTES(
+            "SIZE",
+            "128MiB",
+            "hard limit on the size of the Raft log on disk; at least 64MiB; the default grows to 1/1024 of a quota above 128GiB"),
     SNAPSHOT_RAFT_LOG_BYTES(
             "SIZE",
             "32MiB",
@@ -116,7 +119,9 @@ enum Setting {
             "total memory for the heap, buffers and caches; at least 256MiB; auto uses the cgroup's"
                     + " limit, or 1GiB if there is none"),
     QUOTA_BACKEND_BYTES(
-            "SIZE", "8GiB", "storage quota; writes that add data are rejected when the store reaches this size"),
+            "SIZE",
+            "8GiB",
+            "storage quota; writes that add data are rejected when the store reaches this size; at most 4TiB"),
     DISK_WARN_BYTES("SIZE", "2GiB", "warn when free disk space falls below this; 0 disables the warning"),
     DISK_PURGE_BYTES(
             "SIZE",

@@ -13,8 +13,10 @@ import io.cairn.api.admin.SpareStatus;
 import io.cairn.api.admin.VersionSet;
 import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
+import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.metrics.MetricFamily;
+import io.cairn.consensus.snapshot.SnapshotPolicy;
 import io.cairn.store.model.ClockStall;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -139,6 +141,7 @@ public final class HealthRules {
                         stalledApply(status),
                         clause(Rule.SNAPSHOT_NO_SPACE, status.getSnapshotNoSpace()),
                         clause(Rule.SNAPSHOT_FAILED, status.getSnapshotFailure()),
+                        clause(Rule.SNAPSHOTS_FAILING, status.getOwnSnapshotFailure()),
                         outOfSync(status),
                         lag(status),
                         disk(status),
@@ -272,8 +275,11 @@ public final class HealthRules {
 
     private static Optional<Finding> raftLog(PeerStatusResponse status) {
         long limit = status.getRaftLogMaxBytes();
+        long stopsAt = SnapshotPolicy.fullBytes(limit, MemoryPlan.SEGMENT_BYTES_MAX);
         return when(
-                limit > 0 && status.getRaftLogBytes() > ALMOST * limit,
+                limit > 0
+                        && (status.getRaftLogBytes() > ALMOST * limit
+                                || (stopsAt > 0 && status.getRaftLogBytes() >= stopsAt)),
                 () -> Rule.RAFT_LOG_ALMOST_FULL.ofPeer("has a Raft log of " + ByteSize.format(status.getRaftLogBytes())
                         + "; the limit is " + ByteSize.format(limit)));
     }

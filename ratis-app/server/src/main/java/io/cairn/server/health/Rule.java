@@ -12,6 +12,7 @@ enum Rule {
     APPLY_STALLED("if this persists, save a thread dump (jcmd PID Thread.print) and restart the peer"),
     SNAPSHOT_NO_SPACE("free disk space or grow the volume; the transfer then resumes automatically"),
     SNAPSHOT_FAILED("fix the cause; the peer retries every ten seconds, and logs the error from each source"),
+    SNAPSHOTS_FAILING("fix the cause; the peer retries every second. Its writes stop once its Raft log is full"),
     DISK_LOW(
             "free disk space, trim logs, or delete keys and run `cairn compact`; the peer then recovers automatically"),
     RAFT_LOG_ALMOST_FULL("to see why the Raft log is retained, run: cairn snapshot explain"),

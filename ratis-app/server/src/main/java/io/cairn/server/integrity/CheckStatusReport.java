@@ -94,7 +94,15 @@ final class CheckStatusReport {
 
     private CompletableFuture<MemberCheck.Builder> describe(
             CheckVerdicts verdicts, long member, CompletableFuture<Boolean> independent) {
-        Optional<Report> report = verdicts.status().report(member);
+        CheckStatus status = verdicts.status();
+        Optional<Report> report = status.report(member);
+        if (status.continues()) {
+            return CompletableFuture.completedFuture(MemberCheck.newBuilder()
+                    .setResult(Result.WORKING)
+                    .setReadBytes(
+                            status.progress().checkedBytes() + status.progress().partBytes())
+                    .setNote("waiting for the next part"));
+        }
         if (report.isPresent()) {
             return independent.thenApply(counts -> verdicts.describe(report.get(), counts));
         }
@@ -118,13 +126,14 @@ final class CheckStatusReport {
 
     private DescribeCheckResponse join(CheckVerdicts verdicts, List<MemberCheck> members) {
         CheckStatus status = verdicts.status();
-        boolean working = members.stream().anyMatch(member -> member.getResult() == Result.WORKING);
+        boolean working =
+                !status.continues() && members.stream().anyMatch(member -> member.getResult() == Result.WORKING);
         return DescribeCheckResponse.newBuilder()
                 .setIndex(status.index())
                 .setComplete(status.isComplete())
                 .setEnded(status.index() == 0
                         || status.isComplete()
-                        || verdicts.allHaveReported()
+                        || (verdicts.allHaveReported() && !status.continues())
                         || isAbandoned(status.index(), working))
                 .addAllMembers(members)
                 .build();

@@ -12,6 +12,7 @@ import io.cairn.store.command.BatchResult;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.CheckStatus.Report;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.StatePart;
 import java.time.Duration;
 import java.util.HexFormat;
 import java.util.List;
@@ -130,18 +131,24 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
     private String run(LocalCheck check) {
         try {
             LocalCheck.Reading reading = check.read();
-            corruption.clear();
             List<String> replaced = reading.replacedSnapshots();
             String note = replaced.isEmpty() ? "" : "replaced the corrupt " + String.join(", ", replaced);
+            Report report = new Report(ownId, false, reading.hash(), note);
+            StatePart part = reading.part();
+            if (!part.isLast()) {
+                return report(check, new ReportCheck(check.index(), report, part.next(), part.bytes()), REPORT_TIMEOUT);
+            }
+            corruption.clear();
             LOG.info(
                     "checked all data; its hash after entry {} is {}",
                     check.index(),
                     HexFormat.of().toHexDigits(reading.hash()));
-            return report(check, new Report(ownId, false, reading.hash(), note), REPORT_TIMEOUT);
+            return report(check, new ReportCheck(check.index(), report), REPORT_TIMEOUT);
         } catch (FaultException fault) {
             String what = "the full check found: " + fault.getMessage();
             LOG.error(what);
-            report(check, new Report(ownId, true, 0, String.valueOf(fault.getMessage())), CORRUPTION_REPORT_TIMEOUT);
+            Report report = new Report(ownId, true, 0, String.valueOf(fault.getMessage()));
+            report(check, new ReportCheck(check.index(), report), CORRUPTION_REPORT_TIMEOUT);
             corruption.readFailed(what, fault);
             return what;
         } catch (RuntimeException e) {
@@ -152,11 +159,11 @@ final class CheckWorker implements Consensus.Listener, AutoCloseable {
         }
     }
 
-    private String report(LocalCheck check, Report report, Duration timeout) {
+    private String report(LocalCheck check, ReportCheck report, Duration timeout) {
         long deadline = clock.nanoTime() + timeout.toNanos();
         try {
             while (!check.isCancelled() && clock.nanoTime() - deadline < 0) {
-                if (tryPropose(new ReportCheck(check.index(), report), deadline - clock.nanoTime())) {
+                if (tryPropose(report, deadline - clock.nanoTime())) {
                     return "it has reported";
                 }
                 clock.sleep(REPORT_PAUSE);

@@ -115,7 +115,9 @@ public final class FullChecks implements CheckControl, AutoCloseable {
             if (verdicts.status().index() > judged.get() && worker.isReportCurrent(verdicts.status())) {
                 judge(verdicts);
             }
-            if (replica.raft().leadsReady() && isDue(verdicts, compacted) && hasEnded(verdicts)) {
+            if (replica.raft().leadsReady() && verdicts.status().continues()) {
+                begin(Requester.CLUSTER).join();
+            } else if (replica.raft().leadsReady() && isDue(verdicts, compacted) && hasEnded(verdicts)) {
                 begin(Requester.CLUSTER).join();
                 schedule.begun(compacted);
             }
@@ -205,7 +207,7 @@ public final class FullChecks implements CheckControl, AutoCloseable {
         if (status.isComplete()
                 && worker.isReportCurrent(status)
                 && Set.copyOf(status.hashes().values()).size() == 1) {
-            copySources.confirmed(status.index());
+            copySources.confirmed(status.firstIndex());
         }
         if (schedule.isDueForCopy(status, copySources.copiedIndex()) && hasEnded(verdicts)) {
             begin(Requester.CLUSTER).join();

@@ -5,7 +5,9 @@ import io.cairn.consensus.SnapshotControl;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.CheckProgress;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.StatePart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.time.Duration;
@@ -17,12 +19,16 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * This peer's work for one check: hashes a pinned state, then verifies the peer's tables and snapshots. Thread-safe.
+ * This peer's work for one part of a check: hashes the rows of a pinned state, and then verifies the bytes of the files that
+ * this has not read. The last part also covers the snapshots. Thread-safe.
  */
 final class LocalCheck {
+    /** The size of the rows that one part of a check hashes. A restart loses at most the work on one part. */
+    static final long PART_BYTES = 256 << 20;
+
     /**
-     * How long a state may stay pinned, since pinning keeps overwritten and deleted rows on disk. At the rate of the
-     * {@link Throttle}, this is enough to hash tens of gigabytes.
+     * How long a state may stay pinned, since pinning keeps overwritten and deleted rows on disk. A part takes seconds to
+     * minutes, but until the upgrade from Cairn 1.2 is finalized, the whole store is one part.
      */
     static final Duration PIN_MAX = Duration.ofHours(6);
 
@@ -33,11 +39,13 @@ final class LocalCheck {
     static final Duration PIN_WITHOUT_SPACE_MAX = Duration.ofMinutes(1);
 
     /** The result of the check: the hash of the pinned state, and the corrupt snapshots that were replaced. */
-    record Reading(int hash, List<String> replacedSnapshots) {}
+    record Reading(int hash, StatePart part, List<String> replacedSnapshots) {}
 
     private final View pinned;
     private final long index;
     private final int runningChecksum;
+    private final CheckProgress progress;
+    private final long totalBytes;
     private final Store store;
     private final SnapshotControl snapshots;
     private final Clock clock;
@@ -60,6 +68,8 @@ final class LocalCheck {
         this.pinned = pinned;
         this.index = pinned.lastEntry().index();
         this.runningChecksum = store.checksums().after(index).orElse(0);
+        this.progress = pinned.checks().progress();
+        this.totalBytes = store.tables().bytes();
         this.store = store;
         this.snapshots = snapshots;
         this.clock = clock;
@@ -85,19 +95,24 @@ final class LocalCheck {
     }
 
     private Reading readAll() {
-        int hash;
+        StatePart part;
         try (pinned) {
             requireWanted();
-            // Include the running checksum, so that equal hashes also prove that the members' running checksums agree.
-            hash = pinned.stateHash(throttle) ^ runningChecksum;
+            part = pinned.hashPart(progress.from(), pinned.versions().hasV20() ? PART_BYTES : Long.MAX_VALUE, throttle);
         }
         hashed = true;
+        // Include the running checksum, so that equal hashes also prove that the members' running checksums agree.
+        int hash = part.hash() ^ runningChecksum;
+
         // Verify the tables before the snapshots, which share tables with the store.
         activity = "reading its tables";
-        store.tables().verify(throttle);
+        store.tables().verifyRest(part, throttle);
+        if (!part.isLast()) {
+            return new Reading(hash, part, List.of());
+        }
         activity = "reading its snapshots";
         try {
-            return new Reading(hash, snapshots.verify(throttle));
+            return new Reading(hash, part, snapshots.verify(throttle));
         } catch (IOException e) {
             throw new UncheckedIOException(e.getMessage(), e);
         }
@@ -153,10 +168,11 @@ final class LocalCheck {
     }
 
     String activity() {
-        return activity;
+        long percent = Math.min(99, 100 * progress.checkedBytes() / Math.max(1, totalBytes));
+        return progress.checkedBytes() == 0 ? activity : activity + " (about " + percent + "% done)";
     }
 
     long readBytes() {
-        return throttle.bytes();
+        return progress.checkedBytes() + throttle.bytes();
     }
 }

@@ -14,7 +14,8 @@
  * <h2>A full check starts and reports through the Raft log</h2>
  *
  * <p>A full check starts with an entry, which gives all members the same state to hash without a separate protocol.
- * Each member hashes its state after that entry, and reads its tables and snapshots. The reports are entries too, so
+ * Each member hashes its state after that entry, and verifies its files. A large store takes one such round for each part, so that no
+ * state stays pinned for long. The reports are entries too, so
  * the result and the schedule survive restarts, and a peer that stops has recorded the reason. The cost is that no
  * check can run without a majority.
  *

@@ -5,6 +5,7 @@ import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
 import io.cairn.consensus.DiskSpace;
+import io.cairn.consensus.SnapshotFailure;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.metrics.ComputedCounter;
 import io.cairn.consensus.metrics.MetricFamily;
@@ -118,6 +119,11 @@ public final class PeerGauges {
             long millis = peer.status().getSnapshotAgeMs();
             return millis < 0 ? -1 : millis / MILLIS_PER_SECOND;
         });
+        for (SnapshotFailure.Cause cause : SnapshotFailure.Cause.values()) {
+            Gauge<Object> failing =
+                    () -> peer.status().getOwnSnapshotFailureCause().equals(cause.label()) ? 1 : 0;
+            registry.register(MetricFamily.SNAPSHOT_FAILING.series(cause.label()), failing);
+        }
         status(MetricFamily.RAFT_LOG_START_INDEX, PeerStatusResponse::getRaftLogStartIndex);
         status(MetricFamily.RAFT_LOG_LAST_INDEX, PeerStatusResponse::getIndex);
         status(MetricFamily.RAFT_LOG_BYTES, PeerStatusResponse::getRaftLogBytes);

@@ -15,7 +15,7 @@ final class Reclaimer implements AutoCloseable {
     /** The minimum pause after a rewrite that did not fit on the disk. Each attempt may replace the snapshots. */
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(10);
 
-    /** A generous timeout that only guards against a rewrite that hangs. */
+    /** How long to wait for a rewrite. A longer one continues, and no other is queued behind it. */
     private static final Duration REWRITE_TIMEOUT = Duration.ofHours(1);
 
     private final ReplicatedStore replicated;
@@ -50,7 +50,10 @@ final class Reclaimer implements AutoCloseable {
             // Clients are waiting for this space, so any gain is worth a rewrite.
             rule.rewriting(live);
             rewrite(defragmenter::defragment);
-        } else if (due && System.nanoTime() - nextNanos >= 0 && rewrite(defragmenter::defragmentUserData)) {
+        } else if (due
+                && System.nanoTime() - nextNanos >= 0
+                && !defragmenter.isRunning()
+                && rewrite(defragmenter::defragmentUserData)) {
             rule.rewriting(live);
         }
     }

@@ -121,7 +121,7 @@ final class EtcdStartTest {
                 read(Map.of()),
                 read(Map.of(), "--quota-backend-bytes=0", "--auth-token-ttl=0", "--watch-progress-notify-interval=0s"));
         assertEquals(
-                1L << 50, read(Map.of(), "--quota-backend-bytes", "-1").api().quotaBytes());
+                4L << 40, read(Map.of(), "--quota-backend-bytes", "-1").api().quotaBytes());
         assertEquals(4096, read(Map.of(), "--quota-backend-bytes=4096").api().quotaBytes());
     }
 
@@ -318,5 +318,24 @@ final class EtcdStartTest {
                         directory -> Optional.of(new PersistedSettings("n1", "cairn", null))
                                 .filter(start -> directory.endsWith("variable"))));
         assertTrue(String.valueOf(refused.getMessage()).contains("/of/variable"), refused.getMessage());
+    }
+
+    @Test
+    void shouldLimitTheQuotaAndLetTheRaftLogGrowWithIt() throws ConfigException {
+        assertEquals(
+                4L << 30,
+                read(Map.of(), "--quota-backend-bytes=4TiB")
+                        .consensus()
+                        .snapshots()
+                        .raftLogMaxBytes());
+        assertEquals(
+                128 << 20,
+                read(Map.of(), "--quota-backend-bytes=4TiB", "--raft-log-max-bytes=128MiB")
+                        .consensus()
+                        .snapshots()
+                        .raftLogMaxBytes());
+        assertTrue(assertThrows(ConfigException.class, () -> read(Map.of(), "--quota-backend-bytes=4097GiB"))
+                .getMessage()
+                .contains("at most 4TiB"));
     }
 }

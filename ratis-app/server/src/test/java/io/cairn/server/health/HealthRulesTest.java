@@ -193,4 +193,10 @@ class HealthRulesTest {
         status.getSparesBuilder().putMaintenanceMs("n3", Duration.ofHours(7).toMillis());
         assertThat(problems()).singleElement().asString().endsWith(": n3 for 7h0m0s");
     }
+
+    @Test
+    void shouldFindASmallRaftLogOnceItStopsWrites() {
+        status.setRaftLogMaxBytes(64 << 20).setRaftLogBytes(48 << 20);
+        assertThat(problems()).singleElement().asString().startsWith("has a Raft log of");
+    }
 }

@@ -61,6 +61,7 @@ import io.cairn.store.model.PageRequest;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
+import io.cairn.store.model.StatePart;
 import io.cairn.store.model.Tenant;
 import io.cairn.store.model.TokenKey;
 import io.cairn.store.model.UserDataUsage;
@@ -597,8 +598,8 @@ public final class FakePeer
         }
 
         @Override
-        public int stateHash(LongConsumer throttle) {
-            return STATE_HASH;
+        public StatePart hashPart(Bytes from, long bytesMax, LongConsumer throttle) {
+            return new StatePart(STATE_HASH, from, Bytes.EMPTY, 0);
         }
 
         @Override

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -31,9 +32,12 @@ import java.util.concurrent.CompletableFuture;
 /**
  * Saves the state of a peer as a verified backup, which shares unchanged files with earlier backups in its location.
  *
- * @param timeout the timeout for the peer to send a backup
+ * @param timeout the timeout for the peer to send a backup, or {@link #BY_SIZE}
  */
 public record BackupSaver(CairnClient client, Duration timeout, Staging staging, ToolListener listener) {
+    /** Stands for a timeout of one hour, plus one minute for each GiB of the store. */
+    public static final Duration BY_SIZE = ChronoUnit.FOREVER.getDuration();
+
     /**
      * The timeout for a peer to confirm that it has every acknowledged write. It exceeds both the time that a peer
      * waits for a linearizable read and the time that a busy machine takes to load the network libraries.
@@ -173,10 +177,17 @@ public record BackupSaver(CairnClient client, Duration timeout, Staging staging,
         String step = "saving from " + endpoint;
         Path directory = target.stage(staging.directory());
         try {
-            return transfer.run(endpoint, directory, timeout, (done, total) -> listener.progress(step, done, total));
+            return transfer.run(
+                    endpoint, directory, timeoutFor(endpoint), (done, total) -> listener.progress(step, done, total));
         } catch (IOException e) {
             throw new IOException("cannot write the backup to " + directory + ": " + ToolException.describe(e), e);
         }
+    }
+
+    private Duration timeoutFor(String endpoint) {
+        return timeout.equals(BY_SIZE)
+                ? Duration.ofHours(1).plusMinutes(client.status().peer(endpoint).dbBytes() >> 30)
+                : timeout;
     }
 
     /** Verifies the backup, and deletes it if verification fails; the next attempt takes a new backup. */

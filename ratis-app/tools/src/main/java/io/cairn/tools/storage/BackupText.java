@@ -2,6 +2,7 @@ package io.cairn.tools.storage;
 
 import io.cairn.common.snapshot.CheckedText;
 import io.cairn.common.snapshot.CorruptSnapshotException;
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +26,7 @@ public record BackupText(List<String> lines) {
      * The size of the largest manifest that a peer writes. Reading stops at this size, so a larger file fails its
      * checksum.
      */
-    static final int BYTES_MAX = 8 << 20;
+    static final int BYTES_MAX = Manifest.MAX_BYTES;
 
     static final BackupText EMPTY = new BackupText(List.of());
 

@@ -165,7 +165,9 @@ public record DirectoryBackups(Path root) implements BackupStore {
             Collections.reverse(others);
             for (FileSum file : added.get().files()) {
                 List<StoredBackup> sharing = others.stream()
-                        .filter(other -> other.files().contains(file))
+                        .filter(other -> other.manifest()
+                                .filter(manifest -> manifest.lists(file))
+                                .isPresent())
                         .toList();
                 repair(sharing, file, added.get(), steps);
             }

@@ -4,6 +4,7 @@ import io.cairn.store.model.Alarm;
 import io.cairn.store.model.BackupStatus;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.CheckProgress;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -48,8 +49,12 @@ public final class ClusterMetadataCodec {
         write(out, clusterMetadata.checks());
         // An empty spare table is omitted. Cairn 1.0 has no spare table, and at cluster version 6 this build must write
         // the same row as Cairn 1.0.
-        if (!clusterMetadata.spareTable().equals(SpareTable.NONE)) {
+        boolean hasParts = !clusterMetadata.checks().progress().equals(CheckProgress.NONE);
+        if (hasParts || !clusterMetadata.spareTable().equals(SpareTable.NONE)) {
             clusterMetadata.spareTable().write(out);
+        }
+        if (hasParts) {
+            clusterMetadata.checks().progress().write(out);
         }
         return out.toArray();
     }
@@ -77,6 +82,15 @@ public final class ClusterMetadataCodec {
         List<BackupStatus> backups = in.readList(() -> BackupStatus.read(in));
         CheckStatus checks = readChecks(in);
         SpareTable spareTable = in.remaining() > 0 ? SpareTable.read(in) : SpareTable.NONE;
+        if (in.remaining() > 0) {
+            checks = new CheckStatus(
+                    checks.index(),
+                    checks.begunMillis(),
+                    checks.reports(),
+                    checks.incomplete(),
+                    checks.completeMillis(),
+                    CheckProgress.read(in));
+        }
         return new ClusterMetadata(configuration, members, invitations, alarms, backups, checks, spareTable);
     }
 

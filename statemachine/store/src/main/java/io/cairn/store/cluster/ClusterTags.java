@@ -17,6 +17,7 @@ public final class ClusterTags {
     static final Tag RECORD_BACKUP = ALL.add(35, RecordBackup::read);
     static final Tag BEGIN_CHECK = ALL.add(37, in -> new BeginCheck());
     static final Tag REPORT_CHECK = ALL.add(38, ReportCheck::read);
+    static final Tag REPORT_CHECK_PART = ALL.add(93, ReportCheck::readPart);
     static final Tag TICK = ALL.add(61, in -> new Tick());
     static final Tag RELEASE_HOLD = ALL.add(68, in -> new ReleaseHold());
     static final Tag SET_SPARE = ALL.add(90, SetSpare::read);

@@ -1,31 +1,25 @@
 package io.cairn.store.engine;
 
 import io.cairn.store.model.CrashPoint;
+import io.cairn.store.model.EntryId;
 import io.cairn.store.recordfile.RecordFileConversion;
 import io.cairn.store.recordfile.RecordFiles;
 import io.cairn.store.rocksdb.BlobFiles;
+import io.cairn.store.rocksdb.Checkpoint;
 import io.cairn.store.rocksdb.LiveFiles;
 import io.cairn.store.rocksdb.NativeLibrary;
 import io.cairn.store.rocksdb.RocksFailures;
-import io.cairn.store.rocksdb.RocksManifest;
-import io.cairn.store.rocksdb.RocksTuning;
 import io.cairn.store.rocksdb.RocksVersion;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.Family;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.EnumSet;
-import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.rocksdb.Checkpoint;
-import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.MutableColumnFamilyOptions;
 import org.rocksdb.MutableDBOptions;
-import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -49,7 +43,8 @@ public final class Database {
     private static final int LEVEL_0_TABLES_MAX = 10;
 
     private final RocksDB rocks;
-    private final List<ColumnFamilyHandle> handles;
+    private final Families families;
+    private final Checkpoint.Origin origin = new Checkpoint.Origin();
     private final ReferenceCount references = new ReferenceCount();
 
     private final RecordFiles recordFiles;
@@ -57,13 +52,10 @@ public final class Database {
     private volatile @Nullable Runnable afterClose;
     private volatile boolean closed;
     private volatile boolean flushOnClose = true;
-    private @Nullable Boolean compactionsPaused = false;
 
-    private Database(Path directory, RocksDB rocks, List<ColumnFamilyHandle> handles)
-            throws IOException, RocksDBException {
-
-        this.rocks = rocks;
-        this.handles = handles;
+    private Database(Path directory, Families families) throws IOException, RocksDBException {
+        this.rocks = families.rocks();
+        this.families = families;
         this.recordFiles = new RecordFileConversion(directory, rocks, handle(Family.META), handle(Family.RECORDS))
                 .run(directory.toFile().getUsableSpace(), this::flush);
     }
@@ -76,42 +68,16 @@ public final class Database {
      */
     public static Database open(Path directory, StoreOptions options, boolean create) throws IOException {
         RocksVersion.loaded().requireReadable(directory);
-        boolean exists = requireKnownFamilies(directory);
-        try (RocksTuning tuning = new RocksTuning(options, create && !exists)) {
-            return open(directory, tuning);
+        try {
+            Families families = Families.open(directory, options, create);
+            try {
+                return new Database(directory, families);
+            } catch (IOException | RocksDBException | RuntimeException e) {
+                families.close();
+                throw e;
+            }
         } catch (RocksDBException e) {
             throw create ? RocksFailures.creating(directory, e) : RocksFailures.opening(directory, e);
-        }
-    }
-
-    private static Database open(Path directory, RocksTuning tuning) throws IOException, RocksDBException {
-        List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        for (Family family : Family.values()) {
-            families.add(new ColumnFamilyDescriptor(family.label(), tuning.of(family)));
-        }
-        List<ColumnFamilyHandle> handles = new ArrayList<>();
-        RocksDB rocks = RocksDB.open(tuning.database(), directory.toString(), families, handles);
-        try {
-            return new Database(directory, rocks, List.copyOf(handles));
-        } catch (IOException | RocksDBException | RuntimeException e) {
-            handles.forEach(ColumnFamilyHandle::close);
-            rocks.close();
-            throw e;
-        }
-    }
-
-    private static boolean requireKnownFamilies(Path directory) throws IOException {
-        try (Options options = new Options()) {
-            List<byte[]> labels = RocksDB.listColumnFamilies(options, directory.toString());
-            for (byte[] label : labels) {
-                if (!Family.isKnown(label)) {
-                    throw new IOException(
-                            "the store in " + directory + " was written by a newer build; use that one or newer");
-                }
-            }
-            return !labels.isEmpty();
-        } catch (RocksDBException e) {
-            return false;
         }
     }
 
@@ -120,7 +86,11 @@ public final class Database {
     }
 
     public ColumnFamilyHandle handle(Family family) {
-        return handles.get(family.ordinal());
+        return families.handle(family);
+    }
+
+    public Families families() {
+        return families;
     }
 
     public RecordFiles recordFiles() {
@@ -130,10 +100,6 @@ public final class Database {
     /** Converts a value as RocksDB stores it to the row that was written. */
     byte[] resolve(Family family, byte[] value) {
         return family == Family.RECORDS ? recordFiles.resolve(value, rocks, handle(family)) : value;
-    }
-
-    List<ColumnFamilyHandle> handles() {
-        return handles;
     }
 
     /**
@@ -171,8 +137,9 @@ public final class Database {
     }
 
     private boolean hasCompactionBacklog() throws RocksDBException {
-        for (ColumnFamilyHandle family : handles) {
-            if (Integer.parseInt(rocks.getProperty(family, "rocksdb.num-files-at-level0")) >= LEVEL_0_TABLES_MAX) {
+        for (Family family : families.existing()) {
+            if (Integer.parseInt(rocks.getProperty(handle(family), "rocksdb.num-files-at-level0"))
+                    >= LEVEL_0_TABLES_MAX) {
                 return true;
             }
         }
@@ -181,7 +148,7 @@ public final class Database {
 
     private void requestFlush(boolean wait) throws RocksDBException {
         try (FlushOptions flush = new FlushOptions().setAllowWriteStall(true).setWaitForFlush(wait)) {
-            rocks.flush(flush, handles);
+            families.flush(flush);
         }
     }
 
@@ -198,35 +165,37 @@ public final class Database {
     }
 
     /**
-     * Links or copies the files into a new directory. Corruption that would make every later checkpoint fail causes a
+     * Flushes, and brings a checkpoint up to date. Fails unless its files include the given entry. Corruption that would make every later checkpoint fail causes a
      * {@link io.cairn.store.model.FaultException}.
      */
-    public void writeCheckpoint(Path directory) throws IOException, RocksDBException {
-        try (Checkpoint checkpoint = Checkpoint.create(rocks)) {
-            // The checkpoint's own flush waits until it would not stall writes, which may never happen under load.
+    public void writeCheckpoint(Checkpoint checkpoint, EntryId included) throws IOException, RocksDBException {
+        try {
             flush();
-            checkpoint.createCheckpoint(directory.toAbsolutePath().toString());
         } catch (RocksDBException e) {
             LiveFiles.verify(rocks);
             throw e;
         }
-        RocksManifest.verify(directory);
-        recordFiles.linkInto(directory);
+        // The Raft log will be purged up to this entry, so a missing entry could not be replayed.
+        long flushed = appliedIndex(ReadTier.PERSISTED_TIER);
+        if (flushed < included.index()) {
+            throw new IOException("the flushed files end at entry " + flushed + " instead of " + included);
+        }
+        checkpoint.update(rocks, origin, recordFiles.names());
     }
 
-    public BlobFiles blobFiles() {
+    public BlobFiles blobFiles(Family family) {
         try {
-            return BlobFiles.of(rocks, handle(Family.RECORDS));
+            return families.has(family) ? BlobFiles.of(rocks, handle(family)) : new BlobFiles(0, 0, 0);
         } catch (RocksDBException e) {
             throw RocksFailures.reading(e);
         }
     }
 
     /** Sums a numeric RocksDB property over the given families. */
-    public long sum(String property, Set<Family> families) throws RocksDBException {
+    public long sum(String property, Set<Family> summed) throws RocksDBException {
         long sum = 0;
-        for (Family family : families) {
-            sum += rocks.getLongProperty(handle(family), property);
+        for (Family family : families.existing()) {
+            sum += summed.contains(family) ? rocks.getLongProperty(handle(family), property) : 0;
         }
         return sum;
     }
@@ -240,8 +209,7 @@ public final class Database {
             if (flushOnClose) {
                 flushBeforeClose();
             }
-            handles.forEach(ColumnFamilyHandle::close);
-            rocks.close();
+            families.close();
             closed = true;
             Runnable action = afterClose;
             if (action != null) {
@@ -279,21 +247,5 @@ public final class Database {
         flushOnClose = false;
         rocks.setDBOptions(
                 MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
-    }
-
-    /** Pauses or resumes RocksDB's own compactions. Only one thread may call this method. */
-    public void pauseCompactions(boolean paused) throws RocksDBException {
-        if (!Boolean.valueOf(paused).equals(compactionsPaused)) {
-            // After a failure, the families may have different settings.
-            compactionsPaused = null;
-            for (Family family : Family.values()) {
-                rocks().setOptions(
-                                handle(family),
-                                MutableColumnFamilyOptions.builder()
-                                        .setDisableAutoCompactions(paused)
-                                        .build());
-            }
-            compactionsPaused = paused;
-        }
     }
 }

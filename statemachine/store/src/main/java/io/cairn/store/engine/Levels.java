@@ -2,6 +2,7 @@ package io.cairn.store.engine;
 
 import io.cairn.store.row.Family;
 import java.util.Arrays;
+import java.util.Collections;
 import java.util.List;
 import java.util.stream.Stream;
 import org.rocksdb.LevelMetaData;
@@ -37,7 +38,7 @@ public record Levels(List<List<SstFileMetaData>> levels, boolean hasLevel0) {
                     ? List.of(levels.get(0))
                     : levels.get(i).stream().map(List::of).toList();
             for (List<SstFileMetaData> inputs : choices) {
-                max = Math.max(max, bytes(inputs) + bytes(overlapping(next, inputs)));
+                max = Math.max(max, bytes(inputs) + bytes(overlapping(near(next, inputs), inputs)));
             }
         }
         return max;
@@ -56,6 +57,20 @@ public record Levels(List<List<SstFileMetaData>> levels, boolean hasLevel0) {
             above = overlapping(level, List.of(table));
         }
         return total;
+    }
+
+    /** Narrows a sorted level to the tables that overlap a single input, without visiting the others. */
+    private static List<SstFileMetaData> near(List<SstFileMetaData> sorted, List<SstFileMetaData> inputs) {
+        if (inputs.size() > 1) {
+            return sorted;
+        }
+        SstFileMetaData input = inputs.get(0);
+        int first = -1 - Collections.binarySearch(sorted, input, (table, key) -> beginsBeforeEnd(key, table) ? 1 : -1);
+        int end = first;
+        while (end < sorted.size() && beginsBeforeEnd(sorted.get(end), input)) {
+            end++;
+        }
+        return sorted.subList(first, end);
     }
 
     private static long bytes(List<SstFileMetaData> tables) {

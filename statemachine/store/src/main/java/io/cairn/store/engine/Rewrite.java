@@ -16,28 +16,33 @@ import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileMetaData;
 
 /**
- * Rewrites the files of a database to drop deleted data, in steps that fit a {@link RewriteBudget}. Runs concurrently
+ * Rewrites the files of a family to drop deleted data, in steps that fit a {@link RewriteBudget}. Runs concurrently
  * with reads and writes. Not thread-safe.
  */
 public final class Rewrite {
+    /** The most blob bytes that one step copies. Flushes pile up meanwhile, and would stall writes during a longer step. */
+    private static final long COPY_BYTES_MAX = 8L << 30;
+
     private final Database database;
+    private final Family family;
     private final RewriteBudget budget;
 
-    public Rewrite(Database database, RewriteBudget budget) {
+    public Rewrite(Database database, Family family, RewriteBudget budget) {
         this.database = database;
+        this.family = family;
         this.budget = budget;
     }
 
     /**
-     * Rewrites the tables of a family. This also deletes the blob files without live records, which needs no copying.
+     * Rewrites the tables. This also deletes the blob files without live records, which needs no copying.
      *
      * @param liveBytesMax an upper bound on the size of the rows that remain
      * @return false if a part of the tables did not fit the budget
      */
-    public boolean tables(Family family, long liveBytesMax) throws RocksDBException {
-        long wanted = Math.min(liveBytesMax, tableBytes(family));
+    public boolean tables(long liveBytesMax) throws RocksDBException {
+        long wanted = Math.min(liveBytesMax, tableBytes());
         if (budget.grant(wanted) >= wanted) {
-            compact(family, null, null);
+            compact(null, null);
             return true;
         }
         // A deletion in a memtable may lie outside the key ranges of all tables.
@@ -49,7 +54,7 @@ public final class Rewrite {
         for (int before = -1; remaining.size() != before; ) {
             before = remaining.size();
             for (Iterator<SstFileMetaData> tables = remaining.iterator(); tables.hasNext(); ) {
-                if (range(family, tables.next())) {
+                if (range(tables.next())) {
                     tables.remove();
                 }
             }
@@ -57,12 +62,12 @@ public final class Rewrite {
         return remaining.isEmpty();
     }
 
-    private long tableBytes(Family family) throws RocksDBException {
+    private long tableBytes() throws RocksDBException {
         return database.sum("rocksdb.live-sst-files-size", Set.of(family));
     }
 
     /** Compacts the key range of one table, unless an earlier step has replaced it. Returns false if it does not fit. */
-    private boolean range(Family family, SstFileMetaData table) throws RocksDBException {
+    private boolean range(SstFileMetaData table) throws RocksDBException {
         Levels levels = Levels.of(database, family);
         if (levels.tables().stream().noneMatch(live -> live.fileName().equals(table.fileName()))) {
             return true;
@@ -71,7 +76,7 @@ public final class Rewrite {
         if (budget.grant(wanted) < wanted) {
             return false;
         }
-        compact(family, table.smallestKey(), table.largestKey());
+        compact(table.smallestKey(), table.largestKey());
         return true;
     }
 
@@ -105,10 +110,10 @@ public final class Rewrite {
 
     /** Copies as many of the oldest files as the budget allows. Returns false if it allows none. */
     private boolean copyOldest(List<BlobFile> files) throws RocksDBException {
-        long tables = tableBytes(Family.RECORDS);
-        long left = budget.grant(
-                        tables + files.stream().mapToLong(BlobFile::liveBytes).sum())
-                - tables;
+        long tables = tableBytes();
+        // Each step also rewrites all tables, so it may copy as much as they hold.
+        long wanted = Math.min(files.stream().mapToLong(BlobFile::liveBytes).sum(), Math.max(tables, COPY_BYTES_MAX));
+        long left = Math.min(wanted, budget.grant(tables + wanted) - tables);
         int count = 0;
         while (count < files.size() && files.get(count).liveBytes() <= left) {
             left -= files.get(count++).liveBytes();
@@ -126,8 +131,8 @@ public final class Rewrite {
      * the share as text and reads only its whole part.
      */
     private boolean copyAll() throws RocksDBException {
-        long wanted = tableBytes(Family.RECORDS)
-                + blobs().stream().mapToLong(BlobFile::liveBytes).sum();
+        long wanted =
+                tableBytes() + blobs().stream().mapToLong(BlobFile::liveBytes).sum();
         if (budget.grant(wanted) < wanted) {
             return false;
         }
@@ -137,26 +142,26 @@ public final class Rewrite {
 
     private void copy(double share) throws RocksDBException {
         copyWhileCompacting(share);
-        compact(Family.RECORDS, null, null);
+        compact(null, null);
         copyWhileCompacting(0);
     }
 
     private List<BlobFile> blobs() throws RocksDBException {
-        return BlobFile.list(database.rocks(), database.handle(Family.RECORDS));
+        return BlobFile.list(database.rocks(), database.handle(family));
     }
 
     /** Makes compactions copy the live records of this share of the blob files, beginning with the oldest. */
     private void copyWhileCompacting(double share) throws RocksDBException {
         database.rocks()
                 .setOptions(
-                        database.handle(Family.RECORDS),
+                        database.handle(family),
                         MutableColumnFamilyOptions.builder()
                                 .setEnableBlobGarbageCollection(share > 0)
                                 .setBlobGarbageCollectionAgeCutoff(share)
                                 .build());
     }
 
-    private void compact(Family family, byte @Nullable [] first, byte @Nullable [] last) throws RocksDBException {
+    private void compact(byte @Nullable [] first, byte @Nullable [] last) throws RocksDBException {
         try (CompactRangeOptions options = new CompactRangeOptions()
                 // An exclusive compaction would block RocksDB's automatic compactions and eventually stall writes.
                 .setExclusiveManualCompaction(false)

@@ -38,9 +38,9 @@ public final class RowBatch implements RowSink, AutoCloseable {
     public void put(Family family, byte[] key, byte @Nullable [] value) {
         try {
             if (value == null) {
-                batch.delete(database.handle(family), key);
+                batch.delete(database.families().writable(family), key);
             } else {
-                batch.put(database.handle(family), key, value);
+                batch.put(database.families().writable(family), key, value);
             }
         } catch (RocksDBException e) {
             throw RocksFailures.writing(e);
@@ -59,7 +59,7 @@ public final class RowBatch implements RowSink, AutoCloseable {
         try {
             for (KeyRange range : rows.discarded()) {
                 batch.deleteRange(
-                        database.handle(families.apply(range.start())),
+                        database.families().writable(families.apply(range.start())),
                         range.start().unsafeArray(),
                         Objects.requireNonNull(range.end()).unsafeArray());
             }

@@ -8,7 +8,6 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.RowTables;
 import io.cairn.store.row.UserDataRows;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BiPredicate;
@@ -74,7 +73,9 @@ public record Rows(
 
         @Override
         public List<byte @Nullable []> prefetch(List<Bytes> keys) {
-            return keys.size() < 2 ? RowTable.super.prefetch(keys) : rows.readAll(family.apply(keys.get(0)), keys);
+            return keys.size() < 2
+                    ? RowTable.super.prefetch(keys)
+                    : rows.readAll(keys.stream().map(family).toList(), keys);
         }
 
         @Override
@@ -92,15 +93,15 @@ public record Rows(
         }
     }
 
-    private List<byte @Nullable []> readAll(Family family, List<Bytes> keys) {
+    private List<byte @Nullable []> readAll(List<Family> families, List<Bytes> keys) {
         try {
             List<byte @Nullable []> values = new ArrayList<>(keys.size());
             for (byte[] value : database.rocks()
                     .multiGetAsList(
                             options,
-                            Collections.nCopies(keys.size(), database.handle(family)),
+                            families.stream().map(database::handle).toList(),
                             keys.stream().map(Bytes::unsafeArray).toList())) {
-                values.add(value == null ? null : database.resolve(family, value));
+                values.add(value == null ? null : database.resolve(families.get(values.size()), value));
             }
             return values;
         } catch (RocksDBException e) {

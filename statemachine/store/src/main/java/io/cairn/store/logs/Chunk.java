@@ -8,13 +8,14 @@ import io.cairn.store.model.FaultException;
 import io.cairn.store.model.Records;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import java.util.List;
 
 /**
  * Consecutive records of one append, stored as one row. The key ends in the last position, so a seek to any position
  * finds its chunk.
  *
  * <pre>
- * key = 'd' log:fixed64 last:fixed64
+ * key = ('d' | 'h') log:fixed64 last:fixed64
  * row = first:varint sequence:varint previous:varint offset:varint timeMillis:varint count:varint record*
  * </pre>
  *
@@ -41,13 +42,24 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
      *
      * @param log the {@link LogHead#id}
      */
-    static Bytes key(long log, long position) {
-        return UserDataRows.LOG_CHUNK.key(UserDataRows.sortable(log), UserDataRows.sortable(position));
+    static Bytes key(long log, long position, boolean expiring) {
+        UserDataRows kind = expiring ? UserDataRows.EXPIRING_CHUNK : UserDataRows.LOG_CHUNK;
+        return kind.key(UserDataRows.sortable(log), UserDataRows.sortable(position));
     }
 
-    /** Returns the row range of the chunks whose last position is at least {@code from} and below {@code to}. */
-    static KeyRange range(long log, long from, long to) {
-        return new KeyRange(key(log, from), key(log, to));
+    static Bytes key(LogHead log, long position) {
+        return key(log.id(), position, log.isExpiring(position));
+    }
+
+    /** Returns the row ranges, in order, of the chunks whose last position is at least {@code from} and below {@code to}. */
+    static List<KeyRange> ranges(LogHead log, long from, long to) {
+        return log.isExpiring(from) || !log.isExpiring(to - 1)
+                ? List.of(range(log, from, to))
+                : List.of(range(log, from, log.expiringFrom()), range(log, log.expiringFrom(), to));
+    }
+
+    private static KeyRange range(LogHead log, long from, long to) {
+        return new KeyRange(key(log, from), key(log.id(), to, log.isExpiring(from)));
     }
 
     /**
@@ -56,7 +68,7 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
      * @param position a position between the log's first and last positions, inclusive
      */
     static Chunk at(RowTable table, LogHead log, long position) {
-        return table.first(range(log.id(), position, log.next()), 1).stream()
+        return table.first(range(log, position, log.next()), 1).stream()
                 .map(row -> decode(row.getValue()))
                 .filter(chunk -> chunk.first <= position)
                 .findFirst()

@@ -1,6 +1,5 @@
 package io.cairn.store.logs;
 
-import io.cairn.common.Bytes;
 import io.cairn.store.row.RowTable;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +37,7 @@ final class ChunkFetcher {
         List<ChunkIndex> rows = List.copyOf(waiting);
         waiting.clear();
         List<byte @Nullable []> fetched =
-                table.prefetch(rows.stream().map(ChunkFetcher::key).toList());
+                table.prefetch(rows.stream().map(ChunkIndex::chunkKey).toList());
         long bytes = 0;
         for (int i = 0; i < rows.size(); i++) {
             ChunkIndex row = rows.get(i);
@@ -53,13 +52,9 @@ final class ChunkFetcher {
         return OptionalLong.empty();
     }
 
-    private static Bytes key(ChunkIndex row) {
-        return Chunk.key(row.log(), row.lastPosition());
-    }
-
     /** Returns null if the chunk was removed, and its index row has not been swept yet. */
     private byte @Nullable [] load(ChunkIndex index) {
-        byte[] row = table.row(key(index));
+        byte[] row = table.row(index.chunkKey());
         if (row == null) {
             LogHead log = LogHead.load(table, index.name());
             if (log.id() == index.log() && log.first() <= index.lastPosition()) {

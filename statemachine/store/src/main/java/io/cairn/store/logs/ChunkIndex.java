@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key = 's' lastSequence:fixed64
- * row = name log:varint lastPosition:varint count:varint previous:varint timeMillis:varint
+ * row = name log:varint lastPosition:varint count:varint previous:varint timeMillis:varint expiring:byte?
  * </pre>
  *
  * @param log the {@link LogHead#id}
@@ -24,7 +24,14 @@ import org.jspecify.annotations.Nullable;
  *     deleted without reading its chunks
  */
 record ChunkIndex(
-        long lastSequence, String name, long log, long lastPosition, long count, long previous, long timeMillis) {
+        long lastSequence,
+        String name,
+        long log,
+        long lastPosition,
+        long count,
+        long previous,
+        long timeMillis,
+        boolean expiring) {
     static ChunkIndex of(LogHead log, Chunk chunk) {
         return new ChunkIndex(
                 chunk.lastSequence(),
@@ -33,7 +40,12 @@ record ChunkIndex(
                 chunk.next() - 1,
                 chunk.records().count(),
                 chunk.previous(),
-                chunk.timeMillis());
+                chunk.timeMillis(),
+                log.isExpiring(chunk.first()));
+    }
+
+    Bytes chunkKey() {
+        return Chunk.key(log, lastPosition, expiring);
     }
 
     static Bytes key(long lastSequence) {
@@ -88,15 +100,14 @@ record ChunkIndex(
                         in.readVarint(),
                         in.readVarint(),
                         in.readVarint(),
-                        in.readVarint()));
+                        in.readVarint(),
+                        in.remaining() > 0 && in.readByte() != 0));
     }
 
     byte[] encode() {
         ByteWriter out = new ByteWriter().writeText(name).writeVarint(log).writeVarint(lastPosition);
-        return out.writeVarint(count)
-                .writeVarint(previous)
-                .writeVarint(timeMillis)
-                .toArray();
+        out.writeVarint(count).writeVarint(previous).writeVarint(timeMillis);
+        return (expiring ? out.writeByte(1) : out).toArray();
     }
 
     /** Returns how many of the chunk's records follow a sequence number, which must be below {@link #lastSequence}. */

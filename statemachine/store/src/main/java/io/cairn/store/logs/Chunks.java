@@ -53,7 +53,7 @@ final class Chunks {
     }
 
     private void put(LogHead log, Chunk chunk) {
-        rows.put(Chunk.key(log.id(), chunk.next() - 1), chunk.encode());
+        rows.put(Chunk.key(log, chunk.next() - 1), chunk.encode());
         rows.put(ChunkIndex.key(chunk.lastSequence()), ChunkIndex.of(log, chunk).encode());
     }
 
@@ -100,13 +100,13 @@ final class Chunks {
     /** Deletes the whole chunks before a position. */
     private void drop(LogHead log, long before, long offset, long lastSequence) {
         if (offset - log.firstOffset() + RECORD_OVERHEAD * (before - log.first()) >= DISCARD_BYTES_MIN) {
-            table.discard(Chunk.range(log.id(), log.first(), before));
+            Chunk.ranges(log, log.first(), before).forEach(table::discard);
         } else {
             // The keys come from the index, so that a corrupt chunk can be deleted.
             for (ChunkIndex row = ChunkIndex.load(table, lastSequence);
                     row != null && row.lastPosition() >= log.first();
                     row = ChunkIndex.load(table, row.previous())) {
-                rows.delete(Chunk.key(log.id(), row.lastPosition()));
+                rows.delete(row.chunkKey());
             }
         }
         sweep(lastSequence);

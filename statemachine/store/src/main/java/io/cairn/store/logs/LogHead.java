@@ -18,6 +18,8 @@ import io.cairn.store.row.UserDataRows;
  *     name, or 0 if the log does not exist
  * @param lastSequence the sequence number of the last record, even if it is trimmed, or 0 if there was none
  * @param lastTrim the sequence number of the last trim, or 0 if there was none. See {@link Removals}
+ * @param expiringFrom the position from which the chunks are {@link UserDataRows#EXPIRING_CHUNK} rows, or 0 if none is. A 0
+ *     is not stored
  */
 public record LogHead(
         String name,
@@ -28,10 +30,11 @@ public record LogHead(
         long nextOffset,
         long lastSequence,
         long lastTrim,
-        Retention retention) {
+        Retention retention,
+        long expiringFrom) {
     static LogHead load(RowTable table, String name) {
         byte[] row = table.row(key(name));
-        return row == null ? new LogHead(name, 0, 1, 1, 0, 0, 0, 0, Retention.NONE) : decode(name, row);
+        return row == null ? new LogHead(name, 0, 1, 1, 0, 0, 0, 0, Retention.NONE, 0) : decode(name, row);
     }
 
     public static LogHead decode(String name, byte[] row) {
@@ -46,7 +49,8 @@ public record LogHead(
                         in.readVarint(),
                         in.readVarint(),
                         in.readVarint(),
-                        Retention.read(in)));
+                        Retention.read(in),
+                        in.remaining() > 0 ? in.readVarint() : 0));
     }
 
     static Bytes key(String name) {
@@ -60,7 +64,7 @@ public record LogHead(
                 .writeVarint(lastSequence)
                 .writeVarint(lastTrim);
         retention.write(out);
-        return out.toArray();
+        return (expiringFrom == 0 ? out : out.writeVarint(expiringFrom)).toArray();
     }
 
     boolean exists() {
@@ -73,7 +77,18 @@ public record LogHead(
 
     /** Returns this head if the log exists, or else the head of a new log that is created at this sequence number. */
     LogHead createdAt(long sequence) {
-        return exists() ? this : new LogHead(name, sequence, first, next, firstOffset, nextOffset, 0, 0, retention);
+        return exists() ? this : new LogHead(name, sequence, first, next, firstOffset, nextOffset, 0, 0, retention, 0);
+    }
+
+    /** Returns this head, changed so that further records count as expiring if the log has a retention or was trimmed. */
+    LogHead withLifetime() {
+        return expiringFrom == 0 && (lastTrim != 0 || retention.hasBound())
+                ? new LogHead(name, id, first, next, firstOffset, nextOffset, lastSequence, lastTrim, retention, next)
+                : this;
+    }
+
+    boolean isExpiring(long position) {
+        return expiringFrom != 0 && position >= expiringFrom;
     }
 
     LogHead after(Chunk chunk) {
@@ -86,15 +101,16 @@ public record LogHead(
                 chunk.nextOffset(),
                 chunk.lastSequence(),
                 lastTrim,
-                retention);
+                retention,
+                expiringFrom);
     }
 
     LogHead from(long position, long offset, long trim) {
-        return new LogHead(name, id, position, next, offset, nextOffset, lastSequence, trim, retention);
+        return new LogHead(name, id, position, next, offset, nextOffset, lastSequence, trim, retention, expiringFrom);
     }
 
     LogHead with(Retention other) {
-        return new LogHead(name, id, first, next, firstOffset, nextOffset, lastSequence, lastTrim, other);
+        return new LogHead(name, id, first, next, firstOffset, nextOffset, lastSequence, lastTrim, other, expiringFrom);
     }
 
     public LogInfo info() {

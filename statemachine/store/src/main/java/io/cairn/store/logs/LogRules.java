@@ -203,7 +203,7 @@ public final class LogRules {
     }
 
     private Outcome.Appended append(LogHead before, Records records) {
-        LogHead log = chunks.append(before, records, nowMillis);
+        LogHead log = chunks.append(versions.get().hasV20() ? before.withLifetime() : before, records, nowMillis);
         if (before.isEmpty()) {
             scheduleExpiry(log);
         }

@@ -1,5 +1,6 @@
 package io.cairn.store.logs;
 
+import io.cairn.statemachine.KeyRange;
 import io.cairn.store.logs.LogReader.Backlog;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
@@ -109,7 +110,11 @@ final class SingleLogReader extends LogReader {
             visit(last, visitor);
         } else {
             position = positionAfter(after);
-            table.scan(Chunk.range(log.id(), position, log.next()), (key, row) -> visit(Chunk.decode(row), visitor));
+            for (KeyRange range : Chunk.ranges(log, position, log.next())) {
+                if (stoppedAfter == end()) {
+                    table.scan(range, (key, row) -> visit(Chunk.decode(row), visitor));
+                }
+            }
         }
         if (stoppedAfter == end() && position < log.next()) {
             throw Chunk.missing(log.name(), position);
@@ -126,7 +131,7 @@ final class SingleLogReader extends LogReader {
         if (behind <= 0 || behind > Chunk.RECORDS_MAX || log.first() == log.next()) {
             return null;
         }
-        byte[] row = table.row(Chunk.key(log.id(), log.next() - 1));
+        byte[] row = table.row(Chunk.key(log, log.next() - 1));
         Chunk last = row == null ? null : Chunk.decode(row);
         return last != null && last.previous() <= after ? last : null;
     }

@@ -1,5 +1,6 @@
 package io.cairn.store.model;
 
+import io.cairn.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -11,13 +12,22 @@ import java.util.stream.Collectors;
  * complete when every member has read all of its data and reported the same hash. Times are by the cluster's clock, in
  * epoch milliseconds.
  *
- * @param index the index of the entry that began the newest check, and whose state is hashed; 0 if there was none
+ * <p>A large store is checked in {@linkplain StatePart parts}. Each part has its own entry and reports, and is repeated until
+ * all members agree on it.
+ *
+ * @param index the index of the entry that began the newest check or part, and whose state is hashed; 0 if there was none
  * @param begunMillis the time of that entry
  * @param reports the reports of that check, at most one for each member
  * @param incomplete the number of checks begun since the last complete check, including a running check
- * @param completeMillis when the last complete check began; 0 if there was none
+ * @param completeMillis when the last check or part began on which all members agreed; 0 if there was none
  */
-public record CheckStatus(long index, long begunMillis, List<Report> reports, int incomplete, long completeMillis) {
+public record CheckStatus(
+        long index,
+        long begunMillis,
+        List<Report> reports,
+        int incomplete,
+        long completeMillis,
+        CheckProgress progress) {
     public static final CheckStatus NONE = new CheckStatus(0, 0, List.of(), 0, 0);
 
     /**
@@ -28,6 +38,11 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
 
     public CheckStatus {
         reports = List.copyOf(reports);
+    }
+
+    /** Creates the status of a check that has a single part. */
+    public CheckStatus(long index, long begunMillis, List<Report> reports, int incomplete, long completeMillis) {
+        this(index, begunMillis, reports, incomplete, completeMillis, CheckProgress.NONE);
     }
 
     /**
@@ -58,24 +73,46 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
         }
     }
 
-    /** Returns the status after an entry has begun a new check, which supersedes the previous check. */
+    /** Returns the status after an entry has begun the next part, an incomplete part again, or a new check. */
     public CheckStatus begin(long entry, long timeMillis) {
-        return entry == index ? this : new CheckStatus(entry, timeMillis, List.of(), incomplete + 1, completeMillis);
+        if (entry == index) {
+            return this;
+        }
+        CheckProgress next =
+                continues() ? progress.advanced(index) : isComplete() ? CheckProgress.NONE : progress.repeated();
+        return new CheckStatus(entry, timeMillis, List.of(), incomplete + 1, completeMillis, next);
     }
 
     /**
      * Returns the status with one more report.
      *
-     * @param members the IDs of the members that must report for the check to be complete
+     * @param next see {@link StatePart#next}. The hash covers it, so members that agree have reported the same
+     * @param bytes the size of the part
+     * @param members the IDs of the members that must report for the part to be complete
      */
-    public CheckStatus with(Report report, List<Long> members) {
+    public CheckStatus with(Report report, Bytes next, long bytes, List<Long> members) {
         List<Report> all = new ArrayList<>(reports);
         all.add(report);
-        CheckStatus next = new CheckStatus(index, begunMillis, all, incomplete, completeMillis);
-        Map<Long, Integer> hashes = next.hashes();
-        boolean complete = hashes.keySet().containsAll(members)
+        CheckProgress reported = progress.until(next, bytes);
+        CheckStatus status = new CheckStatus(index, begunMillis, all, incomplete, completeMillis, reported);
+        Map<Long, Integer> hashes = status.hashes();
+        boolean agree = hashes.keySet().containsAll(members)
                 && members.stream().map(hashes::get).distinct().count() == 1;
-        return complete ? new CheckStatus(index, begunMillis, all, 0, begunMillis) : next;
+        if (incomplete == 0) {
+            // The report of a former member must not change where the check continues.
+            return new CheckStatus(index, begunMillis, all, 0, completeMillis, progress);
+        }
+        return agree ? new CheckStatus(index, begunMillis, all, 0, begunMillis, reported) : status;
+    }
+
+    /** Returns whether all members agree on the newest part, and a further part is to follow. */
+    public boolean continues() {
+        return incomplete == 0 && progress.hasNext();
+    }
+
+    /** Returns the index of the entry that began the first part of the newest check. */
+    public long firstIndex() {
+        return progress.firstIndex() == 0 ? index : progress.firstIndex();
     }
 
     /** Returns a member's report for the newest check, or empty if the member has not reported. */
@@ -92,10 +129,10 @@ public record CheckStatus(long index, long begunMillis, List<Report> reports, in
 
     /** Returns whether a check has been started and the newest check is complete. */
     public boolean isComplete() {
-        return index > 0 && incomplete == 0;
+        return index > 0 && incomplete == 0 && !progress.hasNext();
     }
 
-    /** Returns the age of the last complete check in milliseconds, or -1 if there is none. */
+    /** Returns the age of the last complete check or part in milliseconds, or -1 if there is none. */
     public long ageMillis(long nowMillis) {
         return completeMillis == 0 ? -1 : Math.max(0, nowMillis - completeMillis);
     }

@@ -24,6 +24,10 @@ public record Retention(long records, long bytes, long ageMillis, boolean waitsF
         this(records, bytes, ageMillis, false);
     }
 
+    public boolean hasBound() {
+        return records > 0 || bytes > 0 || ageMillis > 0;
+    }
+
     public static Retention read(ByteReader in) {
         return new Retention(in.readVarint(), in.readVarint(), in.readVarint(), in.readByte() != 0);
     }

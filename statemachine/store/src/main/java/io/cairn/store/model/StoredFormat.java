@@ -51,7 +51,16 @@ public enum StoredFormat {
             new Change(
                     "A log waits for a cursor on a prefix in a row, instead of retrying every minute.",
                     "LogRules",
-                    "WaitingLogs"));
+                    "WaitingLogs"),
+            new Change(
+                    "The records of a log that gets trimmed have a column family of their own.",
+                    "LogHead",
+                    "ChunkIndex",
+                    "Families"),
+            new Change(
+                    "A full check has parts, and the membership row can end with its progress.",
+                    "CheckStatus",
+                    "ClusterMetadataCodec"));
 
     /**
      * One change of the rows or of a command's effect.

@@ -24,7 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import org.jspecify.annotations.Nullable;
+import java.util.stream.Stream;
 import org.rocksdb.ColumnFamilyDescriptor;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.ColumnFamilyOptions;
@@ -121,7 +121,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
     }
 
     private interface Scrub {
-        void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, RecordFiles recordFiles)
+        void run(RocksDB rocks, List<ColumnFamilyHandle> records, RecordFiles recordFiles)
                 throws IOException, RocksDBException;
     }
 
@@ -129,7 +129,11 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         RocksVersion.loaded().requireReadable(files);
         List<byte[]> all = labels(files);
         List<Bytes> names = all.stream().map(Bytes::unsafeWrap).toList();
-        int records = names.indexOf(Bytes.unsafeWrap(Family.RECORDS.label()));
+        List<Integer> records = Stream.of(Family.values())
+                .filter(Family::holdsRecords)
+                .map(family -> names.indexOf(Bytes.unsafeWrap(family.label())))
+                .filter(index -> index >= 0)
+                .toList();
         int meta = names.indexOf(Bytes.unsafeWrap(Family.META.label()));
         if (meta < 0) {
             throw FaultException.corruption("store in " + files + " is corrupt: it has no metadata", null);
@@ -137,7 +141,7 @@ public record Inspection(StoredState state, Configuration configuration, List<Me
         read(files, all, (rocks, families) -> {
             scrub.run(
                     rocks,
-                    records < 0 ? null : families.get(records),
+                    records.stream().map(families::get).toList(),
                     RecordFiles.list(files, rocks, families.get(meta)));
             return files;
         });

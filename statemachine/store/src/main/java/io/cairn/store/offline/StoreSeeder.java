@@ -21,6 +21,7 @@ import io.cairn.store.model.Member;
 import io.cairn.store.model.Restore;
 import io.cairn.store.model.SpareTable;
 import io.cairn.store.model.StoredState;
+import io.cairn.store.rocksdb.Checkpoint;
 import io.cairn.store.rocksdb.Generations;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.row.Family;
@@ -148,7 +149,7 @@ public final class StoreSeeder {
     public static void writeCheckpoint(Path directory, Path files) throws IOException {
         Database database = Database.open(Generations.open(directory).live(), StoreOptions.DEFAULTS, false);
         try {
-            database.writeCheckpoint(files);
+            database.writeCheckpoint(new Checkpoint(files), EntryId.START);
         } catch (RocksDBException e) {
             throw new IOException("cannot write a snapshot to " + files + ": " + e.getMessage(), e);
         } finally {

@@ -13,6 +13,8 @@ import io.cairn.store.row.Family;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 
@@ -31,7 +33,7 @@ public final class UserDataExport implements AutoCloseable {
 
     private final StoreMetadata metadata;
     private final Scan userData;
-    private final Scan records;
+    private final List<Scan> scans;
 
     /** Null before the first item. */
     private @Nullable Scan current;
@@ -41,11 +43,12 @@ public final class UserDataExport implements AutoCloseable {
     public UserDataExport(Rows rows, StoreMetadata metadata) {
         this.metadata = metadata;
         this.userData = rows.scan(Family.USER_DATA, null);
-        this.records = rows.scan(
-                Family.RECORDS,
-                Objects.requireNonNull(
-                                UserDataRows.LOG_CHUNK.range(KeyRange.all()).end())
-                        .unsafeArray());
+        Bytes afterChunks = Objects.requireNonNull(
+                UserDataRows.LOG_CHUNK.range(KeyRange.all()).end());
+        this.scans = new ArrayList<>(List.of(userData, rows.scan(Family.RECORDS, afterChunks.unsafeArray())));
+        if (rows.database().families().has(Family.EXPIRING)) {
+            scans.add(rows.scan(Family.EXPIRING, null));
+        }
     }
 
     /** Returns the next item, or null at the end, after which this method must not be called again. */
@@ -56,9 +59,9 @@ public final class UserDataExport implements AutoCloseable {
             hasRow = userData.seek(FIRST_ROW);
             return hasData ? header() : null;
         }
-        if (!hasRow && !current.equals(records)) {
-            current = records;
-            hasRow = records.seek(FIRST_ROW);
+        while (!hasRow && scans.indexOf(current) < scans.size() - 1) {
+            current = scans.get(scans.indexOf(current) + 1);
+            hasRow = current.seek(FIRST_ROW);
         }
         if (!hasRow) {
             return null;
@@ -101,7 +104,6 @@ public final class UserDataExport implements AutoCloseable {
 
     @Override
     public void close() {
-        userData.close();
-        records.close();
+        scans.forEach(Scan::close);
     }
 }

@@ -8,9 +8,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import java.util.function.LongConsumer;
@@ -108,11 +108,11 @@ public record RecordFiles(Path directory, Map<Long, Long> sizes) {
                 : FaultException.corruption("cannot read the store: " + failure, failure);
     }
 
-    /** Links the files into a checkpoint that RocksDB has just written. The caller syncs its directory. */
-    public void linkInto(Path checkpoint) throws IOException {
-        for (long number : sizes.keySet()) {
-            Files.createLink(RecordFileFormat.path(checkpoint, number), existing(number));
-        }
+    /** Returns the names of the files, which a checkpoint must link. */
+    public List<String> names() {
+        return sizes.keySet().stream()
+                .map(number -> String.valueOf(existing(number).getFileName()))
+                .toList();
     }
 
     /** Verifies the checksum of every chunk. The throttle receives the size of each frame. */

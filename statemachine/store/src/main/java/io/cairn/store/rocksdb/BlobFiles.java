@@ -13,7 +13,7 @@ import org.rocksdb.RocksDBException;
  */
 public record BlobFiles(long count, long bytes, long garbageBytes) {
     /**
-     * The number of small files above which they are merged. Every snapshot links and lists each file, so a low rate of
+     * The number of small files above which they are merged. Every snapshot lists each file, so a low rate of
      * appends must not leave one file per flush forever.
      */
     private static final long SMALL_FILES_MAX = 256;
@@ -23,6 +23,9 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
      * files, so merges become rarer as the logs grow.
      */
     private static final long SMALL_FILE_BYTES = 2 << 20;
+
+    /** The number of files above which they are merged in any case. The largest store then has half as many. */
+    private static final long FILES_MAX = 1 << 19;
 
     /**
      * The files are rewritten if more than a tenth of their size is garbage. For example, files of 500 MB are rewritten
@@ -40,7 +43,7 @@ public record BlobFiles(long count, long bytes, long garbageBytes) {
 
     /** Returns whether there are so many small files that they should be merged. */
     public boolean isFragmented() {
-        return count > SMALL_FILES_MAX + bytes / SMALL_FILE_BYTES;
+        return count > SMALL_FILES_MAX + Math.min(bytes / SMALL_FILE_BYTES, FILES_MAX);
     }
 
     public boolean isWorthRewriting() {

@@ -135,7 +135,7 @@ public final class Generations {
 
     /**
      * Copies a database's files. Tables, blob files and record files never change, so they are hard-linked; the few small files that RocksDB
-     * rewrites are always copied.
+     * rewrites are always copied. The linked files must be durable already.
      */
     public static void copyFiles(Path from, Path to) throws IOException {
         for (Path file : DurableFiles.list(from)) {
@@ -144,8 +144,8 @@ public final class Generations {
                 Files.createLink(target, file);
             } else {
                 Files.copy(file, target);
+                DurableFiles.sync(target);
             }
-            DurableFiles.sync(target);
         }
         DurableFiles.sync(to);
     }

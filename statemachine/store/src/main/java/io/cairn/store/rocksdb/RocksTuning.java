@@ -20,7 +20,7 @@ import org.rocksdb.IndexType;
 import org.rocksdb.InfoLogLevel;
 import org.rocksdb.LRUCache;
 
-/** RocksDB options for one database. Closed once the database is open, since RocksDB keeps its own references. */
+/** RocksDB options for one database. */
 public final class RocksTuning implements AutoCloseable {
     /**
      * The number of RocksDB's background jobs. RocksDB normally runs one flush and one compaction at a time, which
@@ -61,7 +61,7 @@ public final class RocksTuning implements AutoCloseable {
      * the history are always for rows that exist.
      */
     private static final Set<Family> FILTERED =
-            EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE, Family.RECORDS);
+            EnumSet.of(Family.USER_DATA, Family.LATEST, Family.META, Family.LEASE, Family.RECORDS, Family.EXPIRING);
 
     /**
      * The size of a memtable's Bloom filter, as a fraction of the memtable. The filter saves a search of the memtable
@@ -156,7 +156,7 @@ public final class RocksTuning implements AutoCloseable {
         if (family == Family.LATEST) {
             tuned.setMemtableWholeKeyFiltering(true).setMemtablePrefixBloomSizeRatio(MEMTABLE_FILTER_SHARE);
         }
-        if (family == Family.RECORDS) {
+        if (family.holdsRecords()) {
             tuned.setLevel0SlowdownWritesTrigger(RECORD_TABLES_BEFORE_STALL)
                     .setLevel0StopWritesTrigger(2 * RECORD_TABLES_BEFORE_STALL)
                     .setEnableBlobFiles(true)

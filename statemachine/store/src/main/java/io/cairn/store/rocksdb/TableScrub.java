@@ -5,9 +5,11 @@ import java.io.FileNotFoundException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.LongConsumer;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Predicate;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.LiveFileMetaData;
 import org.rocksdb.Options;
@@ -26,32 +28,33 @@ public final class TableScrub {
     /**
      * Verifies all tables and blob files.
      *
-     * @param records the family that has blob files, or null if the database has no such family
+     * @param records the families that have blob files
      */
-    public static void run(RocksDB rocks, @Nullable ColumnFamilyHandle records, LongConsumer throttle)
+    public static void run(RocksDB rocks, List<ColumnFamilyHandle> records, LongConsumer throttle)
             throws RocksDBException {
-        verifyTables(rocks, throttle);
-        if (records != null) {
-            forEachBlobFile(rocks, file -> {
-                verifyFrame(file, records.getID());
-                throttle.accept(BlobFileFormat.FRAME_BYTES);
-                verifyRecords(file, throttle);
-            });
-        }
+        verifyTables(rocks, table -> true, true, throttle);
+        verifyBlobFiles(rocks, records, file -> true, throttle);
     }
 
     /**
      * Verifies that no table is missing, and that the blob files belong to their family. {@link #verifyFile} cannot
      * check either.
      */
-    public static void verifyStructure(RocksDB rocks, @Nullable ColumnFamilyHandle records) throws RocksDBException {
+    public static void verifyStructure(RocksDB rocks, List<ColumnFamilyHandle> records) throws RocksDBException {
         for (LiveFileMetaData table : rocks.getLiveFilesMetaData()) {
             if (path(table).toFile().length() != table.size()) {
                 throw failure(Status.Code.Corruption, path(table) + " is missing or has the wrong size");
             }
         }
-        if (records != null) {
-            forEachBlobFile(rocks, file -> verifyFrame(file, records.getID()));
+        verifyBlobFiles(rocks, records, file -> false, bytes -> {});
+    }
+
+    /** Verifies the table or the blob file of this name, if the database has it. */
+    public static void verifyNamed(RocksDB rocks, List<ColumnFamilyHandle> records, String name)
+            throws RocksDBException {
+        verifyTables(rocks, table -> path(table).endsWith(name), true, bytes -> {});
+        for (ColumnFamilyHandle family : records) {
+            verifyBlobFiles(rocks, family, file -> file.name().equals(name), file -> true, bytes -> {});
         }
     }
 
@@ -70,19 +73,49 @@ public final class TableScrub {
         }
     }
 
-    private interface BlobFileCheck {
-        void verify(Path file) throws RocksDBException;
+    /**
+     * Verifies the header and the footer of every blob file.
+     *
+     * @param inFull selects the files whose records are verified too
+     */
+    public static void verifyBlobFiles(
+            RocksDB rocks, List<ColumnFamilyHandle> records, Predicate<BlobFile> inFull, LongConsumer throttle)
+            throws RocksDBException {
+        for (ColumnFamilyHandle family : records) {
+            verifyBlobFiles(rocks, family, file -> true, inFull, throttle);
+        }
     }
 
-    private static void forEachBlobFile(RocksDB rocks, BlobFileCheck check) throws RocksDBException {
-        for (String name : liveBlobFiles(rocks)) {
+    private static void verifyBlobFiles(
+            RocksDB rocks,
+            ColumnFamilyHandle family,
+            Predicate<BlobFile> selected,
+            Predicate<BlobFile> inFull,
+            LongConsumer throttle)
+            throws RocksDBException {
+        Map<Path, RocksDBException> failures = new LinkedHashMap<>();
+        for (BlobFile blobs :
+                BlobFile.list(rocks, family).stream().filter(selected).toList()) {
+            Path file = Path.of(rocks.getName(), blobs.name());
             try {
-                check.verify(Path.of(rocks.getName(), name));
-            } catch (RocksDBException e) {
-                // A compaction may have deleted the file.
-                if (liveBlobFiles(rocks).contains(name)) {
-                    throw e;
+                verifyFrame(file, family.getID());
+                throttle.accept(BlobFileFormat.FRAME_BYTES);
+                if (inFull.test(blobs)) {
+                    verifyRecords(file, throttle);
                 }
+            } catch (RocksDBException e) {
+                failures.put(file, e);
+            }
+        }
+        throwIfLive(rocks, failures);
+    }
+
+    /** Ignores the files that a compaction has deleted. It has verified the data that it kept. */
+    private static void throwIfLive(RocksDB rocks, Map<Path, RocksDBException> failures) throws RocksDBException {
+        for (String name : failures.isEmpty() ? List.<String>of() : rocks.getLiveFiles(false).files) {
+            RocksDBException failure = failures.get(Path.of(rocks.getName(), name));
+            if (failure != null) {
+                throw failure;
             }
         }
     }
@@ -128,29 +161,27 @@ public final class TableScrub {
         return new RocksDBException(message, new Status(code, Status.SubCode.None, message));
     }
 
-    private static List<String> liveBlobFiles(RocksDB rocks) throws RocksDBException {
-        return rocks.getLiveFiles(false).files.stream()
-                .filter(name -> name.endsWith(".blob"))
-                .toList();
-    }
-
-    private static void verifyTables(RocksDB rocks, LongConsumer throttle) throws RocksDBException {
+    /** @param bypassesCache whether to read from the disk even if the operating system has cached a table */
+    public static void verifyTables(
+            RocksDB rocks, Predicate<LiveFileMetaData> selected, boolean bypassesCache, LongConsumer throttle)
+            throws RocksDBException {
+        Map<Path, RocksDBException> failures = new LinkedHashMap<>();
         // Only a reader that knows the filter policy finds the partitions of a filter.
         try (RocksTuning tuning = new RocksTuning(StoreOptions.DEFAULTS, false);
-                Options direct = new Options(tuning.database(), tuning.of(Family.LATEST)).setUseDirectReads(true);
+                Options direct =
+                        new Options(tuning.database(), tuning.of(Family.LATEST)).setUseDirectReads(bypassesCache);
                 Options buffered = new Options(tuning.database(), tuning.of(Family.LATEST))) {
-            for (LiveFileMetaData table : rocks.getLiveFilesMetaData()) {
+            for (LiveFileMetaData table :
+                    rocks.getLiveFilesMetaData().stream().filter(selected).toList()) {
                 try {
                     verify(path(table), direct, buffered);
                 } catch (RocksDBException e) {
-                    // A compaction may have deleted the table, after verifying the data that it kept.
-                    if (isLive(rocks, table)) {
-                        throw e;
-                    }
+                    failures.put(path(table), e);
                 }
-                throttle.accept(table.size());
+                throttle.accept(bypassesCache ? table.size() : 0);
             }
         }
+        throwIfLive(rocks, failures);
     }
 
     private static void verify(Path table, Options direct, Options buffered) throws RocksDBException {
@@ -172,11 +203,6 @@ public final class TableScrub {
         } catch (RocksDBException e) {
             throw RocksFailures.cannotOpenReadableFile(e) ? cannotOpen(e) : e;
         }
-    }
-
-    private static boolean isLive(RocksDB rocks, LiveFileMetaData table) {
-        List<LiveFileMetaData> live = rocks.getLiveFilesMetaData();
-        return live.stream().anyMatch(other -> other.fileName().equals(table.fileName()));
     }
 
     private static Path path(LiveFileMetaData table) {

@@ -16,6 +16,9 @@
  * {@code findings/rocksdb-verify-checksum-skips-blob-files.sh}), so {@code TableScrub} reads every record in them, and
  * the header and footer of each file.
  *
+ * <p>RocksDB frees a mixed file only by copying all older files too. The records of logs that get trimmed therefore have
+ * their own column family, and so their own files.
+ *
  * <p>An alternative design would store the records in a column family in commit order, and would need no references.
  * However, each trim would put tombstones into its old tables, and so cause the records of all other logs to be
  * rewritten.

@@ -18,7 +18,12 @@ public enum Family {
     /** Leases and their attached keys; see {@code LeaseKeys}. */
     LEASE("lease"),
     /** The records of the logs; see {@link UserDataRows#family}. */
-    RECORDS("records");
+    RECORDS("records"),
+    /**
+     * The records of logs that get trimmed. RocksDB can free a file that mixes them with permanent records only by copying
+     * all older files too. It must stay the last family; see {@code Families}.
+     */
+    EXPIRING("expiring");
 
     private final String label;
 
@@ -28,6 +33,10 @@ public enum Family {
 
     public byte[] label() {
         return label.getBytes(StandardCharsets.UTF_8);
+    }
+
+    public boolean holdsRecords() {
+        return this == RECORDS || this == EXPIRING;
     }
 
     public static boolean isKnown(byte[] label) {

@@ -36,7 +36,7 @@ public interface RowTable {
     }
 
     /**
-     * Looks up rows of one kind together, which is faster than one at a time. A row that is null in the result may still
+     * Looks up rows together, which is faster than one at a time. A row that is null in the result may still
      * exist, because the table stops at a size limit and skips rows that it cannot read.
      */
     default List<byte @Nullable []> prefetch(List<Bytes> keys) {

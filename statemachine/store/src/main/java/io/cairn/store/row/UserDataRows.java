@@ -18,6 +18,8 @@ public enum UserDataRows {
     LOG_HEAD('l'),
     /** The records of the logs, keyed by log and position; see {@code Chunk}. */
     LOG_CHUNK('d'),
+    /** Like {@link #LOG_CHUNK}, for the records that were appended after their log got a retention or was trimmed. */
+    EXPIRING_CHUNK('h'),
     /** The chunks of all logs in the order of their commits; see {@code ChunkIndex}. */
     LOG_INDEX('s'),
     /** The counters of the logs; see {@code Sequences} and {@code Removals}. */
@@ -102,6 +104,9 @@ public enum UserDataRows {
      * compacted together with rows that change.
      */
     public static Family family(Bytes key) {
+        if (EXPIRING_CHUNK.includes(key)) {
+            return Family.EXPIRING;
+        }
         return LOG_CHUNK.includes(key) ? Family.RECORDS : Family.USER_DATA;
     }
 

@@ -4,86 +4,81 @@ import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.Manifest;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.Verification;
+import io.cairn.store.rocksdb.Checkpoint;
 import io.cairn.store.rocksdb.Generations;
 import java.io.IOException;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.util.ArrayList;
-import java.util.HashMap;
+import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 
 /**
  * Computes file checksums. An earlier snapshot's checksum is reused only for the same file on disk: RocksDB reuses
  * file numbers after the store is opened from other files, so a name does not identify the content.
+ *
+ * @param fromSource the checksums that the caller has already computed, by file name
  */
-final class Checksums {
-
+record Checksums(List<Snapshot> earlier, Map<String, Integer> fromSource) {
     /**
-     * The checksums of the files in earlier snapshots, keyed by device and inode. The earlier snapshots still link
-     * these files, so the inode cannot have been reused.
-     */
-    private final Map<Object, FileSum> known = new HashMap<>();
-
-    private final Map<String, Integer> fromSource;
-
-    private Checksums(Map<String, Integer> fromSource) {
-        this.fromSource = fromSource;
-    }
-
-    /**
+     * Returns the checksums of a checkpoint's files, sorted by name. New files are fsynced first.
      *
-     * @param fromSource the checksums that the caller has already computed, by file name
+     * @param linked the checksums of the links that the directory had before, sorted by name
      */
-    static Checksums of(List<Snapshot> earlier, Map<String, Integer> fromSource) throws IOException {
-        Checksums sums = new Checksums(fromSource);
-        for (Snapshot snapshot : earlier) {
-            sums.learn(snapshot);
-        }
-        return sums;
-    }
-
-    private void learn(Snapshot snapshot) throws IOException {
-        Path manifestFile = snapshot.directory().resolve(Manifest.NAME);
-        if (!DurableFiles.exists(manifestFile)) {
-            return; // The snapshot is corrupt, so nothing is reused, but a new snapshot can still be created.
-        }
-        BasicFileAttributes manifest = DurableFiles.attributes(manifestFile);
-        for (FileSum file : snapshot.manifest().files()) {
-            Path path = snapshot.files().resolve(file.name());
-            if (!DurableFiles.exists(path)) {
-                continue;
-            }
-            BasicFileAttributes now = DurableFiles.attributes(path);
-            // The checksum is stale if the file was modified after it was computed.
-            boolean unchanged = now.lastModifiedTime().compareTo(manifest.lastModifiedTime()) < 0;
-            if (now.fileKey() != null && now.size() == file.size() && unchanged) {
-                known.put(now.fileKey(), file);
-            }
-        }
-    }
-
-    /** Returns the checksums of a directory's files, sorted by name. New files are fsynced first. */
-    List<FileSum> syncAndChecksum(Path directory) throws IOException {
+    List<FileSum> syncAndChecksum(Checkpoint checkpoint, List<FileSum> linked) throws IOException {
         List<FileSum> files = new ArrayList<>();
-
-        for (String name : DurableFiles.names(directory)) {
-            Path path = directory.resolve(name);
-            BasicFileAttributes attributes = DurableFiles.attributes(path);
-            if (!attributes.isRegularFile()) {
-                throw new IOException(path + " is not a plain file");
+        Iterator<FileSum> known = linked.iterator();
+        for (String name : checkpoint.untouched()) {
+            FileSum file = known.next();
+            while (!file.name().equals(name)) {
+                file = known.next();
             }
-            FileSum same = known.get(attributes.fileKey());
-            Integer checksum = Generations.isImmutable(name) ? fromSource.get(name) : null;
-            if (same != null) {
-                files.add(new FileSum(name, same.size(), same.crc32c()));
-            } else if (checksum != null) {
-                files.add(new FileSum(name, attributes.size(), checksum));
-            } else {
-                DurableFiles.sync(path);
-                files.add(new FileSum(name, attributes.size(), Verification.crc32c(path)));
+            files.add(file);
+        }
+        for (String name :
+                checkpoint.origin() == null ? DurableFiles.names(checkpoint.directory()) : checkpoint.touched()) {
+            files.add(of(checkpoint.directory().resolve(name), name));
+        }
+        files.sort(Comparator.comparing(FileSum::name));
+        return files;
+    }
+
+    private FileSum of(Path path, String name) throws IOException {
+        BasicFileAttributes attributes = DurableFiles.attributes(path);
+        if (!attributes.isRegularFile()) {
+            throw new IOException(path + " is not a plain file");
+        }
+        for (Snapshot snapshot : earlier) {
+            FileSum listed = snapshot.manifest().file(name);
+            if (listed != null && isUnchanged(snapshot, listed, attributes)) {
+                return listed;
             }
         }
-        return files;
+        Integer checksum = Generations.isImmutable(name) ? fromSource.get(name) : null;
+        if (checksum != null) {
+            return new FileSum(name, attributes.size(), checksum);
+        }
+        DurableFiles.sync(path);
+        return new FileSum(name, attributes.size(), Verification.crc32c(path));
+    }
+
+    /** The earlier snapshot still links its file, so the inode cannot have been reused. */
+    private static boolean isUnchanged(Snapshot snapshot, FileSum listed, BasicFileAttributes now) throws IOException {
+        try {
+            BasicFileAttributes manifest =
+                    DurableFiles.attributes(snapshot.directory().resolve(Manifest.NAME));
+            return now.fileKey() != null
+                    && now.fileKey()
+                            .equals(DurableFiles.attributes(listed.in(snapshot.directory()))
+                                    .fileKey())
+                    && now.size() == listed.size()
+                    // The checksum is stale if the file was modified after it was computed.
+                    && now.lastModifiedTime().compareTo(manifest.lastModifiedTime()) < 0;
+        } catch (NoSuchFileException e) {
+            return false; // The snapshot is corrupt, so nothing is reused, but a new snapshot can still be created.
+        }
     }
 }

@@ -17,7 +17,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 import java.time.Duration;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
@@ -39,11 +38,12 @@ public final class IncomingSnapshot implements AutoCloseable {
 
     private final IncomingFiles incoming;
 
-    private IncomingSnapshot(Path directory, Manifest manifest, FileCheck blocks, TaskGroup tasks) {
+    private IncomingSnapshot(
+            Path directory, Manifest manifest, FileCheck blocks, TaskGroup tasks, Set<FileSum> intact) {
         this.directory = directory;
         this.files = directory.resolve(Manifest.FILES);
         this.manifest = manifest;
-        this.incoming = new IncomingFiles(files, manifest, blocks, tasks);
+        this.incoming = new IncomingFiles(files, manifest, blocks, tasks, intact);
     }
 
     /** The ID of the last entry in the directory's partial snapshot; null if it is not known. */
@@ -68,11 +68,14 @@ public final class IncomingSnapshot implements AutoCloseable {
      *
      * @param directory created if necessary, along with its parent
      * @param tasks a new task group, which runs the blocking verification of each complete file
+     * @param intact see {@link IncomingFiles#IncomingFiles}
      * @throws IOException also if the directory contains unrelated files
      */
-    public static IncomingSnapshot begin(Path directory, Manifest manifest, FileCheck blocks, TaskGroup tasks)
+    public static IncomingSnapshot begin(
+            Path directory, Manifest manifest, FileCheck blocks, TaskGroup tasks, Set<FileSum> intact)
             throws IOException {
-        IncomingSnapshot snapshot = new IncomingSnapshot(directory, manifest, blocks, tasks);
+        IncomingSnapshot snapshot = new IncomingSnapshot(directory, manifest, blocks, tasks, intact);
+        intact.removeIf(file -> !manifest.lists(file));
         DurableFiles.createDirectories(directory);
         snapshot.requireOnlySnapshotFiles();
         if (!snapshot.resumes()) {
@@ -175,7 +178,7 @@ public final class IncomingSnapshot implements AutoCloseable {
 
     /**
      * Starts the transfer of a different snapshot. A complete or partial file is kept if both manifests list it with
-     * the same name, size and checksum. Such files are verified again.
+     * the same name, size and checksum.
      */
     private void startOver() throws IOException {
         Manifest earlier = earlier(directory);
@@ -214,12 +217,12 @@ public final class IncomingSnapshot implements AutoCloseable {
      * Hard-links missing files from a snapshot on the same file system, which the caller must keep pinned. Only
      * RocksDB's immutable files are linked. A link that turns out to be corrupt is deleted, and the file is fetched.
      */
-    void linkFrom(Snapshot local) throws IOException {
+    void linkFrom(Snapshot local, boolean trusted) throws IOException {
         try {
-            Set<FileSum> offered = new HashSet<>(local.manifest().files());
+
             for (FileSum file : manifest.files()) {
-                if (Generations.isImmutable(file.name()) && offered.contains(file)) {
-                    incoming.link(local.files(), file);
+                if (Generations.isImmutable(file.name()) && local.manifest().lists(file)) {
+                    incoming.link(local.files(), file, trusted);
                 }
             }
         } finally {

@@ -3,19 +3,23 @@ package io.cairn.store.snapshot;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.Manifest;
+import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.common.snapshot.Verification;
 import io.cairn.store.model.CrashPoint;
 import io.cairn.store.model.EntryId;
-import io.cairn.store.snapshot.SnapshotStore.SnapshotSource;
+import io.cairn.store.rocksdb.Checkpoint;
+import io.cairn.store.snapshot.SnapshotStore.CheckpointSource;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.LinkOption;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -23,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The directory that holds the snapshots. A complete snapshot is named {@code <term>_<index>}. The suffix {@code .tmp}
- * marks a partly written or partly deleted snapshot, and {@code .corrupt} marks a quarantined one. Other names are
+ * marks a partly written or partly deleted snapshot or a {@link SpareDirectory}, and {@code .corrupt} marks a quarantined one. Other names are
  * ignored. Not thread-safe.
  */
 final class SnapshotDirectory {
@@ -39,6 +43,11 @@ final class SnapshotDirectory {
     private static final Pattern SNAPSHOT = Pattern.compile("\\d{19}_\\d{19}");
 
     private final Path dir;
+
+    /** The database that each snapshot was linked from, if this process created the snapshot. */
+    private final Map<Path, Checkpoint.Origin> origins = new HashMap<>();
+
+    private @Nullable SpareDirectory spare;
 
     SnapshotDirectory(Path dir) {
         this.dir = dir;
@@ -77,15 +86,41 @@ final class SnapshotDirectory {
     }
 
     @Nullable
-    Snapshot create(SnapshotInfo info, SnapshotSource source, Checksums sums, BooleanSupplier abort)
+    Snapshot create(SnapshotInfo info, CheckpointSource source, Checksums sums, BooleanSupplier abort)
             throws IOException {
-        try (TemporaryDirectory tmp = new TemporaryDirectory(dir.resolve(name(EntryId.lastOf(info)) + TMP))) {
-            DurableFiles.delete(tmp.path);
-            Files.createDirectory(tmp.path);
-            CrashPoint.SNAPSHOT_BEGUN.reached();
-            Manifest manifest = fill(tmp.path, info, source, sums);
-            return abort.getAsBoolean() ? null : publish(tmp.path, manifest);
+        // The directory may have been deleted under the running peer.
+        if (!Files.isDirectory(dir)) {
+            DurableFiles.createDirectories(dir);
         }
+        try (TemporaryDirectory tmp = new TemporaryDirectory(dir.resolve(name(EntryId.lastOf(info)) + TMP))) {
+            SpareDirectory reused =
+                    spare != null && Files.isDirectory(spare.path().resolve(Manifest.FILES)) ? spare : null;
+            spare = null;
+            DurableFiles.delete(tmp.path);
+            Checkpoint checkpoint = reused == null
+                    ? new Checkpoint(Files.createDirectory(tmp.path).resolve(Manifest.FILES))
+                    : reused.moveTo(tmp.path);
+            CrashPoint.SNAPSHOT_BEGUN.reached();
+            source.update(checkpoint);
+            CrashPoint.SNAPSHOT_LINKED.reached();
+            Manifest manifest = manifest(info, checkpoint, sums, reused == null ? List.of() : reused.links());
+            complete(tmp.path, manifest);
+            if (abort.getAsBoolean()) {
+                return null;
+            }
+            Snapshot created = publish(tmp.path, manifest);
+            Checkpoint.Origin origin = checkpoint.origin();
+            if (origin != null) {
+                origins.put(created.directory(), origin);
+            }
+            return created;
+        }
+    }
+
+    /** Deletes the spare directory, so that the next snapshot starts from an empty one. */
+    void dropSpare() throws IOException {
+        spare = null;
+        removeTemporary();
     }
 
     /**
@@ -99,27 +134,19 @@ final class SnapshotDirectory {
         }
     }
 
-    /**
-     * Writes the files and the manifest of a snapshot. The manifest is written last, so that its presence implies that
-     * all files are durable.
-     */
-    private static Manifest fill(Path tmp, SnapshotInfo info, SnapshotSource source, Checksums sums)
-            throws IOException {
-        Path files = tmp.resolve(Manifest.FILES);
-        source.writeTo(files);
-        CrashPoint.SNAPSHOT_LINKED.reached();
-        Manifest manifest = manifest(info, files, sums);
-        DurableFiles.sync(files);
+    /** Writes the manifest last, so that its presence implies that all files are durable. */
+    private static void complete(Path tmp, Manifest manifest) throws IOException {
+        DurableFiles.sync(tmp.resolve(Manifest.FILES));
         CrashPoint.SNAPSHOT_SYNCED.reached();
         manifest.write(tmp.resolve(Manifest.NAME));
         DurableFiles.sync(tmp);
         CrashPoint.SNAPSHOT_LISTED.reached();
-        return manifest;
     }
 
-    private static Manifest manifest(SnapshotInfo info, Path files, Checksums sums) throws IOException {
+    private static Manifest manifest(SnapshotInfo info, Checkpoint files, Checksums sums, List<FileSum> linked)
+            throws IOException {
         try {
-            return new Manifest(info, sums.syncAndChecksum(files));
+            return new Manifest(info, sums.syncAndChecksum(files, linked));
         } catch (IllegalArgumentException e) {
             throw new IOException("the written files are not a valid snapshot: " + e.getMessage(), e);
         }
@@ -148,21 +175,33 @@ final class SnapshotDirectory {
     }
 
     /**
-     * Deletes snapshots. Each snapshot is first renamed durably, so that a crash cannot leave a snapshot that lacks
+     * Deletes snapshots, and keeps one of their directories as the spare. Each snapshot is first renamed durably, so that a crash cannot leave a snapshot that lacks
      * files.
      */
-    void delete(List<Snapshot> snapshots) throws IOException {
+    void delete(List<Snapshot> snapshots, @Nullable Snapshot newest) throws IOException {
         for (Snapshot snapshot : snapshots) {
-            Path directory = snapshot.directory();
-            DurableFiles.rename(directory, dir.resolve(directory.getFileName() + TMP));
+            DurableFiles.rename(snapshot.directory(), temporary(snapshot));
         }
         CrashPoint.RETIRE_RENAMED.reached();
         DurableFiles.sync(dir);
+        for (Snapshot snapshot : snapshots) {
+            Checkpoint.Origin origin = origins.remove(snapshot.directory());
+            // Only a store that writes checkpoints can take over a directory.
+            if (spare == null && newest != null && origins.containsKey(newest.directory())) {
+                spare = SpareDirectory.of(temporary(snapshot), snapshot.manifest(), newest, origin);
+            }
+        }
         removeTemporary();
         CrashPoint.RETIRED.reached();
     }
 
+    private Path temporary(Snapshot snapshot) {
+        return dir.resolve(snapshot.directory().getFileName() + TMP);
+    }
+
     void quarantine(Path directory) throws IOException {
+        origins.remove(directory);
+        dropSpare();
         Path aside = dir.resolve(directory.getFileName() + CORRUPT);
         DurableFiles.delete(aside);
         DurableFiles.rename(directory, aside);
@@ -182,7 +221,7 @@ final class SnapshotDirectory {
 
     private void removeTemporary() throws IOException {
         for (String name : DurableFiles.names(dir)) {
-            if (name.endsWith(TMP)) {
+            if (name.endsWith(TMP) && (spare == null || !spare.path().endsWith(name))) {
                 DurableFiles.delete(dir.resolve(name));
             }
         }

@@ -7,6 +7,7 @@ import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.common.snapshot.Verification;
 import io.cairn.store.model.EntryId;
+import io.cairn.store.rocksdb.Checkpoint;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.channels.FileChannel;
@@ -15,11 +16,10 @@ import java.nio.file.LinkOption;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
-import java.util.HashSet;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
@@ -108,11 +108,28 @@ public final class SnapshotStore {
     public @Nullable Snapshot create(
             SnapshotInfo info, SnapshotSource source, Map<String, Integer> known, BooleanSupplier abort)
             throws IOException {
+        directory.dropSpare();
+        return take(info, checkpoint -> source.writeTo(checkpoint.directory()), known, abort);
+    }
+
+    /**
+     * Like {@link #create(SnapshotInfo, SnapshotSource, BooleanSupplier)}, but starts from the links of a retired snapshot,
+     * so that only the files that have changed cost system calls.
+     */
+    public @Nullable Snapshot take(SnapshotInfo info, CheckpointSource source, BooleanSupplier abort)
+            throws IOException {
+        return take(info, source, Map.of(), abort);
+    }
+
+    private @Nullable Snapshot take(
+            SnapshotInfo info, CheckpointSource source, Map<String, Integer> known, BooleanSupplier abort)
+            throws IOException {
+        forgetDeleted();
         Snapshot newest = notBelow(EntryId.lastOf(info));
         if (newest != null) {
             return newest;
         }
-        Snapshot made = directory.create(info, source, Checksums.of(list(), known), abort);
+        Snapshot made = directory.create(info, source, new Checksums(list(), known), abort);
         if (made != null) {
             snapshotIndex.add(made);
         }
@@ -178,19 +195,35 @@ public final class SnapshotStore {
      * @param throttle a callback that receives the size of each read; may block, or throw to abort
      * @return the error of each corrupt snapshot, newest first
      */
-    public Map<Snapshot, CorruptSnapshotException> verifyAll(LongConsumer throttle) throws IOException {
+    public Map<Snapshot, CorruptSnapshotException> verifyAll(VerifiedFiles skipped, LongConsumer throttle)
+            throws IOException {
         Map<Snapshot, CorruptSnapshotException> corrupt = new LinkedHashMap<>();
-        Set<Object> verified = new HashSet<>();
+        List<Snapshot> intact = new ArrayList<>();
         for (Snapshot snapshot : list()) {
             try (Pin pin = pin(snapshot)) {
                 if (pin != null) {
-                    Verification.everything(snapshot.directory(), snapshot.manifest(), verified, throttle);
+                    Verification.everything(
+                            snapshot.directory(),
+                            snapshot.manifest(),
+                            file -> skipped.includes(file.in(snapshot.directory())) || isShared(file, snapshot, intact),
+                            throttle);
+                    intact.add(snapshot);
                 }
             } catch (CorruptSnapshotException e) {
                 corrupt.put(snapshot, e);
             }
         }
         return corrupt;
+    }
+
+    private static boolean isShared(FileSum file, Snapshot snapshot, List<Snapshot> others) throws IOException {
+        for (Snapshot other : others) {
+            if (other.manifest().lists(file)
+                    && DurableFiles.areLinked(file.in(snapshot.directory()), file.in(other.directory()))) {
+                return true;
+            }
+        }
+        return false;
     }
 
     /**
@@ -210,13 +243,14 @@ public final class SnapshotStore {
     /**
      * Supplies a transfer with files that local snapshots already have, newest first. Thread-safe.
      *
+     * @param trusted false to read these files, and to fetch those that are corrupt
      * @throws IOException if linking fails; the files linked so far are kept, and the rest can be fetched
      */
-    public void linkExistingFiles(IncomingSnapshot incoming) throws IOException {
+    public void linkExistingFiles(IncomingSnapshot incoming, boolean trusted) throws IOException {
         for (Snapshot snapshot : list()) {
             try (Pin pin = pin(snapshot)) {
                 if (pin != null) {
-                    incoming.linkFrom(snapshot);
+                    incoming.linkFrom(snapshot, trusted);
                 }
             }
         }
@@ -226,7 +260,7 @@ public final class SnapshotStore {
     public void retire() throws IOException {
         List<Snapshot> old = snapshotIndex.takeAllBut(keep);
         try {
-            directory.delete(old);
+            directory.delete(old, newest());
         } catch (IOException e) {
             // Snapshots not yet renamed are intact. Partly deleted ones are cleaned up by a later call.
             old.stream().filter(c -> DurableFiles.exists(c.directory())).forEach(snapshotIndex::add);
@@ -267,10 +301,7 @@ public final class SnapshotStore {
         Path corrupt = snapshot.files().resolve(file);
         for (Snapshot other : list()) {
             Path link = other.files().resolve(file);
-            if (!other.equals(snapshot)
-                    && Files.exists(corrupt)
-                    && Files.exists(link)
-                    && Files.isSameFile(corrupt, link)) {
+            if (!other.equals(snapshot) && DurableFiles.areLinked(corrupt, link)) {
                 quarantine(other);
             }
         }
@@ -311,6 +342,13 @@ public final class SnapshotStore {
         return bytes.array();
     }
 
+    /** Forgets the snapshots that were deleted under the running peer. The live store has all that they had. */
+    private void forgetDeleted() {
+        list().stream()
+                .filter(snapshot -> Files.notExists(snapshot.directory()))
+                .forEach(snapshotIndex::remove);
+    }
+
     /** @return the newest snapshot if it ends at exactly this entry; null if the entry is newer than all snapshots */
     private @Nullable Snapshot notBelow(EntryId entryId) {
         Snapshot newest = newest();
@@ -342,6 +380,18 @@ public final class SnapshotStore {
          *     snapshots' file system, so that hard links work
          */
         void writeTo(Path dir) throws IOException;
+    }
+
+    /** Brings the files of a snapshot up to date. */
+    @FunctionalInterface
+    public interface CheckpointSource {
+        void update(Checkpoint checkpoint) throws IOException;
+    }
+
+    /** Selects the files that the caller verifies itself. */
+    @FunctionalInterface
+    public interface VerifiedFiles {
+        boolean includes(Path file) throws IOException;
     }
 
     /** Keeps a snapshot from being retired until closed. Thread-safe; close is idempotent. */

@@ -1,5 +1,5 @@
 /**
- * Creates, verifies and stores snapshots. A snapshot is a RocksDB checkpoint with a
+ * Creates, verifies and stores snapshots. A snapshot is a checkpoint of the store with a
  * {@link io.cairn.common.snapshot.Manifest}. It is created while entries continue to be applied. Start with
  * {@link io.cairn.store.snapshot.SnapshotStore}.
  *
@@ -12,6 +12,8 @@
  *       Tested by {@code IncomingSnapshotTest} and {@code InstallPowerLossIT}.
  *   <li>A checksum is taken from another file of the same name. Guarded by {@code Checksums}. Tested by
  *       {@code ChecksumsTest} and {@code RocksCheckpointTest}.
+ *   <li>A snapshot keeps a link to another database's file. Guarded by {@code Checkpoint}. Tested by
+ *       {@code IncrementalSnapshotTest}.
  * </ul>
  */
 @NullMarked

@@ -4,10 +4,14 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Bytes;
 import io.cairn.store.Fixture;
+import io.cairn.store.machine.Upgrade;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.CheckProgress;
 import io.cairn.store.model.CheckStatus;
 import io.cairn.store.model.CheckStatus.Report;
+import io.cairn.store.model.ClusterVersion;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -81,5 +85,37 @@ class CheckRulesTest {
         assertEquals(List.of(CheckStatus.DISPUTE, other), fixture.store.status().alarms());
         completes(index, B, 7);
         assertEquals(List.of(other), fixture.store.status().alarms());
+    }
+
+    private CheckStatus reportPart(long index, String next, long... members) {
+        for (long member : members) {
+            fixture.apply(new ReportCheck(index, new Report(member, false, 7, ""), Bytes.utf8(next), 100));
+        }
+        return fixture.store.status().checks();
+    }
+
+    @Test
+    void shouldContinueACheckWithThePartThatIsIncomplete() throws IOException {
+        fixture.apply(new Upgrade(ClusterVersion.V2_0, null));
+        long first = begin(1000);
+        CheckStatus status = reportPart(first, "b", A, B);
+        assertTrue(status.continues() && !status.isComplete());
+
+        assertFalse(reportPart(begin(2000), "c", A).continues());
+        fixture.close();
+        fixture = new Fixture(directory);
+        long repeated = begin(3000);
+        assertEquals(
+                new CheckProgress(first, 100, Bytes.utf8("b"), Bytes.EMPTY, 0),
+                fixture.store.status().checks().progress());
+        assertTrue(reportPart(repeated, "c", A, B).continues());
+
+        long last = begin(4000);
+        assertFalse(completes(last, A, 1));
+        assertTrue(completes(last, B, 1));
+        assertEquals(first, fixture.store.status().checks().firstIndex());
+
+        begin(5000);
+        assertEquals(CheckProgress.NONE, fixture.store.status().checks().progress());
     }
 }

@@ -11,6 +11,7 @@ import io.cairn.store.state.MetaRows;
 import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,7 +44,7 @@ class FlushTest {
         Database database = Database.open(directory, StoreOptions.DEFAULTS, true);
         write(database);
         database.flush();
-        for (ColumnFamilyHandle family : database.handles()) {
+        for (ColumnFamilyHandle family : handles(database)) {
             database.rocks()
                     .setOptions(
                             family,
@@ -69,7 +70,7 @@ class FlushTest {
                 WriteOptions impatient = new WriteOptions().setNoSlowdown(true)) {
             for (int flushes = 0; flushes < 2; flushes++) {
                 write(database);
-                database.rocks().flush(flush, database.handles());
+                database.rocks().flush(flush, handles(database));
             }
             assertDoesNotThrow(() -> database.rocks().put(impatient, new byte[] {1}, new byte[] {3}));
         } finally {
@@ -91,7 +92,7 @@ class FlushTest {
             database.rocks().pauseBackgroundWork();
             applyEntry(database, 1, 1);
             database.rocks().put(database.handle(Family.LATEST), new byte[] {1}, new byte[] {2});
-            database.rocks().flush(background, database.handles());
+            database.rocks().flush(background, handles(database));
             applyEntry(database, 2, 4 << 20);
 
             Future<Long> unwritten = flushInBackground(database);
@@ -128,7 +129,7 @@ class FlushTest {
     private static void switchMemtables(Database database) throws RocksDBException {
         try (FlushOptions background =
                 new FlushOptions().setAllowWriteStall(true).setWaitForFlush(false)) {
-            database.rocks().flush(background, database.handles());
+            database.rocks().flush(background, handles(database));
         } catch (RocksDBException e) {
             assertEquals(Status.Code.TryAgain, e.getStatus().getCode(), "only a write stall may refuse it");
         }
@@ -167,8 +168,12 @@ class FlushTest {
     }
 
     private static void write(Database database) throws RocksDBException {
-        for (ColumnFamilyHandle family : database.handles()) {
+        for (ColumnFamilyHandle family : handles(database)) {
             database.rocks().put(family, new byte[] {1}, new byte[] {2});
         }
+    }
+
+    private static List<ColumnFamilyHandle> handles(Database database) {
+        return database.families().existing().stream().map(database::handle).toList();
     }
 }

@@ -65,8 +65,8 @@ class RocksVersionTest {
         assertRejects(OF_FLINK_2, "has table format 7");
 
         Database database = Database.open(directory, StoreOptions.DEFAULTS, false);
-        for (Family family : Family.values()) {
-            new Rewrite(database, RewriteBudget.UNLIMITED).tables(family, Long.MAX_VALUE);
+        for (Family family : database.families().existing()) {
+            new Rewrite(database, family, RewriteBudget.UNLIMITED).tables(Long.MAX_VALUE);
         }
         database.release();
 

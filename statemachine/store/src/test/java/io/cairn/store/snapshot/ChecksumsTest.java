@@ -57,13 +57,14 @@ final class ChecksumsTest {
     void shouldReadASharedFileOnceAndNotInheritTheChecksumOfACorruptOne() throws Exception {
         Snapshot second = Samples.create(snapshots, 1, 2, this::link);
         long[] read = {0};
-        assertEquals(Map.of(), snapshots.verifyAll(bytes -> read[0] += bytes));
+        assertEquals(Map.of(), snapshots.verifyAll(file -> false, bytes -> read[0] += bytes));
         assertEquals(Files.size(live), read[0]);
 
         Samples.flip(live, 3);
         Files.setLastModifiedTime(live, LONG_AGO);
         assertEquals(
-                snapshots.list(), List.copyOf(snapshots.verifyAll(bytes -> {}).keySet()));
+                snapshots.list(),
+                List.copyOf(snapshots.verifyAll(file -> false, bytes -> {}).keySet()));
         snapshots.quarantine(second, NAME);
         assertEquals(List.of(), snapshots.list());
         snapshots.verify(Samples.create(snapshots, 1, 3, this::link));

@@ -91,7 +91,7 @@ final class FileReuseTest {
     private Set<String> fetched() throws IOException {
         Set<String> names = new TreeSet<>();
         try (IncomingSnapshot incoming = Samples.incoming(directory, offered.manifest())) {
-            own.linkExistingFiles(incoming);
+            own.linkExistingFiles(incoming, false);
             fetchMissing(incoming, names);
             try {
                 incoming.awaitVerified(Duration.ZERO);

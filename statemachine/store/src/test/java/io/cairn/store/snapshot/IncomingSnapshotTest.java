@@ -12,6 +12,7 @@ import io.cairn.common.concurrent.TaskGroup;
 import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.IncomingFiles;
 import io.cairn.common.snapshot.IncomingFiles.Missing;
+import io.cairn.common.snapshot.Manifest;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.Verification;
 import io.cairn.store.model.FaultException;
@@ -23,6 +24,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -286,8 +288,8 @@ final class IncomingSnapshotTest {
     void shouldVerifyEachFileWhileTheNextIsStillMissing() throws Exception {
         List<Runnable> verifications = new ArrayList<>();
         long tableBytes = source.manifest().file("000012.sst").size();
-        try (IncomingSnapshot incoming =
-                IncomingSnapshot.begin(directory, source.manifest(), file -> {}, new TaskGroup(verifications::add))) {
+        try (IncomingSnapshot incoming = IncomingSnapshot.begin(
+                directory, source.manifest(), file -> {}, new TaskGroup(verifications::add), new HashSet<>())) {
             while (incoming.bytesReceived() < tableBytes) {
                 fetch(incoming, 1);
             }
@@ -312,8 +314,8 @@ final class IncomingSnapshotTest {
                 throw FaultException.corruption("a bad block", null);
             }
         };
-        try (IncomingSnapshot incoming =
-                IncomingSnapshot.begin(directory, source.manifest(), damaged, new TaskGroup(Runnable::run))) {
+        try (IncomingSnapshot incoming = IncomingSnapshot.begin(
+                directory, source.manifest(), damaged, new TaskGroup(Runnable::run), new HashSet<>())) {
             assertThrows(FaultException.class, () -> fetch(incoming, Integer.MAX_VALUE));
 
             assertEquals(source.manifest().file("000012.sst").size(), incoming.bytesReceived());
@@ -374,5 +376,25 @@ final class IncomingSnapshotTest {
     private static void assertRefused(IncomingSnapshot incoming, String file, long offset, int length) {
         assertThrows(IllegalArgumentException.class, () -> incoming.write(file, offset, ByteBuffer.allocate(length)));
         assertNotNull(incoming.nextMissing(0, CHUNK));
+    }
+
+    @Test
+    void shouldNotReadTheFilesThatAnEarlierAttemptHasVerified() throws IOException {
+        Set<Manifest.FileSum> intact = new HashSet<>();
+        List<Path> read = new ArrayList<>();
+        for (int attempt = 0; attempt < 2; attempt++) {
+            try (IncomingSnapshot incoming = IncomingSnapshot.begin(
+                    directory, source.manifest(), read::add, new TaskGroup(Runnable::run), intact)) {
+                for (Missing next = incoming.nextMissing(0, 100); next != null; next = incoming.nextMissing(0, 100)) {
+                    incoming.write(
+                            next.file(),
+                            next.offset(),
+                            ByteBuffer.wrap(leader.read(source, next.file(), next.offset(), next.length())));
+                }
+                assertTrue(incoming.awaitVerified(Duration.ZERO));
+                assertEquals(source.bytes(), incoming.bytesVerified());
+            }
+        }
+        assertEquals(source.manifest().files().size(), read.size());
     }
 }

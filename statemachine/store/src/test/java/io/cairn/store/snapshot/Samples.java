@@ -8,6 +8,7 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -64,6 +65,6 @@ final class Samples {
 
     /** Verifies each file on the calling thread. */
     static IncomingSnapshot incoming(Path directory, Manifest manifest) throws IOException {
-        return IncomingSnapshot.begin(directory, manifest, file -> {}, new TaskGroup(Runnable::run));
+        return IncomingSnapshot.begin(directory, manifest, file -> {}, new TaskGroup(Runnable::run), new HashSet<>());
     }
 }

@@ -122,7 +122,8 @@ class StateHashTest {
             ReadSnapshot damaged = new ReadSnapshot(database);
             database.rocks().put(database.handle(family), row[0], row[1]);
             try {
-                return StateHash.of(damaged, view.keys(), bytes -> {});
+                return StateHash.of(damaged, view.keys(), Bytes.EMPTY, Long.MAX_VALUE, bytes -> {})
+                        .hash();
             } finally {
                 damaged.release();
             }
@@ -155,7 +156,7 @@ class StateHashTest {
             try (PinnedView view = (PinnedView) peer.store.view()) {
                 long cached = view.database().rocks().getLongProperty("rocksdb.block-cache-usage");
                 long[] read = {0};
-                view.stateHash(bytes -> read[0] += bytes);
+                view.hashPart(Bytes.EMPTY, Long.MAX_VALUE, bytes -> read[0] += bytes);
                 peer.store.verify();
                 assertEquals(stored, read[0], 200, "each row once");
                 assertTrue(view.database().rocks().getLongProperty("rocksdb.block-cache-usage") <= cached);

@@ -52,6 +52,11 @@ public interface BackupSource {
         int clusterVersion();
 
         /**
+         * Releases the live state, which keeps deleted data on disk. Afterwards, only the manifest and the files can be read.
+         */
+        void releaseState();
+
+        /**
          * Reads a part of a file.
          *
          * @throws IOException when it cannot be read
@@ -59,7 +64,7 @@ public interface BackupSource {
         byte[] read(String file, long offset, int length) throws IOException;
 
         /**
-         * Starts the repair of corruption in one of the files. Blocks while the live store is verified.
+         * Starts the repair of corruption in one of the files. Blocks while that file of the live store is verified.
          *
          * @throws io.cairn.store.model.FaultException if the live store is corrupt too
          */

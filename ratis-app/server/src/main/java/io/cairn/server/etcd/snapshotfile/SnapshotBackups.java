@@ -16,6 +16,7 @@ import io.cairn.store.snapshot.SnapshotStore.Pin;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -34,15 +35,15 @@ public final class SnapshotBackups implements BackupSource {
     private final SnapshotStore snapshotFiles;
     private final SnapshotControl snapshots;
     private final Supplier<View> views;
-    private final Runnable verifyStore;
+    private final Consumer<String> verifyFile;
 
     /**
      * @param views the views of the live state
-     * @param verifyStore reads the live store, and throws a {@link io.cairn.store.model.FaultException} if it is corrupt
+     * @param verifyFile reads a file of the live store, and throws a {@link io.cairn.store.model.FaultException} if it is corrupt
      */
     public SnapshotBackups(
-            SnapshotStore snapshotFiles, SnapshotControl snapshots, Supplier<View> views, Runnable verifyStore) {
-        this.verifyStore = verifyStore;
+            SnapshotStore snapshotFiles, SnapshotControl snapshots, Supplier<View> views, Consumer<String> verifyFile) {
+        this.verifyFile = verifyFile;
         this.snapshotFiles = snapshotFiles;
         this.snapshots = snapshots;
         this.views = views;
@@ -131,13 +132,18 @@ public final class SnapshotBackups implements BackupSource {
         }
 
         @Override
+        public void releaseState() {
+            view.close();
+        }
+
+        @Override
         public byte[] read(String file, long offset, int length) throws IOException {
             return owner.snapshotFiles.read(pin.snapshot(), file, offset, length);
         }
 
         @Override
         public void corruptionFound(CorruptSnapshotException found) {
-            owner.verifyStore.run();
+            owner.verifyFile.accept(found.file());
             owner.snapshots.replace(pin.snapshot(), found);
         }
 
