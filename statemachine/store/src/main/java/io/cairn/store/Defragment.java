@@ -28,8 +28,9 @@ record Defragment(Database database, Store store, RewriteBudget budget) {
     boolean userData() throws RocksDBException {
         long before = bytes(Family.EXPIRING);
         boolean complete = tables(Family.EXPIRING);
-        if (before - bytes(Family.EXPIRING) <= bytes(Family.RECORDS) / 2) {
+        if (before - bytes(Family.EXPIRING) <= (bytes(Family.RECORDS) + bytes(Family.COMMIT_ORDER)) / 2) {
             complete &= tables(Family.RECORDS);
+            complete &= tables(Family.COMMIT_ORDER);
         }
         complete &= tables(Family.USER_DATA);
         complete &= blobFiles(Family.EXPIRING, BlobFiles::isWorthRewriting);
@@ -42,7 +43,7 @@ record Defragment(Database database, Store store, RewriteBudget budget) {
     }
 
     private boolean tables(Family family) throws RocksDBException {
-        boolean counted = family.holdsRecords() || family == Family.USER_DATA;
+        boolean counted = family.holdsRecords() || family == Family.USER_DATA || family == Family.COMMIT_ORDER;
         return !database.families().has(family)
                 || new Rewrite(database, family, budget)
                         .tables(counted ? store.usage().bytes() : Long.MAX_VALUE);

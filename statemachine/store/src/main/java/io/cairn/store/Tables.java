@@ -29,7 +29,8 @@ import org.rocksdb.RocksDBException;
 public final class Tables {
     private static final Set<Family> ALL = EnumSet.allOf(Family.class);
 
-    private static final Set<Family> USER_DATA = EnumSet.of(Family.USER_DATA, Family.RECORDS, Family.EXPIRING);
+    private static final Set<Family> USER_DATA =
+            EnumSet.of(Family.USER_DATA, Family.RECORDS, Family.EXPIRING, Family.COMMIT_ORDER);
 
     /** The families whose tables count against the quota. */
     private static final Set<Family> QUOTA_TABLES = EnumSet.of(Family.HISTORY, Family.INDEX, Family.LEASE, Family.META);

@@ -228,7 +228,7 @@ class LeaseTest {
 
     private static void dropLeases(Path live) throws Exception {
         List<ColumnFamilyDescriptor> families = new ArrayList<>();
-        for (Family family : EnumSet.complementOf(EnumSet.of(Family.EXPIRING))) {
+        for (Family family : EnumSet.range(Family.USER_DATA, Family.RECORDS)) {
             families.add(new ColumnFamilyDescriptor(family.label()));
         }
         List<ColumnFamilyHandle> handles = new ArrayList<>();

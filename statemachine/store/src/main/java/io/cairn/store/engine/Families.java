@@ -20,8 +20,8 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The column families of an open RocksDB. {@link Family#EXPIRING} is created by the first write to it, because Cairn 1.2
- * cannot open a database that has it. Thread-safe, except where stated.
+ * The column families of an open RocksDB. Some are {@linkplain Family#isCreatedOnDemand created on demand}, because Cairn 1.2
+ * cannot open a database that has them. Thread-safe, except where stated.
  */
 public final class Families {
     /** More than the threads that can flush at the same time. */
@@ -52,7 +52,7 @@ public final class Families {
         List<byte[]> labels = knownLabels(directory);
         RocksTuning tuning = new RocksTuning(options, create && labels.isEmpty());
         List<ColumnFamilyDescriptor> families = Stream.of(Family.values())
-                .filter(family -> family != Family.EXPIRING
+                .filter(family -> !family.isCreatedOnDemand()
                         || labels.stream().anyMatch(label -> Arrays.equals(label, family.label())))
                 .map(family -> new ColumnFamilyDescriptor(family.label(), tuning.of(family)))
                 .toList();
@@ -92,7 +92,7 @@ public final class Families {
         return List.of(Family.values()).subList(0, handles.size());
     }
 
-    /** Returns a handle for reading. The family of the other records stands in for a missing one, and has none of its keys. */
+    /** Returns a handle for reading. The family of the permanent records stands in for a missing one, and has none of its keys. */
     ColumnFamilyHandle handle(Family family) {
         List<ColumnFamilyHandle> all = handles;
         return all.get(family.ordinal() < all.size() ? family.ordinal() : Family.RECORDS.ordinal());
@@ -100,11 +100,12 @@ public final class Families {
 
     /** Returns a handle for writing. Runs on the writer thread. */
     ColumnFamilyHandle writable(Family family) throws RocksDBException {
-        if (!has(family)) {
+        while (!has(family)) {
+            Family next = Family.values()[handles.size()];
             flushes.acquireUninterruptibly(FLUSHES_MAX);
             try {
                 ColumnFamilyHandle created =
-                        rocks.createColumnFamily(new ColumnFamilyDescriptor(family.label(), tuning.of(family)));
+                        rocks.createColumnFamily(new ColumnFamilyDescriptor(next.label(), tuning.of(next)));
                 handles = Stream.concat(handles.stream(), Stream.of(created)).toList();
                 compactionsPaused = null;
             } finally {

@@ -49,7 +49,7 @@ final class RecentRows {
     /** Returns the changes of a family's table. An empty value marks a deleted row. */
     Map<Bytes, Optional<byte[]>> in(Family family) {
         return switch (family) {
-            case USER_DATA, RECORDS, EXPIRING -> userData;
+            case USER_DATA, RECORDS, EXPIRING, COMMIT_ORDER -> userData;
             case META, LATEST, HISTORY, INDEX, LEASE -> Map.of();
         };
     }

@@ -9,8 +9,8 @@ import io.cairn.store.row.RowTables;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import java.util.ArrayDeque;
+import java.util.Arrays;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -36,22 +36,48 @@ public final class RowCache {
     /** The size of the rows that may wait for the next write to enter the cache. */
     private static final long FOUND_BYTES_MAX = 1 << 20;
 
-    private record Key(Family family, Bytes row) {
+    /** A row, which is also its own key in the maps. A lookup then follows few references, and a write changes no map. */
+    private static final class Slot {
+        private final Family family;
+        private final byte[] key;
+
+        /** Null if the row is missing. */
+        private volatile byte @Nullable [] value;
+
+        Slot(Family family, Bytes key) {
+            this.family = family;
+            this.key = key.unsafeArray();
+        }
+
         long bytes() {
-            return ROW_BYTES + (long) row.length();
+            return bytes(value);
+        }
+
+        long bytes(byte @Nullable [] with) {
+            return ROW_BYTES + (long) key.length + (with == null ? 0 : with.length);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Slot that && family == that.family && Arrays.equals(key, that.key);
+        }
+
+        @Override
+        public int hashCode() {
+            return Arrays.hashCode(key);
         }
     }
 
     /** The time between two writes, and the rows that were looked up in RocksDB meanwhile. */
-    private record Generation(Map<Key, Optional<byte[]>> found, AtomicLong foundBytes) {
+    private record Generation(Map<Slot, Slot> found, AtomicLong foundBytes) {
         Generation() {
             this(new ConcurrentHashMap<>(), new AtomicLong());
         }
     }
 
     private final long bytesMax;
-    private final Map<Key, Optional<byte[]>> rows = new ConcurrentHashMap<>();
-    private final Queue<Key> byAge = new ArrayDeque<>();
+    private final Map<Slot, Slot> rows = new ConcurrentHashMap<>();
+    private final Queue<Slot> byAge = new ArrayDeque<>();
     private final LongAdder misses = new LongAdder();
     private volatile Generation current = new Generation();
     private long bytes;
@@ -72,26 +98,30 @@ public final class RowCache {
     public void follow(RowOverlay written) {
         Generation ended = current;
         current = new Generation();
-        ended.found().forEach(this::add);
+        ended.found().values().forEach(this::add);
         follow(Family.META, written.meta());
         follow(Family.USER_DATA, written.userData());
         while (bytes > bytesMax) {
-            Key oldest = byAge.remove();
-            bytes -= oldest.bytes() + length(rows.remove(oldest));
+            Slot oldest = byAge.remove();
+            rows.remove(oldest);
+            bytes -= oldest.bytes();
         }
     }
 
-    private void add(Key key, Optional<byte[]> value) {
-        if (rows.putIfAbsent(key, value) == null) {
-            byAge.add(key);
-            bytes += key.bytes() + length(value);
+    /** Adds a copy, because the thread of an abandoned entry may still read the original. */
+    private void add(Slot found) {
+        Slot slot = new Slot(found.family, Bytes.unsafeWrap(found.key));
+        slot.value = found.value;
+        if (rows.putIfAbsent(slot, slot) == null) {
+            byAge.add(slot);
+            bytes += slot.bytes();
         }
     }
 
     private void follow(Family family, TableOverlay table) {
         table.changes().forEach((row, value) -> {
             if (isCached(family, row)) {
-                replace(new Key(family, row), value);
+                replace(rows.get(new Slot(family, row)), value.orElse(null));
             }
         });
         if (table.discarded().stream().anyMatch(range -> isCached(family, range.start()))) {
@@ -101,15 +131,17 @@ public final class RowCache {
         }
     }
 
-    private void replace(Key key, Optional<byte[]> value) {
-        if (!fits(key, value)) {
-            bytes -= length(rows.remove(key));
+    private void replace(@Nullable Slot slot, byte @Nullable [] value) {
+        if (slot == null) {
             return;
         }
-        Optional<byte[]> old = rows.replace(key, value);
-        if (old != null) {
-            bytes += length(value) - length(old);
+        boolean fits = fits(slot.bytes(value));
+        if (!fits) {
+            rows.remove(slot);
         }
+        bytes -= slot.bytes();
+        slot.value = fits ? value : null;
+        bytes += slot.bytes();
     }
 
     /** Records are written once and rarely looked up, and they have their own family. */
@@ -117,12 +149,8 @@ public final class RowCache {
         return family == Family.META || UserDataRows.family(row) == family;
     }
 
-    private boolean fits(Key key, Optional<byte[]> value) {
-        return key.bytes() + length(value) <= bytesMax / ROW_SHARE_DIVISOR;
-    }
-
-    private static int length(@Nullable Optional<byte[]> value) {
-        return value == null || value.isEmpty() ? 0 : value.get().length;
+    private boolean fits(long rowBytes) {
+        return rowBytes <= bytesMax / ROW_SHARE_DIVISOR;
     }
 
     /** Returns how many lookups have gone to RocksDB. Thread-safe. */
@@ -149,22 +177,24 @@ public final class RowCache {
             if (!isCached(family, row)) {
                 return stored.row(row);
             }
-            Key key = new Key(family, row);
-            Optional<byte[]> value = rows.get(key);
+            Slot key = new Slot(family, row);
+            Slot cached = rows.get(key);
+            byte[] value = cached == null ? null : cached.value;
             // The generation is checked after the row is read, because a write ends it before it changes any row.
-            if (value == null || generation != current) {
-                value = generation.found().get(key);
+            if (cached != null && generation == current) {
+                return value;
             }
-            return (value == null ? lookUp(key) : value).orElse(null);
+            Slot found = generation.found().get(key);
+            return found == null ? lookUp(key, row) : found.value;
         }
 
-        private Optional<byte[]> lookUp(Key key) {
+        private byte @Nullable [] lookUp(Slot slot, Bytes row) {
             misses.increment();
-            Optional<byte[]> value = Optional.ofNullable(stored.row(key.row()));
-            if (fits(key, value) && generation.foundBytes().addAndGet(key.bytes() + length(value)) <= FOUND_BYTES_MAX) {
-                generation.found().put(key, value);
+            slot.value = stored.row(row);
+            if (fits(slot.bytes()) && generation.foundBytes().addAndGet(slot.bytes()) <= FOUND_BYTES_MAX) {
+                generation.found().put(slot, slot);
             }
-            return value;
+            return slot.value;
         }
 
         @Override

@@ -34,8 +34,9 @@ public final class RowChanges {
             return;
         }
         entry.userData().changes().forEach((key, row) -> {
-            if (UserDataRows.family(key) == Family.USER_DATA) {
-                add(Family.USER_DATA, key, row.isPresent());
+            Family family = UserDataRows.family(key);
+            if (!family.holdsRecords()) {
+                add(family, key, row.isPresent());
             }
         });
         entry.leases().changes().forEach((key, row) -> add(Family.LEASE, key, row.isPresent()));

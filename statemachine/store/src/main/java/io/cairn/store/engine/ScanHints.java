@@ -21,7 +21,8 @@ public record ScanHints(Map<Family, Gaps> gaps, Counts counts) {
      * families gain nothing from gaps. Scans of the history and the records either begin after the deleted rows or read
      * the whole family, and the meta family has hardly any deleted rows.
      */
-    static final Set<Family> FAMILIES = EnumSet.of(Family.USER_DATA, Family.LATEST, Family.INDEX, Family.LEASE);
+    static final Set<Family> FAMILIES =
+            EnumSet.of(Family.USER_DATA, Family.COMMIT_ORDER, Family.LATEST, Family.INDEX, Family.LEASE);
 
     static ScanHints of(Family family, KeyRange gap) {
         return new ScanHints(Map.of(family, Gaps.of(gap)), Counts.NONE);

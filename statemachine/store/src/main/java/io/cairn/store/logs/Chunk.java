@@ -17,6 +17,7 @@ import java.util.List;
  * <pre>
  * key = ('d' | 'h') log:fixed64 last:fixed64
  * row = first:varint sequence:varint previous:varint offset:varint timeMillis:varint count:varint record*
+ *     | 0 lastSequence:varint     if the chunk is stored in its {@link ChunkIndex} row
  * </pre>
  *
  * @param first the position of the first record
@@ -69,7 +70,7 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
      */
     static Chunk at(RowTable table, LogHead log, long position) {
         return table.first(range(log, position, log.next()), 1).stream()
-                .map(row -> decode(row.getValue()))
+                .map(row -> read(table, row.getValue()))
                 .filter(chunk -> chunk.first <= position)
                 .findFirst()
                 .orElseThrow(() -> missing(log.name(), position));
@@ -77,6 +78,24 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
 
     static FaultException missing(String log, long position) {
         return new FaultException("the store lacks position " + position + " of the log " + log);
+    }
+
+    /** Returns the row that stands for a chunk in its index row. */
+    static byte[] reference(long lastSequence) {
+        return new ByteWriter().writeByte(0).writeVarint(lastSequence).toArray();
+    }
+
+    /** Decodes a row, which may be a {@link #reference}. */
+    static Chunk read(RowTable table, byte[] row) {
+        if (row.length == 0 || row[0] != 0) {
+            return decode(row);
+        }
+        long sequence = ByteReader.parseRow(row, in -> in.readByte() + in.readVarint());
+        ChunkIndex index = ChunkIndex.load(table, sequence);
+        if (index == null || !index.hasChunk()) {
+            throw new FaultException("the store lacks the record with the sequence number " + sequence);
+        }
+        return decode(index.chunk().unsafeArray());
     }
 
     static Chunk decode(byte[] row) {

@@ -1,6 +1,8 @@
 package io.cairn.store.logs;
 
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.OptionalLong;
@@ -19,6 +21,7 @@ final class ChunkFetcher {
     private final ToLongBiFunction<ChunkIndex, Chunk> visitor;
     private final List<ChunkIndex> waiting = new ArrayList<>();
     private int group = 1;
+    private @Nullable Boolean sweeping;
 
     /** @param visitor returns the last sequence number that it has taken from the chunk */
     ChunkFetcher(RowTable table, ToLongBiFunction<ChunkIndex, Chunk> visitor) {
@@ -28,8 +31,20 @@ final class ChunkFetcher {
 
     /** Returns the last sequence number that the visitor took, if it has stopped. */
     OptionalLong add(ChunkIndex row) {
+        if (waiting.isEmpty() && row.hasChunk() && !isSweeping()) {
+            long reached = visitor.applyAsLong(row, Chunk.decode(row.chunk().unsafeArray()));
+            return reached == row.lastSequence() ? OptionalLong.empty() : OptionalLong.of(reached);
+        }
         waiting.add(row);
         return waiting.size() < group ? OptionalLong.empty() : flush();
+    }
+
+    /** Returns whether index rows may have outlived their records, so that only the row of the log shows that a chunk exists. */
+    private boolean isSweeping() {
+        if (sweeping == null) {
+            sweeping = Timers.nextDue(table, UserDataRows.LOG_SWEEP) != Timers.NEVER;
+        }
+        return sweeping;
     }
 
     /** Passes on the chunks that wait, and returns what {@link #add} does. */
@@ -42,7 +57,10 @@ final class ChunkFetcher {
         for (int i = 0; i < rows.size(); i++) {
             ChunkIndex row = rows.get(i);
             byte[] chunk = fetched.get(i) == null ? load(row) : fetched.get(i);
-            long reached = chunk == null ? row.lastSequence() : visitor.applyAsLong(row, Chunk.decode(chunk));
+            long reached = chunk == null
+                    ? row.lastSequence()
+                    : visitor.applyAsLong(
+                            row, Chunk.decode(row.hasChunk() ? row.chunk().unsafeArray() : chunk));
             if (reached != row.lastSequence()) {
                 return OptionalLong.of(reached);
             }

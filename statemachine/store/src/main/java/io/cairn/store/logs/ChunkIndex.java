@@ -5,7 +5,10 @@ import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -15,15 +18,17 @@ import org.jspecify.annotations.Nullable;
  * briefly outlive their chunks.
  *
  * <pre>
- * key = 's' lastSequence:fixed64
- * row = name log:varint lastPosition:varint count:varint previous:varint timeMillis:varint expiring:byte?
+ * key = ('s' | 'j') lastSequence:fixed64
+ * row = name log:varint lastPosition:varint count:varint previous:varint timeMillis:varint (expiring:byte chunk?)?
  * </pre>
  *
  * @param log the {@link LogHead#id}
  * @param previous the sequence number in the key of the log's previous index row, so that a log's index rows can be
  *     deleted without reading its chunks
+ * @param chunk the encoded chunk if this row {@linkplain #holds holds} it, and otherwise empty
  */
 record ChunkIndex(
+        UserDataRows kind,
         long lastSequence,
         String name,
         long log,
@@ -31,9 +36,34 @@ record ChunkIndex(
         long count,
         long previous,
         long timeMillis,
-        boolean expiring) {
-    static ChunkIndex of(LogHead log, Chunk chunk) {
+        boolean expiring,
+        Bytes chunk) {
+    /** The row with the first sequence number whose index row is an {@link UserDataRows#ORDERED_INDEX} row. */
+    private static final Bytes ORDERED_FROM = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("o"));
+
+    private static final int HELD_POSITIONS_MAX = 64;
+    private static final int HELD_BYTES_MAX = 768;
+
+    /** Makes all further index rows {@link UserDataRows#ORDERED_INDEX} rows. */
+    static void useOwnFamily(LogRows rows) {
+        if (rows.table().row(ORDERED_FROM) == null) {
+            rows.put(
+                    ORDERED_FROM,
+                    new ByteWriter()
+                            .writeVarint(Sequences.last(rows.table()) + 1)
+                            .toArray());
+        }
+    }
+
+    private static long orderedFrom(RowTable table) {
+        byte[] row = table.row(ORDERED_FROM);
+        return row == null ? Long.MAX_VALUE : ByteReader.parseRow(row, ByteReader::readVarint);
+    }
+
+    static ChunkIndex of(RowTable table, LogHead log, Chunk chunk) {
+        boolean ordered = chunk.lastSequence() >= orderedFrom(table);
         return new ChunkIndex(
+                ordered ? UserDataRows.ORDERED_INDEX : UserDataRows.LOG_INDEX,
                 chunk.lastSequence(),
                 log.name(),
                 log.id(),
@@ -41,34 +71,64 @@ record ChunkIndex(
                 chunk.records().count(),
                 chunk.previous(),
                 chunk.timeMillis(),
-                log.isExpiring(chunk.first()));
+                log.isExpiring(chunk.first()),
+                ordered && holds(chunk) ? Bytes.unsafeWrap(chunk.encode()) : Bytes.EMPTY);
+    }
+
+    /**
+     * Returns whether a chunk is stored in its index row. Each chunk of many short logs would cost a reader of their prefix
+     * a block of its own. A long log keeps its chunks together, for its own readers.
+     */
+    private static boolean holds(Chunk chunk) {
+        return chunk.first() <= HELD_POSITIONS_MAX && chunk.records().size() <= HELD_BYTES_MAX;
+    }
+
+    boolean hasChunk() {
+        return chunk.length() > 0;
     }
 
     Bytes chunkKey() {
         return Chunk.key(log, lastPosition, expiring);
     }
 
-    static Bytes key(long lastSequence) {
-        return UserDataRows.LOG_INDEX.key(UserDataRows.sortable(lastSequence));
+    Bytes key() {
+        return kind.key(UserDataRows.sortable(lastSequence));
     }
 
     static @Nullable ChunkIndex load(RowTable table, long lastSequence) {
-        byte[] row = table.row(key(lastSequence));
-        return row == null ? null : decode(lastSequence, row);
+        for (UserDataRows kind : List.of(UserDataRows.ORDERED_INDEX, UserDataRows.LOG_INDEX)) {
+            byte[] row = table.row(kind.key(UserDataRows.sortable(lastSequence)));
+            if (row != null) {
+                return decode(kind, lastSequence, row);
+            }
+        }
+        return null;
     }
 
     /** Visits the index rows of the chunks that contain a sequence number greater than {@code after}, in order, until the visitor returns false. */
     static void scan(RowTable table, long after, Predicate<ChunkIndex> visitor) {
-        table.scan(
-                LogRows.after(UserDataRows.LOG_INDEX, after),
-                (key, row) -> visitor.test(decode(LogRows.suffix(key), row)));
+        long orderedFrom = orderedFrom(table);
+        if ((after + 1 >= orderedFrom || scan(table, UserDataRows.LOG_INDEX, after, visitor))
+                && orderedFrom != Long.MAX_VALUE) {
+            scan(table, UserDataRows.ORDERED_INDEX, after, visitor);
+        }
+    }
+
+    /** Returns false if the visitor has stopped. */
+    private static boolean scan(RowTable table, UserDataRows kind, long after, Predicate<ChunkIndex> visitor) {
+        AtomicBoolean more = new AtomicBoolean(true);
+        table.scan(LogRows.after(kind, after), (key, row) -> {
+            more.setPlain(visitor.test(decode(kind, LogRows.suffix(key), row)));
+            return more.getPlain();
+        });
+        return more.getPlain();
     }
 
     /** Returns the first index row whose chunk has a record after the sequence number. */
     static Optional<ChunkIndex> first(RowTable table, long after) {
-        return table.first(LogRows.after(UserDataRows.LOG_INDEX, after), 1).stream()
-                .map(row -> decode(LogRows.suffix(row.getKey()), row.getValue()))
-                .findFirst();
+        List<ChunkIndex> found = new ArrayList<>(1);
+        scan(table, after, row -> !found.add(row));
+        return found.stream().findFirst();
     }
 
     /**
@@ -90,10 +150,11 @@ record ChunkIndex(
         return low;
     }
 
-    private static ChunkIndex decode(long lastSequence, byte[] row) {
+    private static ChunkIndex decode(UserDataRows kind, long lastSequence, byte[] row) {
         return ByteReader.parseRow(
                 row,
                 in -> new ChunkIndex(
+                        kind,
                         lastSequence,
                         in.readText(),
                         in.readVarint(),
@@ -101,13 +162,17 @@ record ChunkIndex(
                         in.readVarint(),
                         in.readVarint(),
                         in.readVarint(),
-                        in.remaining() > 0 && in.readByte() != 0));
+                        in.remaining() > 0 && in.readByte() != 0,
+                        in.remaining() > 0 ? in.readBytes() : Bytes.EMPTY));
     }
 
     byte[] encode() {
         ByteWriter out = new ByteWriter().writeText(name).writeVarint(log).writeVarint(lastPosition);
         out.writeVarint(count).writeVarint(previous).writeVarint(timeMillis);
-        return (expiring ? out.writeByte(1) : out).toArray();
+        if (expiring || hasChunk()) {
+            out.writeByte(expiring ? 1 : 0);
+        }
+        return (hasChunk() ? out.writeBytes(chunk) : out).toArray();
     }
 
     /** Returns how many of the chunk's records follow a sequence number, which must be below {@link #lastSequence}. */

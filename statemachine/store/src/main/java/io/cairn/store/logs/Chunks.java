@@ -53,8 +53,9 @@ final class Chunks {
     }
 
     private void put(LogHead log, Chunk chunk) {
-        rows.put(Chunk.key(log, chunk.next() - 1), chunk.encode());
-        rows.put(ChunkIndex.key(chunk.lastSequence()), ChunkIndex.of(log, chunk).encode());
+        ChunkIndex index = ChunkIndex.of(table, log, chunk);
+        rows.put(index.chunkKey(), index.hasChunk() ? Chunk.reference(chunk.lastSequence()) : chunk.encode());
+        rows.put(index.key(), index.encode());
     }
 
     /**
@@ -129,7 +130,7 @@ final class Chunks {
     private void sweep(long lastSequence) {
         ChunkIndex row = ChunkIndex.load(table, lastSequence);
         for (int left = SWEEP_ROWS_MAX; row != null && left > 0; left--) {
-            rows.delete(ChunkIndex.key(row.lastSequence()));
+            rows.delete(row.key());
             row = ChunkIndex.load(table, row.previous());
         }
         if (row != null) {

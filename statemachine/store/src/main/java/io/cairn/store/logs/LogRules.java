@@ -203,6 +203,9 @@ public final class LogRules {
     }
 
     private Outcome.Appended append(LogHead before, Records records) {
+        if (versions.get().hasV20()) {
+            ChunkIndex.useOwnFamily(rows);
+        }
         LogHead log = chunks.append(versions.get().hasV20() ? before.withLifetime() : before, records, nowMillis);
         if (before.isEmpty()) {
             scheduleExpiry(log);

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 'l'    varint: the last number that was given out
  * 'j'    count (from:varint to:varint)*: each restore that led to this cluster skipped the numbers in between
+ * 'o'    see {@link ChunkIndex}
  * </pre>
  */
 public final class Sequences {

@@ -112,7 +112,7 @@ final class SingleLogReader extends LogReader {
             position = positionAfter(after);
             for (KeyRange range : Chunk.ranges(log, position, log.next())) {
                 if (stoppedAfter == end()) {
-                    table.scan(range, (key, row) -> visit(Chunk.decode(row), visitor));
+                    table.scan(range, (key, row) -> visit(Chunk.read(table, row), visitor));
                 }
             }
         }
@@ -132,7 +132,7 @@ final class SingleLogReader extends LogReader {
             return null;
         }
         byte[] row = table.row(Chunk.key(log, log.next() - 1));
-        Chunk last = row == null ? null : Chunk.decode(row);
+        Chunk last = row == null ? null : Chunk.read(table, row);
         return last != null && last.previous() <= after ? last : null;
     }
 

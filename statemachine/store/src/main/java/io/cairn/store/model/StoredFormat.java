@@ -58,6 +58,10 @@ public enum StoredFormat {
                     "ChunkIndex",
                     "Families"),
             new Change(
+                    "Index rows have a column family of their own, and hold the first small chunks of each log.",
+                    "ChunkIndex",
+                    "Chunk"),
+            new Change(
                     "A full check has parts, and the membership row can end with its progress.",
                     "CheckStatus",
                     "ClusterMetadataCodec"));

@@ -46,9 +46,9 @@ public final class UserDataExport implements AutoCloseable {
         Bytes afterChunks = Objects.requireNonNull(
                 UserDataRows.LOG_CHUNK.range(KeyRange.all()).end());
         this.scans = new ArrayList<>(List.of(userData, rows.scan(Family.RECORDS, afterChunks.unsafeArray())));
-        if (rows.database().families().has(Family.EXPIRING)) {
-            scans.add(rows.scan(Family.EXPIRING, null));
-        }
+        rows.database().families().existing().stream()
+                .filter(Family::isCreatedOnDemand)
+                .forEach(family -> scans.add(rows.scan(family, null)));
     }
 
     /** Returns the next item, or null at the end, after which this method must not be called again. */

@@ -138,7 +138,9 @@ public final class RocksTuning implements AutoCloseable {
     }
 
     private ColumnFamilyOptions tune(Family family, StoreOptions options) {
-        ColumnFamilyOptions tuned = (family == Family.HISTORY ? appendOnly() : new ColumnFamilyOptions())
+        ColumnFamilyOptions tuned = (family == Family.HISTORY || family == Family.COMMIT_ORDER
+                        ? appendOnly()
+                        : new ColumnFamilyOptions())
                 .setWriteBufferSize(options.memtableBytes())
                 .setMaxWriteBufferNumber(MEMTABLES)
                 .setArenaBlockSize(ARENA_BLOCK_BYTES)
@@ -168,7 +170,7 @@ public final class RocksTuning implements AutoCloseable {
     }
 
     /**
-     * Returns the options of the history family. The rewrite delay is set by name, because the option has no setter in
+     * Returns the options of a family whose keys ascend. The rewrite delay is set by name, because the option has no setter in
      * Java and older versions of RocksDB lack it.
      */
     private static ColumnFamilyOptions appendOnly() {

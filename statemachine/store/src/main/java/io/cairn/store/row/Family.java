@@ -21,9 +21,11 @@ public enum Family {
     RECORDS("records"),
     /**
      * The records of logs that get trimmed. RocksDB can free a file that mixes them with permanent records only by copying
-     * all older files too. It must stay the last family; see {@code Families}.
+     * all older files too.
      */
-    EXPIRING("expiring");
+    EXPIRING("expiring"),
+    /** The index of the chunks of all logs. Its keys ascend, so RocksDB need not rewrite its tables. */
+    COMMIT_ORDER("commit-order");
 
     private final String label;
 
@@ -33,6 +35,11 @@ public enum Family {
 
     public byte[] label() {
         return label.getBytes(StandardCharsets.UTF_8);
+    }
+
+    /** Returns whether a store has this family only from the first write to it. These families come last. */
+    public boolean isCreatedOnDemand() {
+        return this == EXPIRING || this == COMMIT_ORDER;
     }
 
     public boolean holdsRecords() {

@@ -22,6 +22,8 @@ public enum UserDataRows {
     EXPIRING_CHUNK('h'),
     /** The chunks of all logs in the order of their commits; see {@code ChunkIndex}. */
     LOG_INDEX('s'),
+    /** Like {@link #LOG_INDEX}, for the chunks that were appended from cluster version 9 on. */
+    ORDERED_INDEX('j'),
     /** The counters of the logs; see {@code Sequences} and {@code Removals}. */
     LOG_SEQUENCE('q'),
     /** The last trim of each log; see {@code Removals}. */
@@ -104,6 +106,9 @@ public enum UserDataRows {
      * compacted together with rows that change.
      */
     public static Family family(Bytes key) {
+        if (ORDERED_INDEX.includes(key)) {
+            return Family.COMMIT_ORDER;
+        }
         if (EXPIRING_CHUNK.includes(key)) {
             return Family.EXPIRING;
         }

@@ -63,7 +63,7 @@ public final class StateHash {
                 continue;
             }
             // Peers with the same state can differ in whether they have created this family.
-            if (family != Family.EXPIRING) {
+            if (!family.isCreatedOnDemand()) {
                 add(family.label());
             }
             byte[] key = family.ordinal() == from[0] ? Arrays.copyOfRange(from, 1, from.length) : new byte[0];
@@ -110,7 +110,7 @@ public final class StateHash {
             case HISTORY -> retained.inHistory(key, value, index);
             case INDEX -> retained.inIndex(key, value);
             case META -> MetaRows.isReplicated(key);
-            case USER_DATA, RECORDS, EXPIRING, LATEST, LEASE -> true;
+            case USER_DATA, RECORDS, EXPIRING, COMMIT_ORDER, LATEST, LEASE -> true;
         };
     }
 

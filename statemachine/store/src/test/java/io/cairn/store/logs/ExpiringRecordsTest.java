@@ -6,8 +6,11 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
 import io.cairn.store.Fixture;
+import io.cairn.store.View;
 import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.ClusterVersion;
+import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Records;
 import io.cairn.store.model.Retention;
 import io.cairn.store.model.RewriteBudget;
@@ -20,6 +23,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -113,8 +117,57 @@ class ExpiringRecordsTest {
 
             peer.apply(new Upgrade(ClusterVersion.V2_0, null));
             append(peer, "log", 2, 2000);
-            assertEquals(8, RocksDB.listColumnFamilies(options, live).size());
+            assertEquals(9, RocksDB.listColumnFamilies(options, live).size());
             assertEquals(5, peer.read("log", 8).size());
         }
+    }
+
+    /** Covers both kinds of index rows, and the chunks that they hold. */
+    @Test
+    void shouldReadAPrefixInCommitOrderAcrossTheUpgrade() throws IOException {
+        List<Bytes> expected = new ArrayList<>();
+        try (Fixture peer = open(ClusterVersion.V1_2)) {
+            for (int i = 0; i < 300; i++) {
+                if (i == 30) {
+                    peer.apply(new Upgrade(ClusterVersion.V2_0, null));
+                }
+                expected.addAll(append(peer, "log" + random.nextInt(3), 1 + random.nextInt(2), random.nextInt(600)));
+            }
+            assertEquals(expected, prefix(peer));
+
+            for (long before : new long[] {3, 25, 26, 27, 70}) {
+                long first = peer.log("log1").first();
+                peer.read("log1", first).stream()
+                        .limit(before - first)
+                        .forEach(record -> expected.remove(record.value()));
+                peer.apply(new Trim("log1", before));
+                assertEquals(Set.copyOf(expected), Set.copyOf(prefix(peer)), "before " + before);
+            }
+        }
+    }
+
+    @Test
+    void shouldHideTheRecordsOfADeletedLogWhileItsIndexRowsRemain() throws IOException {
+        try (Fixture peer = open(ClusterVersion.V2_0)) {
+            for (int i = 0; i < 700; i++) {
+                append(peer, "log", 1, 10);
+            }
+            List<Bytes> kept = append(peer, "log2", 1, 10);
+            peer.apply(new DeleteLog("log", true));
+
+            assertTrue(peer.rows(UserDataRows.ORDERED_INDEX) > 64);
+            assertEquals(kept, prefix(peer));
+        }
+    }
+
+    private static List<Bytes> prefix(Fixture peer) {
+        List<Bytes> values = new ArrayList<>();
+        try (View view = peer.store.view()) {
+            LogReader reader = view.logs().reader(LogSelector.prefix("log"));
+            for (Bookmark at = new Bookmark(0, reader.end()); at.after() < reader.end(); ) {
+                at = reader.read(at, record -> values.add(record.value()));
+            }
+        }
+        return values;
     }
 }

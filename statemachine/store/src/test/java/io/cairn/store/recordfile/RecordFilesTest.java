@@ -277,7 +277,7 @@ class RecordFilesTest {
     /** Opens the database without the store, which would convert the files. */
     private void edit(ThrowingConsumer<Raw> change) throws Exception {
         List<ColumnFamilyDescriptor> families = Stream.of(Family.values())
-                .filter(family -> family != Family.EXPIRING)
+                .filter(family -> !family.isCreatedOnDemand())
                 .map(family -> new ColumnFamilyDescriptor(family.label()))
                 .toList();
         List<ColumnFamilyHandle> handles = new ArrayList<>();
