@@ -64,8 +64,8 @@ public final class SnapshotSchedule {
 
     private volatile long raftLogBytes;
 
-    /** The size of the Raft log at the last measurement, minus the bytes that had been applied by then. */
-    private volatile long unappliedBase;
+    /** The size of the Raft log at the last measurement, minus the bytes that had been applied by then. Until the first, it is never full. */
+    private volatile long unappliedBase = Long.MIN_VALUE / 2;
 
     private long storeBytes;
     private ApplyPoint last;

@@ -88,10 +88,7 @@ final class SnapshotDirectory {
     @Nullable
     Snapshot create(SnapshotInfo info, CheckpointSource source, Checksums sums, BooleanSupplier abort)
             throws IOException {
-        // The directory may have been deleted under the running peer.
-        if (!Files.isDirectory(dir)) {
-            DurableFiles.createDirectories(dir);
-        }
+        recreate();
         try (TemporaryDirectory tmp = new TemporaryDirectory(dir.resolve(name(EntryId.lastOf(info)) + TMP))) {
             SpareDirectory reused =
                     spare != null && Files.isDirectory(spare.path().resolve(Manifest.FILES)) ? spare : null;
@@ -117,10 +114,20 @@ final class SnapshotDirectory {
         }
     }
 
+    /** The directory may have been deleted under the running peer. */
+    private void recreate() throws IOException {
+        if (!Files.isDirectory(dir)) {
+            DurableFiles.createDirectories(dir);
+        }
+    }
+
     /** Deletes the spare directory, so that the next snapshot starts from an empty one. */
     void dropSpare() throws IOException {
+        SpareDirectory dropped = spare;
         spare = null;
-        removeTemporary();
+        if (dropped != null) {
+            DurableFiles.delete(dropped.path());
+        }
     }
 
     /**
@@ -158,6 +165,7 @@ final class SnapshotDirectory {
      */
     Snapshot publish(Path complete, Manifest manifest) throws IOException {
         Path directory = dir.resolve(name(EntryId.lastOf(manifest.info())));
+        recreate();
         DurableFiles.rename(complete, directory);
         CrashPoint.SNAPSHOT_RENAMED.reached();
         try {

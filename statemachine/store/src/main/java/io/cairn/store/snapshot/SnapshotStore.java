@@ -152,6 +152,8 @@ public final class SnapshotStore {
             DurableFiles.delete(finishedDirectory);
             return newest;
         }
+        // The spare directory would keep the files of the replaced store on disk.
+        directory.dropSpare();
         Snapshot published = directory.publish(finishedDirectory, manifest);
         snapshotIndex.add(published);
         return published;
@@ -258,6 +260,7 @@ public final class SnapshotStore {
 
     /** Deletes old, unpinned snapshots. After an IOException, the next call deletes the rest. */
     public void retire() throws IOException {
+        forgetDeleted();
         List<Snapshot> old = snapshotIndex.takeAllBut(keep);
         try {
             directory.delete(old, newest());

@@ -3,6 +3,7 @@ package io.cairn.store.logs;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 
+import io.cairn.common.Shard;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
 import io.cairn.store.cluster.SetAlarm;
@@ -209,6 +210,27 @@ class CursorRulesTest {
         fixture.apply(new DeleteLog("o/1199", true), new DeleteCursor(PREFIX));
         runTimers();
         assertEquals(1199, emptyLogs(1200));
+        assertEquals(0, fixture.rows(UserDataRows.LOG_WAITING));
+    }
+
+    @Test
+    void shouldResumeLogsThatWaitedForAShardThatWasSplit() {
+        fixture.apply(
+                new Upgrade(ClusterVersion.V2_0, null),
+                new ClaimCursor(PREFIX.with(new Shard(0, 2)), ClaimCursor.Step.CREATE, 0));
+        for (int i = 0; i < 20; i++) {
+            fixture.apply(new Retain("o/" + i, new Retention(0, 0, 1000, true)), Fixture.append("o/" + i, 0, "r"));
+        }
+        runTimers();
+        long last = sequence("o/19", 1);
+
+        fixture.apply(new ClaimCursor(PREFIX.with(new Shard(0, 4)), ClaimCursor.Step.CREATE, 0));
+        runTimers();
+        assertEquals(0, emptyLogs(20));
+
+        fixture.apply(new AcquireCursor(PREFIX, OptionalLong.of(last)));
+        runTimers();
+        assertEquals(20, emptyLogs(20));
         assertEquals(0, fixture.rows(UserDataRows.LOG_WAITING));
     }
 

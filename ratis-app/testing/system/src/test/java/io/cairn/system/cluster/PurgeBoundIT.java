@@ -9,11 +9,15 @@ import io.cairn.api.admin.CreateSnapshotResponse;
 import io.cairn.api.admin.ExplainRaftLogRequest;
 import io.cairn.api.admin.ExplainRaftLogResponse;
 import io.cairn.api.admin.ListSnapshotsRequest;
+import io.cairn.api.admin.PeerStatusRequest;
 import io.cairn.api.admin.Snapshot;
+import io.cairn.common.DurableFiles;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerProcess;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -22,6 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.io.CleanupMode;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log on disk stays within its bound under any load, even while a peer that needs the entries is down. */
 @Tag("slow")
@@ -66,6 +72,40 @@ class PurgeBoundIT {
         Await.until("it came back through a snapshot", () -> absent.logged().contains("installed the snapshot"));
         writers.assertExactlyOnce(absent.client(), before);
         assertSnapshotsMakeSense(leader);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void shouldKeepTheLogOfAPeerWhoseSnapshotsFailUnderItsBound(boolean leads) throws IOException {
+        Cluster cluster = clusters.of(3, directory, "--raft-log-max-bytes=64MiB", "--snapshot-raft-log-bytes=16MiB")
+                .start();
+        PeerProcess leader = cluster.awaitLeader();
+        PeerProcess failing = leads ? leader : cluster.others(leader).get(0);
+        Path snapshots = failing.data().resolve("snapshots");
+        DurableFiles.delete(snapshots);
+        Files.createFile(snapshots);
+
+        DirectorySizeSampler log =
+                DirectorySizeSampler.start(List.of(failing.data().resolve("raft")));
+        try (log;
+                Writers writers = Writers.start(4, "x".repeat(VALUE_BYTES), cluster.others(failing))) {
+            writers.awaitMore(WRITES / 2, WRITTEN_TIMEOUT);
+        }
+
+        assertTrue(log.highest() <= BOUND, () -> "the log took " + log.highest() + " of " + BOUND + " bytes");
+        assertTrue(findings(failing).contains("snapshots_failing"), () -> findings(failing));
+        Files.delete(snapshots);
+        Await.until("it takes snapshots again", () -> !findings(failing).contains("snapshots_failing"));
+        failing.awaitReady();
+        cluster.assertSameState();
+    }
+
+    private static String findings(PeerProcess peer) {
+        return peer.client()
+                .admin()
+                .status(PeerStatusRequest.getDefaultInstance())
+                .getFindingsList()
+                .toString();
     }
 
     private static void assertSnapshotsMakeSense(PeerProcess peer) {
