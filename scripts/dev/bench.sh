@@ -179,7 +179,7 @@ compare_jobs() {
 
 group_jobs() { compare_jobs 100000 256 1000000; }
 
-group_wide() { compare_jobs 1000000 64 1000000; }
+group_wide() { report_seconds=900 compare_jobs 1000000 64 1000000; }
 
 group_bulky() { compare_jobs 10000 4096 50000; }
 

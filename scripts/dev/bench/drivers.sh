@@ -28,7 +28,7 @@ start_driver() {
 
 await_report() {
   local report
-  read -r -t "$TURN_SECONDS_MAX" report <>"$DIR/$1/reports" || die "$1 does not respond: $(tail -n 20 "$DIR/$1/jvm.out")"
+  read -r -t "${report_seconds:-$TURN_SECONDS_MAX}" report <>"$DIR/$1/reports" || die "$1 does not respond: $(tail -n 20 "$DIR/$1/jvm.out")"
   [[ $report != failed* ]] || die "$1 $report"
   xargs -n 2 <<<"$report"
 }

@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # Defines the groups of bench.sh that measure large stores. Sourced after outages.sh.
 # A store is imitated by its number of files: a file with one short record stands for one of 16 MiB.
-# shellcheck disable=SC2154 # shrink, rounds and systems are set in turns.sh
+# shellcheck disable=SC2154,SC2034 # shrink, systems and own_home belong to turns.sh and clusters.sh
 
 readonly STORE_LOAD=$CAIRN_HOME/scripts/dev/bench/stores/StoreLoad.java
 readonly FILES_PER_GIB=64
@@ -10,10 +10,10 @@ readonly FILES_PER_GIB=64
 # and small files are not merged.
 build_imitation() {
   local sources=$CAIRN_HOME/statemachine/store/src/main/java/io/cairn/store/rocksdb store
-  BASE_HOME=$DIR/imitation
+  BASE_HOME=$DIR/imitation-8GiB
   mkdir -p "$BASE_HOME/lib" "$BASE_HOME/src"
   cp -r "$CAIRN_HOME"/{scripts,conf} "$BASE_HOME"
-  cp "$CAIRN_DIST"/lib/* "$BASE_HOME/lib"
+  cp -r "$CAIRN_DIST"/lib/* "$BASE_HOME/lib"
   sed -E 's/setBlobFileSize\((.*)\)$/setBlobFileSize(Long.getLong("blob", \1))/' "$sources/RocksTuning.java" >"$BASE_HOME/src/RocksTuning.java"
   sed -E 's/(SMALL_FILE_BYTES =).*/\1 1;/' "$sources/BlobFiles.java" >"$BASE_HOME/src/BlobFiles.java"
   "$JAVA_HOME/bin/javac" -proc:none -nowarn -cp "$CAIRN_DIST/lib/*" -d "$BASE_HOME/classes" "$BASE_HOME"/src/*.java
@@ -32,13 +32,19 @@ snapshot_all() { own_cli "$1" snapshot create --timeout="${RECOVERY_SECONDS_MAX}
 
 # imitate SYSTEM GIB: starts a cluster with that quota and number of files. The files that it writes later have the usual size.
 imitate() {
-  local files=$(($2 * FILES_PER_GIB / shrink)) server
+  local files=$(($2 * FILES_PER_GIB / shrink)) server memory
   export CAIRN_QUOTA_BACKEND_BYTES=${2}GiB
+  # The store is filled in memory, because a sync for each of thousands of files would stall writes.
+  memory=$(mktemp -d /dev/shm/cairn-bench.XXXXXX)
+  ln -s "$memory" "$DIR/$1"
   CAIRN_JAVA_OPTS=-Dblob=1 start_cluster "$1"
   store_load "$1" files "$files"
   snapshot_all "$1" >/dev/null
   (($(find "$DIR/$1/n1/store" -name '*.blob' | wc -l) >= files)) || die "the imitated store has too few files"
   kill_all "$1"
+  rm "$DIR/$1"
+  mv "$memory" "$DIR/$1"
+  sync
   for server in 0 1 2; do
     launch_server "$1" "$server"
   done
@@ -105,10 +111,11 @@ group_files() {
   systems=(cairn base)
   imitate base 8
   imitate cairn 800
+  # This also gets the first snapshots after the startup out of the way, which link every file.
+  once "a snapshot" ms later_snapshot
   row "$appended" cpu append_watched $((512 / shrink))
   take_turns
   show "$appended" mb "largest Raft log, with limits of 839 and 134 MB"
-  once "a snapshot" ms later_snapshot
 }
 
 group_terabytes() {

@@ -1,5 +1,7 @@
 import io.cairn.client.CairnClient;
 import io.cairn.common.Bytes;
+import java.time.Duration;
+import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -18,7 +20,9 @@ final class StoreLoad {
 
     public static void main(String[] args) throws InterruptedException {
         int count = Integer.parseInt(args[2]);
-        try (CairnClient client = CairnClient.connect(args[0].split(","))) {
+        try (CairnClient client = CairnClient.builder(List.of(args[0].split(",")))
+                .requestTimeout(Duration.ofMinutes(2))
+                .build()) {
             switch (args[1]) {
                 // Appends in flight go to different logs, so that each record is a chunk of its own.
                 case "files" -> append(client, count, SMALL_BYTES, i -> "old/" + i % (4 * IN_FLIGHT));

@@ -59,6 +59,10 @@ public enum CrashPoint {
     SNAPSHOT_DURABLE,
     /** Old snapshots are renamed, but not yet deleted. */
     RETIRE_RENAMED,
+    /** A retired snapshot has lost its outdated files, and lacks the newer ones. */
+    SPARE_PRUNED,
+    /** A snapshot has taken over the spare directory and changed its links; nothing is fsynced. */
+    SPARE_REUSED,
     RETIRED,
 
     /** Ratis may now purge the Raft log up to the snapshot, but no purge was requested yet. */

@@ -100,6 +100,9 @@ final class SnapshotDirectory {
             CrashPoint.SNAPSHOT_BEGUN.reached();
             source.update(checkpoint);
             CrashPoint.SNAPSHOT_LINKED.reached();
+            if (reused != null) {
+                CrashPoint.SPARE_REUSED.reached();
+            }
             Manifest manifest = manifest(info, checkpoint, sums, reused == null ? List.of() : reused.links());
             complete(tmp.path, manifest);
             if (abort.getAsBoolean()) {

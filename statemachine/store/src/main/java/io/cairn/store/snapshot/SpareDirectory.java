@@ -3,6 +3,7 @@ package io.cairn.store.snapshot;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.Manifest;
 import io.cairn.common.snapshot.Manifest.FileSum;
+import io.cairn.store.model.CrashPoint;
 import io.cairn.store.rocksdb.Checkpoint;
 import io.cairn.store.rocksdb.Generations;
 import java.io.IOException;
@@ -35,6 +36,7 @@ record SpareDirectory(Path path, List<FileSum> links, Checkpoint.@Nullable Origi
                 Files.deleteIfExists(file.in(path));
             }
         }
+        CrashPoint.SPARE_PRUNED.reached();
         List<FileSum> links = new ArrayList<>();
         for (FileSum file : newest.manifest().files()) {
             if (Generations.isImmutable(file.name()) && (retired.lists(file) || link(file, newest, path))) {

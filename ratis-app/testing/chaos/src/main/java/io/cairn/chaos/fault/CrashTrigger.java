@@ -52,6 +52,8 @@ public enum CrashTrigger {
                     SNAPSHOT_RENAMED,
                     SNAPSHOT_DURABLE,
                     RETIRE_RENAMED,
+                    SPARE_PRUNED,
+                    SPARE_REUSED,
                     RETIRED,
                     PURGE_ALLOWED,
                     PURGED -> SNAPSHOT;

@@ -63,13 +63,14 @@ class FullRaftLogIT {
         Path snapshots = peer.data().resolve("snapshots");
         Path away = directory.resolve("away");
         Files.move(snapshots, away);
+        Files.createFile(snapshots);
         fill();
         assertNoSpace(
                 assertThrows(StatusRuntimeException.class, () -> peer.client().put("refused", "v")));
         long bytes = peer.status().getRaftLogBytes();
         Await.until("reads go on", () -> peer.client().get("k0") != null);
 
-        Files.move(away, snapshots);
+        Files.delete(snapshots);
         Await.until("writes are accepted again", () -> {
             peer.client().put("taken", "v");
             return true;

@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.chaos.fault.CrashTrigger;
 import io.cairn.client.CairnClient;
+import io.cairn.client.Log;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Start;
 import io.cairn.common.Bytes;
@@ -144,6 +145,10 @@ class PowerLossIT {
             for (int left = 12 + random.nextInt(12); left > 0; left--) {
                 byte[] record = new byte[BULK_RECORD_BYTES];
                 random.nextBytes(record);
+                if (acknowledged.size() == 6) {
+                    // The further records go to a column family that is created now.
+                    client.log("bulk").retain(Log.Retention.NONE.age(Duration.ofDays(1)));
+                }
                 client.log("bulk").append(Bytes.unsafeWrap(record));
                 acknowledged.add(Bytes.unsafeWrap(record));
             }
@@ -213,7 +218,12 @@ class PowerLossIT {
                 .toList();
         String named = System.getProperty("cairn.crash.points", "");
         List<CrashPoint> points = named.isEmpty()
-                ? List.of(CrashPoint.INSTALL_CONTINUES, CrashPoint.PURGED, others.get(random.nextInt(others.size())))
+                ? List.of(
+                        CrashPoint.INSTALL_CONTINUES,
+                        CrashPoint.PURGED,
+                        CrashPoint.SPARE_PRUNED,
+                        CrashPoint.SPARE_REUSED,
+                        others.get(random.nextInt(others.size())))
                 : named.equals("all")
                         ? others
                         : Arrays.stream(named.split(","))
