@@ -12,7 +12,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Standard input, output and error. Output is buffered and flushed at the end of a command. */
+/** Standard input, output and error. Standard output is buffered and flushed at the end of a command. */
 public record Console(InputStream in, PrintStream out, PrintStream err) {
     private static final Path STANDARD_INPUT = Path.of("/proc/self/fd/0");
 
@@ -63,9 +63,12 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
         out.print('\n');
     }
 
+    /** Writes a line to standard error at once, because it may report progress. The earlier output comes first. */
     public void error(String text) {
+        out.flush();
         err.print(Printable.text(text));
         err.print('\n');
+        err.flush();
     }
 
     /**

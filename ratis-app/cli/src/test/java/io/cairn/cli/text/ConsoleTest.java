@@ -1,10 +1,16 @@
 package io.cairn.cli.text;
 
+import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import java.io.BufferedOutputStream;
+import java.io.ByteArrayOutputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.PrintStream;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -31,5 +37,19 @@ class ConsoleTest {
         } finally {
             Files.delete(file);
         }
+    }
+
+    @Test
+    void shouldShowProgressWhileTheCommandRuns() {
+        ByteArrayOutputStream terminal = new ByteArrayOutputStream();
+        Console console = new Console(
+                InputStream.nullInputStream(),
+                new PrintStream(new BufferedOutputStream(terminal), false, StandardCharsets.UTF_8),
+                new PrintStream(new BufferedOutputStream(terminal), false, StandardCharsets.UTF_8));
+
+        console.line("result");
+        console.error("10% done");
+
+        assertEquals("result\n10% done\n", terminal.toString(StandardCharsets.UTF_8));
     }
 }

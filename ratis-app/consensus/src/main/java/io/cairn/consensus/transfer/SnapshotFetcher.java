@@ -3,6 +3,7 @@ package io.cairn.consensus.transfer;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.FailStop;
+import io.cairn.consensus.SnapshotFailure;
 import io.cairn.consensus.TransferStatus;
 import io.cairn.consensus.apply.ApplyProgress;
 import io.cairn.consensus.peer.PeerCalls;
@@ -23,6 +24,7 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -211,6 +213,11 @@ public final class SnapshotFetcher implements SnapshotInstaller, AutoCloseable {
     private @Nullable EntryId fetchNow(Request request) throws IOException {
         awaitBackoff(request);
         space.await();
+        Optional<SnapshotFailure> failure = snapshotter.failure();
+        if (failure.isPresent()) {
+            // The install would fail for the same cause, and that stops the peer.
+            throw new IOException("this peer " + failure.get().describe());
+        }
         EntryId lastIncluded = fetchFromAny(request);
         if (lastIncluded == null) {
             backoff.failed(request.leader, "no member has a snapshot that the leader's Raft log continues from");

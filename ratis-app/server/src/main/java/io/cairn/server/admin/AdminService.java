@@ -82,6 +82,7 @@ import io.cairn.store.sessions.RetainIdempotencyKeys;
 import io.cairn.store.timer.RestorePause;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -186,6 +187,11 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     }
 
     private static <T> CompletableFuture<T> notTruncated(Throwable failure) {
+        if (Failures.unwrapped(failure) instanceof IOException disk) {
+            return CompletableFuture.failedFuture(Status.FAILED_PRECONDITION
+                    .withDescription("cairn: cannot take a snapshot: " + disk)
+                    .asRuntimeException());
+        }
         return CompletableFuture.failedFuture(
                 Failures.unwrapped(failure) instanceof SnapshotControl.RaftLogKeptException kept
                         ? Status.FAILED_PRECONDITION

@@ -168,8 +168,8 @@ final class LocalCheck {
     }
 
     String activity() {
-        long percent = Math.min(99, 100 * progress.checkedBytes() / Math.max(1, totalBytes));
-        return progress.checkedBytes() == 0 ? activity : activity + " (about " + percent + "% done)";
+        long percent = Math.min(99, 100 * readBytes() / Math.max(1, totalBytes));
+        return totalBytes <= PART_BYTES ? activity : activity + " (about " + percent + "% done)";
     }
 
     long readBytes() {
