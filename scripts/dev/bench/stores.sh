@@ -136,20 +136,20 @@ group_terabytes() {
 
 open_files() { pids "$1" | while read -r pid; do find "/proc/$pid/fd" -mindepth 1 | wc -l; done | sort -n | awk 'END { print "files", $1 }'; }
 
-# Appends 10 GB in ten steps, and compares the data directory without its Raft log with the live records after each.
+# Appends 10 GB in twenty steps, and compares the data directory without its Raft log with the live records after each.
 group_expiry() {
   local words="data directory without the Raft log, per byte of live records" round live
-  local -r short=$((256 / shrink)) step=$((960 / shrink))
+  local -r short=$((256 / shrink)) step=$((480 / shrink))
   systems=(cairn)
   start_cluster cairn
   own_cli cairn log retain short --bytes="${short}MiB" >/dev/null
-  for ((round = 1; round <= 10; round++)); do
+  for ((round = 1; round <= 20; round++)); do
     store_load cairn mixed "$step" >/dev/null
     live=$(((short + round * step / 10) << 20))
     record "$words" cairn "$round" "written $(du -sb --exclude=raft "$DIR/cairn/n1" | awk -v live="$live" '{ print $1 / live }')"
   done
   show "$words" written
-  record highest cairn 1 "written $(numbers "$words" cairn written 10)"
-  show highest written "the same after the last step"
+  record highest cairn 1 "written $(numbers "$words" cairn written | sort -g | tail -n 1)"
+  show highest written "the highest of these"
   step "a full check" checked
 }

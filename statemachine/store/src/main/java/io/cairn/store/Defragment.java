@@ -42,7 +42,7 @@ record Defragment(Database database, Store store, RewriteBudget budget) {
                 + database.blobFiles(family).bytes();
     }
 
-    private boolean tables(Family family) throws RocksDBException {
+    boolean tables(Family family) throws RocksDBException {
         boolean counted = family.holdsRecords() || family == Family.USER_DATA || family == Family.COMMIT_ORDER;
         return !database.families().has(family)
                 || new Rewrite(database, family, budget)

@@ -257,6 +257,23 @@ public final class Tables {
         return rewrite(database -> new Defragment(database, store, budget).userData());
     }
 
+    /** Returns the size of the blob files of the records that expire, including those that have expired. */
+    public long expiringBlobBytes() {
+        try (PinnedView view = store.pinned()) {
+            return view.database().blobFiles(Family.EXPIRING).bytes();
+        }
+    }
+
+    /** Returns the size of the tables that {@link #dropExpired} rewrites. */
+    public long expiringTableBytes() {
+        return sum(TABLE_BYTES, Set.of(Family.EXPIRING));
+    }
+
+    /** Like {@link #defragment}, but only deletes the blob files whose records have all expired, which copies none. */
+    public boolean dropExpired(RewriteBudget budget) {
+        return rewrite(database -> new Defragment(database, store, budget).tables(Family.EXPIRING));
+    }
+
     /** Returns an estimate of the most bytes that one of RocksDB's own compactions could write now. */
     public long compactionBytesMax() {
         try (PinnedView view = store.pinned()) {

@@ -50,6 +50,11 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         return submit(() -> rewrite(store.tables()::defragmentUserData));
     }
 
+    /** See {@link io.cairn.store.Tables#dropExpired}. */
+    CompletableFuture<Void> dropExpired() {
+        return submit(() -> rewrite(store.tables()::dropExpired));
+    }
+
     boolean isRunning() {
         return thread.getActiveCount() > 0;
     }

@@ -22,6 +22,7 @@ final class Reclaimer implements AutoCloseable {
     private final Defragmenter defragmenter;
     private final RewriteSpace space;
     private final ReclaimRule rule = new ReclaimRule();
+    private final ExpiryRule expiry = new ExpiryRule();
     private final Scheduler scheduler;
     private long nextNanos = System.nanoTime();
     private boolean diskWasLow;
@@ -55,6 +56,10 @@ final class Reclaimer implements AutoCloseable {
                 && !defragmenter.isRunning()
                 && rewrite(defragmenter::defragmentUserData)) {
             rule.rewriting(live);
+        } else if (expiry.isDue(live, tables.expiringBlobBytes(), tables.expiringTableBytes())
+                && !defragmenter.isRunning()) {
+            RewriteSpace.await(defragmenter.dropExpired(), REWRITE_TIMEOUT);
+            expiry.dropped();
         }
     }
 
