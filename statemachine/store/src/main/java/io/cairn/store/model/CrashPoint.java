@@ -60,9 +60,9 @@ public enum CrashPoint {
     /** Old snapshots are renamed, but not yet deleted. */
     RETIRE_RENAMED,
     /** A retired snapshot has lost its outdated files, and lacks the newer ones. */
-    SPARE_PRUNED,
+    RETIRE_PRUNED,
     /** A snapshot has taken over the spare directory and changed its links; nothing is fsynced. */
-    SPARE_REUSED,
+    SNAPSHOT_RELINKED,
     RETIRED,
 
     /** Ratis may now purge the Raft log up to the snapshot, but no purge was requested yet. */

@@ -101,7 +101,7 @@ final class SnapshotDirectory {
             source.update(checkpoint);
             CrashPoint.SNAPSHOT_LINKED.reached();
             if (reused != null) {
-                CrashPoint.SPARE_REUSED.reached();
+                CrashPoint.SNAPSHOT_RELINKED.reached();
             }
             Manifest manifest = manifest(info, checkpoint, sums, reused == null ? List.of() : reused.links());
             complete(tmp.path, manifest);

@@ -36,7 +36,7 @@ record SpareDirectory(Path path, List<FileSum> links, Checkpoint.@Nullable Origi
                 Files.deleteIfExists(file.in(path));
             }
         }
-        CrashPoint.SPARE_PRUNED.reached();
+        CrashPoint.RETIRE_PRUNED.reached();
         List<FileSum> links = new ArrayList<>();
         for (FileSum file : newest.manifest().files()) {
             if (Generations.isImmutable(file.name()) && (retired.lists(file) || link(file, newest, path))) {

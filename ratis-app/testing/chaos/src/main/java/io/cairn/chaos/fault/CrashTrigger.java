@@ -52,8 +52,8 @@ public enum CrashTrigger {
                     SNAPSHOT_RENAMED,
                     SNAPSHOT_DURABLE,
                     RETIRE_RENAMED,
-                    SPARE_PRUNED,
-                    SPARE_REUSED,
+                    RETIRE_PRUNED,
+                    SNAPSHOT_RELINKED,
                     RETIRED,
                     PURGE_ALLOWED,
                     PURGED -> SNAPSHOT;

@@ -221,8 +221,8 @@ class PowerLossIT {
                 ? List.of(
                         CrashPoint.INSTALL_CONTINUES,
                         CrashPoint.PURGED,
-                        CrashPoint.SPARE_PRUNED,
-                        CrashPoint.SPARE_REUSED,
+                        CrashPoint.RETIRE_PRUNED,
+                        CrashPoint.SNAPSHOT_RELINKED,
                         others.get(random.nextInt(others.size())))
                 : named.equals("all")
                         ? others
