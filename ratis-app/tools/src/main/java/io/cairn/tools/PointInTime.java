@@ -110,7 +110,7 @@ public sealed interface PointInTime {
             return instant.toString();
         }
 
-        private static Time parse(String text, Clock clock) {
+        private static Time parse(String text, Clock clock, String forms) {
             Matcher ago = AGO.matcher(text);
             if (ago.matches()) {
                 Duration since = GoDuration.parse(ago.group(ago.group(1) == null ? 2 : 1));
@@ -118,7 +118,7 @@ public sealed interface PointInTime {
             }
             Matcher parts = CLOCK.matcher(text.toUpperCase(Locale.ROOT));
             if (!parts.matches() || (parts.group(1) == null && parts.group(2) == null)) {
-                throw new IllegalArgumentException("\"" + text + "\" is not a point in time; use " + FORMS);
+                throw new IllegalArgumentException("\"" + text + "\" is not a point in time; use " + forms);
             }
             ZoneId zone = parts.group(3) == null ? clock.getZone() : ZoneId.of(parts.group(3));
             LocalDate date =
@@ -150,11 +150,12 @@ public sealed interface PointInTime {
     /**
      * Parses a time like {@link #parse}, but it may be in the future.
      *
+     * @param forms what the error message advises if the text is no time at all
      * @throws IllegalArgumentException with a line for the user, if the text is malformed or ambiguous
      */
-    static Time parseAnyTime(String text, Clock clock) {
+    static Time parseAnyTime(String text, Clock clock, String forms) {
         try {
-            return Time.parse(text, clock);
+            return Time.parse(text, clock, forms);
         } catch (DateTimeException | ArithmeticException e) {
             throw new IllegalArgumentException("\"" + text + "\" is not a valid time", e);
         }
@@ -175,7 +176,7 @@ public sealed interface PointInTime {
         if (position.matches()) {
             return new Position(LogInfo.checkName(position.group(1)), Long.parseLong(position.group(2)));
         }
-        Time time = parseAnyTime(text, clock);
+        Time time = parseAnyTime(text, clock, FORMS);
         if (time.instant().isAfter(clock.instant())) {
             throw new IllegalArgumentException(time.describe() + " is in the future");
         }

@@ -31,16 +31,18 @@ final class DelayOptions {
 
     /** A time of day that has passed is ambiguous, because the user may mean tomorrow. */
     static final class DueTime implements ITypeConverter<PointInTime.Time> {
+        private static final String FORMS = "a time such as 14:05 or 2027-12-24T14:05Z, or --delay for a duration";
+
         @Override
         public PointInTime.Time convert(String text) {
             PointInTime.Time time;
             try {
-                time = PointInTime.parseAnyTime(text, Clock.system(ZoneId.systemDefault()));
+                time = PointInTime.parseAnyTime(text, Clock.system(ZoneId.systemDefault()), FORMS);
             } catch (IllegalArgumentException e) {
-                throw new TypeConversionException("give a time such as 14:05 or 2027-12-24T14:05Z: " + e.getMessage());
+                throw new TypeConversionException(e.getMessage());
             }
             if (hasPassed(time) && !text.matches("\\d{4}-.*")) {
-                throw new TypeConversionException(time.describe() + " has passed; give the date too");
+                throw new TypeConversionException(time.describe() + " has passed; give a date and a time, or --delay");
             }
             return time;
         }
