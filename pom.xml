@@ -556,26 +556,56 @@
                   <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
                   <exclude>io/netty/handler/codec/rtsp/**</exclude>
                   <exclude>io/netty/handler/codec/spdy/**</exclude>
-                  <!-- Parts that neither Cairn nor its libraries refer to. -->
-                  <exclude>com/google/protobuf/compiler/**</exclude>
+                  <!-- Classes that no code of Cairn can reach, which scripts/dev/test/class-paths.sh checks. Without them, the
+                       client stays within its documented size. -->
+                  <exclude>com/google/common/graph/**</exclude>
+                  <exclude>com/google/common/io/Files*</exclude>
+                  <exclude>com/google/common/io/TempFileCreator*</exclude>
+                  <exclude>com/google/protobuf/*V3*</exclude>
                   <exclude>com/google/protobuf/Api*</exclude>
                   <exclude>com/google/protobuf/Enum*</exclude>
-                  <exclude>com/google/protobuf/Field.class</exclude>
                   <exclude>com/google/protobuf/Field$*</exclude>
+                  <exclude>com/google/protobuf/Field.class</exclude>
+                  <exclude>com/google/protobuf/GeneratorNames*</exclude>
                   <exclude>com/google/protobuf/Method*</exclude>
                   <exclude>com/google/protobuf/Mixin*</exclude>
                   <exclude>com/google/protobuf/Option*</exclude>
                   <exclude>com/google/protobuf/SourceContext*</exclude>
-                  <exclude>com/google/protobuf/Type.class</exclude>
                   <exclude>com/google/protobuf/Type$*</exclude>
+                  <exclude>com/google/protobuf/Type.class</exclude>
+                  <exclude>com/google/protobuf/compiler/**</exclude>
+                  <exclude>io/grpc/internal/MigratingThreadDeframer*</exclude>
+                  <exclude>io/grpc/internal/SpiffeUtil*</exclude>
+                  <exclude>io/grpc/stub/MetadataUtils*</exclude>
+                  <exclude>io/grpc/util/AdvancedTls*</exclude>
+                  <exclude>io/grpc/util/LazyLoadBalancer*</exclude>
+                  <exclude>io/grpc/util/TransmitStatus*</exclude>
+                  <exclude>io/netty/**/*Cookie*</exclude>
+                  <exclude>io/netty/**/*Mapping*</exclude>
+                  <exclude>io/netty/**/*Substitution*</exclude>
+                  <exclude>io/netty/**/*ompressor*</exclude>
+                  <exclude>io/netty/buffer/ByteBufProcessor*</exclude>
                   <exclude>io/netty/buffer/search/**</exclude>
                   <exclude>io/netty/channel/**/oio/**</exclude>
+                  <exclude>io/netty/channel/ManualIoEventLoop*</exclude>
+                  <exclude>io/netty/channel/ThreadPerChannel*</exclude>
                   <exclude>io/netty/channel/embedded/**</exclude>
                   <exclude>io/netty/channel/local/**</exclude>
                   <exclude>io/netty/channel/pool/**</exclude>
+                  <exclude>io/netty/channel/socket/nio/NioDatagram*</exclude>
                   <exclude>io/netty/handler/address/**</exclude>
+                  <exclude>io/netty/handler/codec/*BasedFrameDecoder*</exclude>
+                  <exclude>io/netty/handler/codec/*ToMessageCodec*</exclude>
+                  <exclude>io/netty/handler/codec/ReplayingDecoder*</exclude>
                   <exclude>io/netty/handler/codec/bytes/**</exclude>
+                  <exclude>io/netty/handler/codec/http/HttpContent??coder*</exclude>
+                  <exclude>io/netty/handler/codec/http/ReadOnlyHttpHeaders*</exclude>
                   <exclude>io/netty/handler/codec/http/cors/**</exclude>
+                  <exclude>io/netty/handler/codec/http2/*ConnectionHandlerBuilder*</exclude>
+                  <exclude>io/netty/handler/codec/http2/*Http2ServerUpgrade*</exclude>
+                  <exclude>io/netty/handler/codec/http2/*HttpObjectCodec*</exclude>
+                  <exclude>io/netty/handler/codec/http2/Http2MultiplexCodec*</exclude>
+                  <exclude>io/netty/handler/codec/http2/InboundHttp2ToHttp*</exclude>
                   <exclude>io/netty/handler/codec/json/**</exclude>
                   <exclude>io/netty/handler/codec/serialization/**</exclude>
                   <exclude>io/netty/handler/codec/string/**</exclude>
@@ -583,12 +613,18 @@
                   <exclude>io/netty/handler/flush/**</exclude>
                   <exclude>io/netty/handler/ipfilter/**</exclude>
                   <exclude>io/netty/handler/pcap/**</exclude>
+                  <exclude>io/netty/handler/ssl/*SniHandler*</exclude>
                   <exclude>io/netty/handler/ssl/util/*SelfSigned*</exclude>
+                  <exclude>io/netty/handler/ssl/util/Fingerprint*</exclude>
                   <exclude>io/netty/handler/traffic/**</exclude>
+                  <exclude>io/netty/resolver/*HostsFile*</exclude>
                   <exclude>io/netty/util/HashedWheelTimer*</exclude>
                   <exclude>io/netty/util/collection/Byte*</exclude>
+                  <exclude>io/netty/util/collection/CharCollections*</exclude>
                   <exclude>io/netty/util/collection/Long*</exclude>
                   <exclude>io/netty/util/collection/Short*</exclude>
+                  <exclude>io/netty/util/concurrent/NonSticky*</exclude>
+                  <exclude>io/netty/util/concurrent/UnorderedThreadPool*</exclude>
                   <!-- These service files would expose the shaded classes to the application. -->
                   <exclude>META-INF/services/java.security.Provider</exclude>
                   <exclude>META-INF/services/reactor.*</exclude>

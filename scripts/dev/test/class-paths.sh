@@ -124,6 +124,17 @@ weigh() {
   ((bytes < $2)) || die "$1 should be below $2 bytes"
 }
 
+# missing_classes JAR...: prints the dropped classes that Cairn's own classes or a service provider can reach.
+missing_classes() {
+  local jar
+  for jar; do
+    (cd "$work" && "$JAVA_HOME/bin/jar" --extract --file "$jar" META-INF/services)
+  done
+  "$JAVA_HOME/bin/jdeps" -J-XX:TieredStopAtLevel=1 --multi-release "$OLDEST_JDK" -verbose:class -filter:none \
+    -cp "$(<"$work/one-platform/path")" "$@" >"$work/references" || die "jdeps has failed"
+  awk -f "$SOURCES/missing.awk" "$work"/META-INF/services/* "$work/references"
+}
+
 check_jars() {
   local jars jar
   mapfile -t jars < <(tr : '\n' <"$work/one-platform/path" | grep -E '/cairn-(client|embedded)-')
@@ -131,11 +142,9 @@ check_jars() {
     ! "$JAVA_HOME/bin/jar" --list --file "$jar" | grep -E '\.class$|^META-INF/services/.' | grep -vE '^io/cairn/|^META-INF/services/(io\.cairn|org\.apache\.ratis)\.' \
       || die "$jar has these under their own names; add a relocation to pom.xml"
   done
-  # Shading drops the classes that cairn-client does not use, but cairn-embedded may need them.
-  "$JAVA_HOME/bin/jdeps" --multi-release "$OLDEST_JDK" --missing-deps -cp "$(<"$work/one-platform/path")" "${jars[@]}" >"$work/missing"
-  # The libraries' references to their own optional parts do not count.
-  ! awk '$3 ~ /^io\.cairn\./ && $3 !~ /annotations/ && ($1 !~ /^io\.cairn\.shaded\./ || $3 ~ /\.com\.google\.common\./)' "$work/missing" | grep . \
-    || die "shading has dropped these classes"
+  # Shading drops classes, and what cairn-client does not use, cairn-embedded may need.
+  missing_classes "${jars[@]}" >"$work/missing"
+  ! grep . "$work/missing" || die "shading has dropped these classes"
 }
 
 require_maven
