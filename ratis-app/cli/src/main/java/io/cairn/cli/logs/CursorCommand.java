@@ -78,7 +78,7 @@ final class CursorCommand extends CommandGroup {
             if (start.onlySkipsRemoved()) {
                 source.in(client).skipRemoved(name);
             } else {
-                source.forCursor(client, name).resetCursor(name, start.value());
+                source.forCursor(client, name, console()).resetCursor(name, start.value());
             }
             return ExitCode.OK;
         }

@@ -137,7 +137,7 @@ final class ReadCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
-        LogSource logs = cursor == null ? source.in(client) : source.forCursor(client, cursor);
+        LogSource logs = cursor == null ? source.in(client) : source.forCursor(client, cursor, console());
         if (cursor != null) {
             readAt(logs, cursor);
         } else if (reverse) {

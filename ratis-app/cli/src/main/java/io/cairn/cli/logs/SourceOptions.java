@@ -1,9 +1,11 @@
 package io.cairn.cli.logs;
 
 import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.Console;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Cursor;
 import io.cairn.client.LogSource;
+import io.cairn.client.Start;
 import io.cairn.common.ShellWord;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
@@ -40,11 +42,12 @@ final class SourceOptions {
     }
 
     /**
-     * Returns the logs for a command that would create the cursor if it is missing.
+     * Returns the logs for a command that would create the cursor if it is missing. Warns of a new cursor on logs
+     * without records, because their name may be mistyped.
      *
      * @throws CliException if only a cursor on other, overlapping logs has that name, as when --prefix was forgotten
      */
-    LogSource forCursor(CairnClient client, String cursor) {
+    LogSource forCursor(CairnClient client, String cursor, Console console) {
         LogSource logs = in(client);
         List<Cursor.Info> namesakes = logs.cursors().stream()
                 .filter(other -> other.name().equals(cursor))
@@ -57,6 +60,10 @@ final class SourceOptions {
             throw CliException.badArguments("the cursor " + cursor + " belongs to "
                     + (other.isPrefix() ? "--prefix " : "") + ShellWord.of(other.logs())
                     + "; name those logs, or choose another name for a new cursor");
+        }
+        if (namesakes.isEmpty() && logs.read(Start.last(1), 1).findAny().isEmpty()) {
+            console.error("note: the cursor " + cursor + " is new, and " + (prefix ? "--prefix " : "")
+                    + ShellWord.of(name) + " has no records" + (tag == null ? "" : " with that tag"));
         }
         return logs;
     }

@@ -94,7 +94,7 @@ final class WorkCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
-        LogSource logs = source.forCursor(client, queue);
+        LogSource logs = source.forCursor(client, queue, console());
         CompletableFuture<Void> ended = new CompletableFuture<>();
         try (CursorConsumer worker = start(logs, ended)) {
             Runtime.getRuntime().addShutdownHook(new Thread(worker::close));
@@ -135,7 +135,10 @@ final class WorkCommand extends ClientCommand {
                     cannotStart);
         }
         if (exitCode != 0) {
-            throw new IOException("the command exited with " + exitCode);
+            IOException failed = new IOException("the command exited with " + exitCode);
+            // The worker logs a failure with its stack trace, which says nothing about another process.
+            failed.setStackTrace(new StackTraceElement[0]);
+            throw failed;
         }
         return List.of();
     }

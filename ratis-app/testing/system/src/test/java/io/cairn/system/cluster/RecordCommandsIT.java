@@ -119,9 +119,11 @@ class RecordCommandsIT {
         cairn(0, "log append jobs poison good");
         cairn(0, "log append jobs never --delay=24h");
 
-        assertThat(cairn(0, "log work jobs --name=q --max-attempts=2 --drain -- sh " + script)
-                        .lines()
-                        .filter(line -> line.startsWith("ran ")))
+        assertThat(cairn(0, "log work jbos --name=q --drain -- sh " + script))
+                .contains("the cursor q is new, and jbos has no records");
+        String output = cairn(0, "log work jobs --name=q --max-attempts=2 --drain -- sh " + script);
+        assertThat(output).contains("the command exited with 1").doesNotContain("\tat ", "no records");
+        assertThat(output.lines().filter(line -> line.startsWith("ran ")))
                 .containsExactlyInAnyOrder("ran poison 1", "ran good 1", "ran poison 2");
         assertThat(cairn(0, "log read dead-letter/q")).contains("poison");
         assertThat(cairn(0, "log read jobs")).doesNotContain("never");
