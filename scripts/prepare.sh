@@ -168,7 +168,9 @@ await_exit() {
 }
 
 # attempt ARGUMENT...: runs a command, and only warns if it fails, because an incomplete archive is better than none.
-attempt() { cairn "$@" || warn "the class archive will be incomplete, because this command failed: cairn $*"; }
+attempt() { cairn "$@" || warn_incomplete "$@"; }
+
+warn_incomplete() { warn "the class archive will be incomplete, which only slows the startup of peers, because this command failed: cairn $*"; }
 
 # on INDEX ARGUMENT...: attempts a command on one peer.
 on() { attempt --endpoints="http://127.0.0.1:${clients[$1]}" "${@:2}"; }
@@ -186,7 +188,7 @@ append() {
   kill "${pids[WRITER_INDEX]}" 2>/dev/null || true
   await_exit "$WRITER_INDEX"
   append_failed=yes
-  warn "the class archive will be incomplete, because this command failed: cairn log append prepare"
+  warn_incomplete log append prepare
 }
 
 print_slowly() {
