@@ -132,7 +132,8 @@ both_groups() (
 after_quick() {
   start_in_background lint
   # The static checks include those of Javadoc, and the part "packages" checks the generated pages.
-  build -DskipJavadoc
+  # The quick tier has compiled everything. Maven would compile it again, because the dependencies are now jars.
+  build -DskipJavadoc -Dmaven.compiler.useIncrementalCompilation=false
   section "unit and integration tests, the files of all releases, and the programs of the long tier"
   both_groups
   # Run the tour after the other tests, because the cluster rejects a membership change while a member responds slowly.
