@@ -11,11 +11,28 @@ require_build
 source "$CAIRN_HOME/scripts/dev/test/formats/peer.sh"
 export CAIRN_USER=root:secret
 
-# Creates the command line's class archive unless prepare.sh has, which speeds up each of the following commands.
-archive_classes() {
-  find_java java
-  class_archives
-  is_current "$CLI_ARCHIVE" || CAIRN_SAVE_CLASSES=$CLI_ARCHIVE quietly cairn get color || true
+readonly RESPONSE_SECONDS=120
+
+# Starts one JVM for the commands, because a JVM for each would take most of this test's time.
+start_commands() {
+  find_java javac
+  "$JAVA_HOME/bin/javac" -J-XX:TieredStopAtLevel=1 -proc:none -cp "$CAIRN_DIST/lib/*" -d "$work/classes" "$RELEASES/Commands.java"
+  cli_jvm "$CAIRN_HOME" "$CAIRN_DIST" ''
+  mkfifo "$work"/{commands,responses}
+  "$JAVA_HOME/bin/java" "${CLI_JVM[@]}" -cp "$work/classes:$CAIRN_DIST/lib/*" io.cairn.cli.Commands "$work" \
+    <"$work/commands" >"$work/responses" &
+  pids[commands]=$!
+  exec {commands}>"$work/commands" {responses}<"$work/responses"
+}
+
+# cairn ARGUMENT...: runs a command in that JVM.
+cairn() {
+  local code arguments=("${CONNECTION[@]}" "--user=$CAIRN_USER" "$@")
+  (IFS=$'\t' && say "${arguments[*]}" >&"$commands")
+  read -r -t "$RESPONSE_SECONDS" -u "$responses" code || die "'cairn $*' did not return"
+  cat "$work/out"
+  cat "$work/err" >&2
+  return "$code"
 }
 
 # joined ARGUMENT...: prints the output of a command as one line.
@@ -60,7 +77,6 @@ has_machine() {
 }
 
 has_all_data() {
-  archive_classes
   has_keys_and_users
   has_logs
   has_machine
@@ -88,6 +104,7 @@ new_code_reads_the_data() {
   [[ $(cairn machine timers) != *'"Bill"'* ]] || die "the timer was not cancelled"
 }
 
+start_commands
 for file in "$RELEASES"/*.tar.xz; do
   release=$(basename "$file" .tar.xz)
   step "the data directory and the backup of $release"
@@ -102,7 +119,7 @@ for file in "$RELEASES"/*.tar.xz; do
   new_code_reads_the_data
   ! compgen -G 'data/store/live-*/*.records' || die "a record file was not converted"
   crash n1
-  cairn backup restore backups --run-code --name=n1 --data-dir=restored --initial-cluster=$MEMBERS &>n1.log
+  "$CAIRN_HOME/scripts/cairn" backup restore backups --run-code --name=n1 --data-dir=restored --initial-cluster=$MEMBERS &>n1.log
   start n1 restored
   has_all_data
   crash n1

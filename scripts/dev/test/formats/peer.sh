@@ -23,7 +23,9 @@ clean_up() {
 }
 trap clean_up EXIT
 
-cairn() { "$build/scripts/cairn" --endpoints=127.0.0.1:2379 --command-timeout=30s --dial-timeout=30s "$@"; }
+readonly CONNECTION=(--endpoints=127.0.0.1:2379 --command-timeout=30s --dial-timeout=30s)
+
+cairn() { "$build/scripts/cairn" "${CONNECTION[@]}" "$@"; }
 
 # since VERSION: succeeds if the data is from that release or a later one.
 since() { printf '%s\n' "$1" "$release" | sort --version-sort --check=quiet; }

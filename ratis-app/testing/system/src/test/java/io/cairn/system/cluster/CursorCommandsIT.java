@@ -2,6 +2,7 @@ package io.cairn.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.cli.CliInProcess;
 import io.cairn.client.CairnClient;
 import io.cairn.client.ConsumerOptions;
 import io.cairn.client.CursorConsumer;
@@ -28,16 +29,22 @@ class CursorCommandsIT {
 
     private String endpoint;
 
-    private String cairn(int exitCode, String words, String... more) throws IOException {
-        return CliProcess.run(
-                directory,
-                exitCode,
-                Stream.of(
-                                Stream.of("--endpoints=" + endpoint, "--dial-timeout=1m", "--command-timeout=1m"),
-                                Stream.of(words.split(" ")),
-                                Stream.of(more))
-                        .flatMap(part -> part)
-                        .toArray(String[]::new));
+    private String cairn(int exitCode, String words) {
+        return CliInProcess.run(exitCode, arguments(words));
+    }
+
+    /** Also returns the output of the program that the command starts. */
+    private String cairnProcess(int exitCode, String words, String... more) throws IOException {
+        return CliProcess.run(directory, exitCode, arguments(words, more));
+    }
+
+    private String[] arguments(String words, String... more) {
+        return Stream.of(
+                        Stream.of("--endpoints=" + endpoint, "--dial-timeout=1m", "--command-timeout=1m"),
+                        Stream.of(words.split(" ")),
+                        Stream.of(more))
+                .flatMap(part -> part)
+                .toArray(String[]::new);
     }
 
     /** Omits the log lines, which share the output. */
@@ -55,7 +62,7 @@ class CursorCommandsIT {
             Log jobs = client.log("jobs");
             List.of("a", "b", "c", "d").forEach(jobs::append);
 
-            assertThat(cairn(
+            assertThat(cairnProcess(
                             1,
                             "log read jobs --cursor=worker -- sh -c",
                             "read -r job; echo $RECORD_POSITION=$job; [ $job = a ]"))
@@ -81,7 +88,7 @@ class CursorCommandsIT {
                 assertThat(cairn(12, "log read jobs --cursor=worker")).contains("a running consumer holds the cursor");
                 assertThat(cairn(1, "doctor")).contains("the cursor worker of jobs has been stuck before a record");
             }
-            assertThat(records(cairn(0, "log read jobs --cursor=worker -- cat")))
+            assertThat(records(cairnProcess(0, "log read jobs --cursor=worker -- cat")))
                     .containsExactly("c", "d");
             assertThat(cairn(0, "log retain jobs --records=1 --wait-for-cursors=false"))
                     .doesNotContain("waits");

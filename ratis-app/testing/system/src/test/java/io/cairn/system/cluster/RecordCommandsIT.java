@@ -2,6 +2,7 @@ package io.cairn.system.cluster;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.cairn.cli.CliInProcess;
 import io.cairn.client.CairnClient;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Start;
@@ -16,7 +17,6 @@ import java.util.Base64;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
@@ -33,11 +33,12 @@ class RecordCommandsIT {
 
     private String endpoint;
 
-    private String cairn(int exitCode, String words) throws IOException {
-        return CliProcess.run(
-                directory,
-                exitCode,
-                ("--endpoints=" + endpoint + " --dial-timeout=1m --command-timeout=2m " + words).split(" "));
+    private String cairn(int exitCode, String words) {
+        return CliInProcess.run(exitCode, arguments(words));
+    }
+
+    private String[] arguments(String words) {
+        return ("--endpoints=" + endpoint + " --dial-timeout=1m --command-timeout=2m " + words).split(" ");
     }
 
     private Path file(String name, String text) throws IOException {
@@ -88,10 +89,7 @@ class RecordCommandsIT {
         assertThat(filesWith(peer.data(), secret)).isEmpty();
         assertThat(cairn(0, "log import " + directory.resolve("all"))).contains("imported 0 records");
 
-        String export = cairn(0, "log read --prefix p/ -w json")
-                .lines()
-                .filter(line -> line.startsWith("{"))
-                .collect(Collectors.joining("\n"));
+        String export = cairn(0, "log read --prefix p/ -w json");
         assertThat(cairn(1, "log delete --prefix p/")).contains("2 logs with 3 records", "--yes");
         cairn(0, "log delete --prefix p/ --yes");
         assertThat(cairn(0, "log import " + file("export", export))).contains("imported 3 records");
@@ -121,7 +119,8 @@ class RecordCommandsIT {
 
         assertThat(cairn(0, "log work jbos --name=q --drain -- sh " + script))
                 .contains("the cursor q is new, and jbos has no records");
-        String output = cairn(0, "log work jobs --name=q --max-attempts=2 --drain -- sh " + script);
+        String output = CliProcess.run(
+                directory, 0, arguments("log work jobs --name=q --max-attempts=2 --drain -- sh " + script));
         assertThat(output).contains("the command exited with 1").doesNotContain("\tat ", "no records");
         assertThat(output.lines().filter(line -> line.startsWith("ran ")))
                 .containsExactlyInAnyOrder("ran poison 1", "ran good 1", "ran poison 2");
