@@ -51,8 +51,15 @@ record RequestPath(
         long restoredMillis = context.store().restoredMillis();
         LongSupplier stored =
                 () -> Math.max(restoredMillis, context.store().cluster().timeMillis());
+        BooleanSupplier hasUnapplied = () -> context.progress().appliedIndex().get() < raft.lastIndex();
         var clock = new ClusterClock(
-                context.id(), raft::configuration, stored, context.controlCalls(), local, context.tasks());
+                context.id(),
+                raft::configuration,
+                stored,
+                hasUnapplied,
+                context.controlCalls(),
+                local,
+                context.tasks());
         var slow = new SlowRequests(context.options().slowRequest(), local);
         var lag = new ReplicaLag(
                 raft::clusterCommit, () -> context.progress().delivered().index(), storage::isCutOff, local);

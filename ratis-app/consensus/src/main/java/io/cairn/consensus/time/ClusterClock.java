@@ -21,6 +21,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +62,7 @@ public final class ClusterClock implements PeerService.Call {
     private final long ownId;
     private final Supplier<Configuration> members;
     private final LongSupplier storedMillis;
+    private final BooleanSupplier hasUnapplied;
     private final PeerCalls calls;
     private final Clock clock;
     private final Scheduler scheduler;
@@ -73,17 +75,22 @@ public final class ClusterClock implements PeerService.Call {
 
     private volatile boolean ignoresJump;
 
-    /** @param storedMillis the latest time that the stored data has seen, or 0 for a new cluster */
+    /**
+     * @param storedMillis the latest time that the store has seen, or 0 if it has seen none
+     * @param hasUnapplied whether the Raft log has entries that the store has not applied yet
+     */
     public ClusterClock(
             long ownId,
             Supplier<Configuration> members,
             LongSupplier storedMillis,
+            BooleanSupplier hasUnapplied,
             PeerCalls calls,
             Clock clock,
             Scheduler scheduler) {
         this.ownId = ownId;
         this.members = members;
         this.storedMillis = storedMillis;
+        this.hasUnapplied = hasUnapplied;
         this.calls = calls;
         this.clock = clock;
         this.scheduler = scheduler;
@@ -98,7 +105,7 @@ public final class ClusterClock implements PeerService.Call {
     /**
      * Returns the time that a majority of the clocks have reached, in milliseconds since the epoch. It may go back when
      * a clock is corrected, but the time that the store applies never does. Empty until a majority has been sampled,
-     * so callers should retry soon.
+     * or a sole voter has found the time in its data, so callers should retry soon.
      */
     public OptionalLong millis() {
         if (ignoresJump) {
@@ -151,11 +158,15 @@ public final class ClusterClock implements PeerService.Call {
                 .filter(Participant::voter)
                 .map(Participant::id)
                 .toList();
+        boolean isSole = voters.equals(List.of(ownId));
+        if (isSole && awaitsStoredTime()) {
+            return;
+        }
         Sample next = reachedByMajority(voters);
         Sample known = lastKnown();
         boolean jumps = next != null
                 && known != null
-                && voters.equals(List.of(ownId))
+                && isSole
                 && next.millis() - known.millisAt(next.nanos()) > SOLE_JUMP_MAX.toMillis();
         if (jumps && !ignoresJump) {
             LOG.warn(
@@ -165,6 +176,14 @@ public final class ClusterClock implements PeerService.Call {
         }
         ignoresJump = jumps;
         agreed = jumps ? known : next;
+    }
+
+    /**
+     * Returns whether the only time to compare the clock with may still be in the Raft log, as after a crash before the
+     * store's first flush. The entries are checked first, so that none can be applied unnoticed between the two checks.
+     */
+    private boolean awaitsStoredTime() {
+        return agreed == null && hasUnapplied.getAsBoolean() && storedMillis.getAsLong() == 0;
     }
 
     /** Returns the later of the time that this process has counted and the stored time, or null if there is neither. */

@@ -43,6 +43,7 @@ class ClusterClockTest {
             String::valueOf);
     private final ClusterClock clock = clockOf(1);
     private long storedMillis;
+    private boolean hasUnapplied;
 
     private ClusterClock clockOf(long id) {
         Clock own = new Clock() {
@@ -57,7 +58,13 @@ class ClusterClockTest {
             }
         };
         return new ClusterClock(
-                id, () -> new Configuration(members, List.of()), () -> storedMillis, calls, own, time.newScheduler());
+                id,
+                () -> new Configuration(members, List.of()),
+                () -> storedMillis,
+                () -> hasUnapplied,
+                calls,
+                own,
+                time.newScheduler());
     }
 
     private void add(boolean voter, long error) {
@@ -161,6 +168,30 @@ class ClusterClockTest {
         errors.put(1L, 7L);
         assertEquals(7, errorAfterSampling());
         assertFalse(clock.ignoresJump());
+    }
+
+    @Test
+    void shouldNotTrustTheClockOfASoleVoterWhoseOnlyTimesAreInUnappliedEntries() {
+        hasUnapplied = true;
+        voters(YEAR);
+        clock.start();
+        assertTrue(clock.millis().isEmpty());
+
+        storedMillis = time.currentTimeMillis();
+        assertEquals(0, error());
+        assertTrue(clock.ignoresJump());
+    }
+
+    @Test
+    void shouldTrustTheClockOfASoleVoterWhoseEntriesHaveNoTime() {
+        hasUnapplied = true;
+        voters(YEAR);
+        clock.start();
+        hasUnapplied = false;
+        assertEquals(YEAR, error());
+
+        hasUnapplied = true;
+        assertEquals(YEAR, errorAfterSampling());
     }
 
     @Test
