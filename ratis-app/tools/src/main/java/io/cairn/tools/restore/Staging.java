@@ -36,11 +36,16 @@ public record Staging(Path directory) {
 
     /** Returns a staging area in the {@link #DEFAULT_DIRECTORY}. */
     public static Staging inCache() {
-        String cache = System.getenv("XDG_CACHE_HOME");
+        // Java takes user.home from the password database, whereas a shell expands ~ to $HOME.
+        Path home = variable("HOME").orElseGet(() -> Path.of(System.getProperty("user.home", "")));
         return new Staging(
-                cache != null && !cache.isBlank()
-                        ? Path.of(cache, "cairn")
-                        : Path.of(System.getProperty("user.home", ""), ".cache", "cairn"));
+                variable("XDG_CACHE_HOME").orElse(home.resolve(".cache")).resolve("cairn"));
+    }
+
+    private static Optional<Path> variable(String name) {
+        return Optional.ofNullable(System.getenv(name))
+                .filter(value -> !value.isBlank())
+                .map(Path::of);
     }
 
     /** Reads a backup that is on the local disk. */
