@@ -95,9 +95,10 @@ eventually tops /load/
 kill "$load"
 load=
 
-# Create a cursor, so that the peer exports the cursor metrics.
+# Create a cursor and a queue, so that the peer exports their metrics.
 cairn log cursor reset events billing --from=0
-eventually bash -c "curl -s 127.0.0.1:$(http_port n1)/metrics | grep -q '^cairn_cursor_lag_records'"
+cairn log work jobs --name=workers --drain -- true
+eventually bash -c "curl -s 127.0.0.1:$(http_port n1)/metrics | grep -q '^cairn_queue_jobs_in_flight'"
 "$SCRIPTS/dev/test/monitoring.sh" "$(http_port n1)"
 
 step "certificates are renewed while clients write"

@@ -73,7 +73,7 @@ class GatewayCompareIT {
         {"kv/range", "{'key':'<a>','range_end':'AA==','count_only':true,'serializable':false}"},
         {"kv/range", "{'key':'<a>','revision':'2'}"},
         {"kv/range", "{'key':'<a>','revision':99}"},
-        {"kv/range", "{'key':'<none>'} and more"},
+        {"kv/range", "{'key':'<none>'}"},
         {"kv/range", ""},
         {
             "kv/txn",

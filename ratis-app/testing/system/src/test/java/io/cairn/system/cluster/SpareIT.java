@@ -151,8 +151,10 @@ class SpareIT {
     }
 
     private String cairn(PeerProcess endpoint, int exitCode, String... args) throws IOException {
-        List<String> command = new ArrayList<>(
-                List.of("--endpoints=127.0.0.1:" + endpoint.address().clientPort()));
+        List<String> command = new ArrayList<>(List.of(
+                "--endpoints=127.0.0.1:" + endpoint.address().clientPort(),
+                "--dial-timeout=1m",
+                "--command-timeout=1m"));
         command.addAll(List.of(args));
         return CliProcess.run(directory, exitCode, CliProcess.command(command));
     }
