@@ -81,6 +81,9 @@ public final class ModelFollower implements LeaderRequests.Follower {
 
     @Override
     public CompletableFuture<AppendEntriesReplyProto> append(AppendEntriesRequestProto request) {
+        if (lacksPrevious(request)) {
+            return CompletableFuture.failedFuture(new IOException("the entries have no previous entry"));
+        }
         long leader = sender(request.getServerRequest());
         AppendEntriesReplyProto.Builder reply = AppendEntriesReplyProto.newBuilder()
                 .setTerm(raft.term())
@@ -114,9 +117,17 @@ public final class ModelFollower implements LeaderRequests.Follower {
         return result;
     }
 
+    /** Ratis accepts entries without a previous entry only at index 0, and directly after this peer's snapshot. */
+    private boolean lacksPrevious(AppendEntriesRequestProto request) {
+        if (request.hasPreviousLog() || request.getEntriesCount() == 0) {
+            return false;
+        }
+        long first = request.getEntries(0).getIndex();
+        return first != 0 && first != raft.snapshot().index();
+    }
+
     /** The index that the leader should continue from, or {@link #NONE} if the request is acceptable. */
     private long inconsistency(AppendEntriesRequestProto request) {
-
         if (request.getEntriesCount() > 0 && request.getEntries(0).getIndex() <= raft.commitIndex()) {
             return raft.commitIndex() + 1;
         }

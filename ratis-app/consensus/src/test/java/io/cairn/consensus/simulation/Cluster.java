@@ -29,7 +29,7 @@ final class Cluster {
         }
     }
 
-    private void start(int id) {
+    void start(int id) {
         new SimulatedPeer(id, world, network, checker, disks.get(id), () -> elected(id)).start();
     }
 

@@ -66,6 +66,9 @@ final class FollowerProgress {
      */
     private boolean installIsOptional;
 
+    /** Whether the follower has replied to an install request with the index of its snapshot. */
+    private boolean reportedSnapshot;
+
     /** The last entry that could not be read, and how many times in a row. */
     private long failedIndex;
 
@@ -126,8 +129,8 @@ final class FollowerProgress {
     /** Returns the request to fetch a snapshot, or null if the follower is to get the Raft log. */
     @Nullable
     InstallSnapshotRequestProto install() {
-        TermIndex first = appender.shouldNotifyToInstallSnapshot();
-        if (first != null && !continuesSnapshot()) {
+        TermIndex first = firstAfterRequiredSnapshot();
+        if (first != null) {
             unfinishedInstall = appender.newInstallSnapshotNotificationRequest(first);
             installIsOptional = false;
         } else if (unfinishedInstall == null) {
@@ -139,6 +142,15 @@ final class FollowerProgress {
         return unfinishedInstall == null
                 ? null
                 : unfinishedInstall.toBuilder().setServerRequest(nextHeader()).build();
+    }
+
+    /** Returns the first entry of the Raft log if the follower cannot continue without a snapshot, or else null. */
+    private @Nullable TermIndex firstAfterRequiredSnapshot() {
+        TermIndex first = appender.shouldNotifyToInstallSnapshot();
+        // Until a follower reports a snapshot, Ratis assumes that it has one at index 0. If only entry 0 was purged,
+        // Ratis would therefore send entry 1 without a previous entry, which the follower rejects every time.
+        boolean lacksPrevious = !reportedSnapshot && follower.getNextIndex() == 1 && appender.getPrevious(1) == null;
+        return first == null && lacksPrevious ? raftLog.getTermIndex(1) : first;
     }
 
     /**
@@ -162,17 +174,6 @@ final class FollowerProgress {
         return template.getServerRequest().toBuilder()
                 .setCallId(CALL_IDS.incrementAndGet())
                 .build();
-    }
-
-    /**
-     * Returns whether the Raft log begins directly after the snapshot that the follower has installed. Such a follower
-     * needs no previous entry, and would reject another snapshot.
-     */
-    private boolean continuesSnapshot() {
-        long next = follower.getNextIndex();
-        return follower.hasAttemptedToInstallSnapshot()
-                && next == follower.getSnapshotIndex() + 1
-                && next == raftLog.getStartIndex();
     }
 
     /**
@@ -284,6 +285,7 @@ final class FollowerProgress {
         switch (reply.getResult()) {
             case SNAPSHOT_INSTALLED, ALREADY_INSTALLED -> {
                 choice.progressed();
+                reportedSnapshot = true;
                 follower.setSnapshotIndex(reply.getSnapshotIndex());
                 follower.updateCommitIndex(reply.getSnapshotIndex());
                 follower.setAttemptedToInstallSnapshot();
