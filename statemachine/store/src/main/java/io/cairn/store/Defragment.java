@@ -2,6 +2,7 @@ package io.cairn.store;
 
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.Rewrite;
+import io.cairn.store.engine.SmallTables;
 import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.rocksdb.BlobFiles;
 import io.cairn.store.row.Family;
@@ -35,6 +36,15 @@ record Defragment(Database database, Store store, RewriteBudget budget) {
         complete &= tables(Family.USER_DATA);
         complete &= blobFiles(Family.EXPIRING, BlobFiles::isWorthRewriting);
         return blobFiles(Family.RECORDS, BlobFiles::isWorthRewriting) && complete;
+    }
+
+    boolean smallTables() throws RocksDBException {
+        boolean complete = true;
+        for (Family family : database.families().existing()) {
+            SmallTables tables = new SmallTables(database, family);
+            complete &= !tables.areTooMany() || tables.merge(budget);
+        }
+        return complete;
     }
 
     private long bytes(Family family) throws RocksDBException {

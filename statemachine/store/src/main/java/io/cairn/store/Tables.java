@@ -3,6 +3,7 @@ package io.cairn.store;
 import io.cairn.common.Bytes;
 import io.cairn.store.engine.Database;
 import io.cairn.store.engine.Levels;
+import io.cairn.store.engine.SmallTables;
 import io.cairn.store.keys.HistoryCollector;
 import io.cairn.store.model.RewriteBudget;
 import io.cairn.store.model.StatePart;
@@ -102,6 +103,20 @@ public final class Tables {
      */
     public boolean isFragmented() {
         return blobFiles().stream().anyMatch(BlobFiles::isFragmented);
+    }
+
+    /** Returns whether a family has so many small tables that {@link #mergeSmallTables} should merge them. */
+    public boolean hasSmallTables() {
+        try (PinnedView view = store.pinned()) {
+            for (Family family : view.database().families().existing()) {
+                if (new SmallTables(view.database(), family).areTooMany()) {
+                    return true;
+                }
+            }
+            return false;
+        } catch (RocksDBException e) {
+            throw RocksFailures.reading(e);
+        }
     }
 
     /** Measures the free space on the disk of the tables. */
@@ -255,6 +270,11 @@ public final class Tables {
      */
     public boolean defragmentUserData(RewriteBudget budget) {
         return rewrite(database -> new Defragment(database, store, budget).userData());
+    }
+
+    /** Like {@link #defragment}, but only merges the small tables of the families that have too many. */
+    public boolean mergeSmallTables(RewriteBudget budget) {
+        return rewrite(database -> new Defragment(database, store, budget).smallTables());
     }
 
     /** Returns the size of the blob files of the records that expire, including those that have expired. */

@@ -55,6 +55,11 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         return submit(() -> rewrite(store.tables()::dropExpired));
     }
 
+    /** See {@link io.cairn.store.Tables#mergeSmallTables}. */
+    CompletableFuture<Void> mergeSmallTables() {
+        return submit(() -> rewrite(store.tables()::mergeSmallTables));
+    }
+
     boolean isRunning() {
         return thread.getActiveCount() > 0;
     }

@@ -8,7 +8,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** Reclaims the disk space of trimmed records and of data that the state machine has overwritten or deleted, and merges small files of records. */
+/** Reclaims the disk space of trimmed records and of data that the state machine has overwritten or deleted, and merges small files. */
 final class Reclaimer implements AutoCloseable {
     private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
 
@@ -51,16 +51,20 @@ final class Reclaimer implements AutoCloseable {
             // Clients are waiting for this space, so any gain is worth a rewrite.
             rule.rewriting(live);
             rewrite(defragmenter::defragment);
-        } else if (due
-                && System.nanoTime() - nextNanos >= 0
-                && !defragmenter.isRunning()
-                && rewrite(defragmenter::defragmentUserData)) {
+        } else if (due && mayRewrite() && rewrite(defragmenter::defragmentUserData)) {
             rule.rewriting(live);
         } else if (expiry.isDue(live, tables.expiringBlobBytes(), tables.expiringTableBytes())
                 && !defragmenter.isRunning()) {
             RewriteSpace.await(defragmenter.dropExpired(), REWRITE_TIMEOUT);
             expiry.dropped();
+        } else if (!disk.isLow() && mayRewrite() && tables.hasSmallTables()) {
+            // A merge frees no space, and snapshots keep the merged tables, so it waits while the disk is low on space.
+            rewrite(defragmenter::mergeSmallTables);
         }
+    }
+
+    private boolean mayRewrite() {
+        return System.nanoTime() - nextNanos >= 0 && !defragmenter.isRunning();
     }
 
     /** Runs a rewrite, and sets the time of the next one. Returns whether it was complete. */

@@ -29,6 +29,11 @@ public record Levels(List<List<SstFileMetaData>> levels, boolean hasLevel0) {
         return levels.stream().flatMap(List::stream).toList();
     }
 
+    /** Returns the levels whose tables are sorted and do not overlap, which are all but level 0. */
+    List<List<SstFileMetaData>> sorted() {
+        return levels.subList(hasLevel0 ? 1 : 0, levels.size());
+    }
+
     /** Returns the largest input of a compaction from one level into the next. RocksDB takes all of level 0, or one other table. */
     public long compactionBytesMax() {
         long max = 0;
@@ -45,16 +50,16 @@ public record Levels(List<List<SstFileMetaData>> levels, boolean hasLevel0) {
     }
 
     /**
-     * Returns the input of a compaction of this table's key range. RocksDB rewrites the tables that overlap this range,
+     * Returns the input of a compaction of these tables' key range. RocksDB rewrites the tables that overlap this range,
      * and the tables of the next level that overlap those.
      */
-    long rangeBytes(SstFileMetaData table) {
+    long rangeBytes(List<SstFileMetaData> tables) {
         long total = 0;
         List<SstFileMetaData> above = List.of();
         for (List<SstFileMetaData> level : levels) {
             total += bytes(overlapping(
-                    level, Stream.concat(Stream.of(table), above.stream()).toList()));
-            above = overlapping(level, List.of(table));
+                    level, Stream.concat(tables.stream(), above.stream()).toList()));
+            above = overlapping(level, tables);
         }
         return total;
     }

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.CompactRangeOptions;
 import org.rocksdb.MutableColumnFamilyOptions;
@@ -54,7 +55,7 @@ public final class Rewrite {
         for (int before = -1; remaining.size() != before; ) {
             before = remaining.size();
             for (Iterator<SstFileMetaData> tables = remaining.iterator(); tables.hasNext(); ) {
-                if (range(tables.next())) {
+                if (range(List.of(tables.next()))) {
                     tables.remove();
                 }
             }
@@ -66,17 +67,21 @@ public final class Rewrite {
         return database.sum("rocksdb.live-sst-files-size", Set.of(family));
     }
 
-    /** Compacts the key range of one table, unless an earlier step has replaced it. Returns false if it does not fit. */
-    private boolean range(SstFileMetaData table) throws RocksDBException {
+    /**
+     * Compacts the key range of neighboring tables, unless earlier steps have replaced them all. Returns false if it
+     * does not fit.
+     */
+    boolean range(List<SstFileMetaData> run) throws RocksDBException {
         Levels levels = Levels.of(database, family);
-        if (levels.tables().stream().noneMatch(live -> live.fileName().equals(table.fileName()))) {
+        Set<String> names = run.stream().map(SstFileMetaData::fileName).collect(Collectors.toSet());
+        if (levels.tables().stream().noneMatch(live -> names.contains(live.fileName()))) {
             return true;
         }
-        long wanted = levels.rangeBytes(table);
+        long wanted = levels.rangeBytes(run);
         if (budget.grant(wanted) < wanted) {
             return false;
         }
-        compact(table.smallestKey(), table.largestKey());
+        compact(run.getFirst().smallestKey(), run.getLast().largestKey());
         return true;
     }
 

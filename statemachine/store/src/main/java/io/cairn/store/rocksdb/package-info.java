@@ -28,6 +28,9 @@
  * the history once more on its last level, only to clear its internal sequence numbers. {@code RocksTuning} postpones
  * that rewrite for a day.
  *
+ * <p>RocksDB never merges tables that do not overlap, so every family whose keys ascend keeps one table per flush. If
+ * these tables are small, {@code SmallTables} merges them, which writes their rows again.
+ *
  * <h2>Indexes and filters stay outside the block cache</h2>
  *
  * <p>In the block cache, scans would evict the indexes and Bloom filters of tables, and lookups of single keys would
