@@ -31,6 +31,9 @@ export CAIRN_AUTO_COMPACTION_RETENTION=5m
 # address range.
 export CAIRN_JAVA_OPTS="${CAIRN_JAVA_OPTS:-} -Xlog:gc+heap+coops=debug:file=$DIR/gc-%p.log:none:filecount=0"
 readonly HEAP="live heap, MB" NATIVE="memory outside the heap, MB"
+# The number of open store files rises and falls by hundreds between compactions, which can hide a leak of other
+# descriptors. A file that is open but deleted counts among the others.
+readonly OTHER_FILES="descriptors outside the store"
 
 minutes=120
 case ${1:-} in
@@ -141,6 +144,7 @@ sample() {
   files=("/proc/$pid"/fd/*) threads=("/proc/$pid"/task/*)
   printf '%s\t%s\t%s\t%s\n' "memory, MB" "$1" "$2" "$(awk '/^VmRSS/ { printf "%d", $2 / 1000 }' "/proc/$pid/status")" \
     "descriptors" "$1" "$2" "${#files[@]}" "threads" "$1" "$2" "${#threads[@]}" "disk, MB" "$1" "$2" "$(megabytes "$CAIRN_DATA/$1")"
+  printf '%s\t%s\t%s\t%s\n' "$OTHER_FILES" "$1" "$2" "$(readlink "${files[@]}" | grep -cvE '\.(sst|blob)$')"
   native=$(memory_outside_heap "$pid")
   [[ -z $native ]] || printf '%s\t%s\t%s\t%s\n' "$NATIVE" "$1" "$2" "$native"
   # Only n1 is checked, so the other peers are spared the pause.
@@ -171,7 +175,7 @@ judge() {
   local panel early late most grown=()
   say "| n1 | second quarter | last quarter |"
   say "|---|--:|--:|"
-  for panel in "$NATIVE" "$HEAP" descriptors threads "disk, MB" "$LATENCY"; do
+  for panel in "$NATIVE" "$HEAP" descriptors "$OTHER_FILES" threads "disk, MB" "$LATENCY"; do
     early=$(quarter "$panel" 2)
     late=$(quarter "$panel" 4)
     most=$GROWTH_MAX
