@@ -15,7 +15,7 @@ build_imitation() {
   cp -r "$CAIRN_HOME"/{scripts,conf} "$BASE_HOME"
   cp -r "$CAIRN_DIST"/lib/* "$BASE_HOME/lib"
   sed -E 's/setBlobFileSize\((.*)\)$/setBlobFileSize(Long.getLong("blob", \1))/' "$sources/RocksTuning.java" >"$BASE_HOME/src/RocksTuning.java"
-  sed -E 's/(SMALL_FILE_BYTES =).*/\1 1;/' "$sources/BlobFiles.java" >"$BASE_HOME/src/BlobFiles.java"
+  sed -E 's/(SMALL_FILE_BYTES =).*/\1 1;/' "$sources/SmallFiles.java" >"$BASE_HOME/src/SmallFiles.java"
   "$JAVA_HOME/bin/javac" -proc:none -nowarn -cp "$CAIRN_DIST/lib/*" -d "$BASE_HOME/classes" "$BASE_HOME"/src/*.java
   store=("$BASE_HOME"/lib/cairn-store-*.jar)
   "$JAVA_HOME/bin/jar" --update --file "${store[0]}" -C "$BASE_HOME/classes" io
