@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A low write rate must not make the number of a peer's files grow forever. */
+/** Small writes must not make the number of a peer's files grow forever. */
 @Tag("slow")
 class SmallFilesIT {
     private static final int FLUSHES = 280;

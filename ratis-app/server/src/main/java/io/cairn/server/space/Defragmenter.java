@@ -100,8 +100,8 @@ final class Defragmenter implements Defragmentation, AutoCloseable {
         if (!complete) {
             warnings.log(
                     LOG::warn,
-                    "the space of some deleted data was not reclaimed, because the disk has too little"
-                            + " free space to rewrite its files; delete more data, or grow the volume");
+                    "the disk has too little free space to rewrite some files of the store, so they keep their"
+                            + " deleted data or stay unmerged; delete more data, or grow the volume");
             throw new UnavailableException(UnavailableException.Reason.NO_SPACE);
         }
     }

@@ -107,7 +107,7 @@ final class RewriteSpace implements RewriteBudget {
             step.get(timeout.toMillis(), TimeUnit.MILLISECONDS);
             return true;
         } catch (ExecutionException | TimeoutException e) {
-            LOG.info("the space of deleted data may not be reclaimed: {}", e.toString());
+            LOG.info("some files of the store may not be rewritten: {}", e.toString());
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
         }

@@ -1,8 +1,8 @@
 package io.cairn.store.rocksdb;
 
 /**
- * Decides when the tables or the blob files of a family are merged. Every snapshot links and lists each file, so a low
- * rate of writes must not leave one file per flush forever.
+ * Decides when the tables or the blob files of a family are merged. Every snapshot links and lists each file, so small
+ * writes must not leave one file per flush forever.
  */
 public final class SmallFiles {
     /** The number of small files above which they are merged. */

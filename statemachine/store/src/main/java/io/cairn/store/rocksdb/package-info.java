@@ -11,7 +11,7 @@
  * Files of Cairn's own would save CPU time for incompressible records, but would need their own garbage collection.
  *
  * <p>A blob file is deleted when all its records are trimmed. Files that mix live and trimmed records are rewritten
- * once most of their data is garbage. The small files that a low write rate leaves are rewritten too
+ * once most of their data is garbage. The small files that small writes leave are rewritten too
  * ({@code BlobFiles}). RocksDB does not verify blob files (see
  * {@code findings/rocksdb-verify-checksum-skips-blob-files.sh}), so {@code TableScrub} reads every record in them, and
  * the header and footer of each file.
@@ -22,7 +22,7 @@
  * <p>Storing the records in commit order would need no references. However, each trim would put tombstones into old
  * tables, and so cause the records of all other logs to be rewritten.
  *
- * <h2>A put writes its value twice on each peer</h2>
+ * <h2>A put usually writes its value twice on each peer</h2>
  *
  * <p>The value goes once into the Raft log, and once into a table of the history. RocksDB would rewrite each table of
  * the history once more on its last level, only to clear its internal sequence numbers. {@code RocksTuning} postpones
