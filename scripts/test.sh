@@ -143,15 +143,20 @@ after_quick() {
   await_background
 }
 
-# slow_tests MODULES [TAGS]: runs the slow tests. MODULES is passed to mvn --projects, and TAGS is a JUnit tag
-# expression.
-slow_tests() { maven_tests verify -Dgroups="slow${2:+ & $2}" -DskipPackages --projects "$1"; }
+# slow_tests MODULES [TAGS [MAVEN_OPTION...]]: runs the slow tests. MODULES is passed to mvn --projects, and TAGS is a
+# JUnit tag expression.
+slow_tests() { maven_tests verify -Dgroups="slow${2:+ & $2}" -DskipPackages --projects "$1" "${@:3}"; }
 
 part_peers() { slow_tests ratis-app/testing/system '!storage & !guides & !recovery & !migration'; }
 part_storage() { slow_tests ratis-app/testing/system storage; }
-part_simulation() { slow_tests ratis-app/consensus simulation; }
 part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance' '!simulation'; }
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
+
+# Other test JVMs disable the optimizing compiler, without which the simulations take several times as long. They need
+# about half an hour of CPU time, which would exceed the usual timeout on one core.
+part_simulation() {
+  slow_tests ratis-app/consensus simulation -Dtest.jvm.small='-Xmx1g -XX:+UseParallelGC' -Dsurefire.timeout=$((3 * 3600))
+}
 
 part_scripts() {
   start_in_background script_tests secure to-tls disk host-names logs start-flags

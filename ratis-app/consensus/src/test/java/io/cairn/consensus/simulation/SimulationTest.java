@@ -55,42 +55,12 @@ class SimulationTest {
         }
     }
 
-    /**
-     * Runs in a separate JVM, because test JVMs disable the optimizing compiler and would take several times as long.
-     */
     @Test
     @Tag("slow")
     @Timeout(value = LONG_TIER_TIMEOUT_HOURS, unit = TimeUnit.HOURS)
     void shouldKeepAllInvariantsInManySeeds() throws Exception {
         assumeTrue(Long.getLong(SEED) == null, "a single seed was chosen");
-        Path output = Path.of("target", "simulation.txt");
-        Process child = new ProcessBuilder(
-                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
-                        "-Xmx1g",
-                        "-XX:+UseParallelGC",
-                        "-cp",
-                        System.getProperty("java.class.path"),
-                        SimulationTest.class.getName(),
-                        Long.getLong(SEEDS, SEEDS_IN_LONG_TIER).toString())
-                .redirectErrorStream(true)
-                .redirectOutput(output.toFile())
-                .start();
-        try {
-            child.waitFor();
-        } finally {
-            child.destroyForcibly();
-        }
-        String report = Files.readString(output);
-        System.out.print(report);
-        assertEquals(0, child.exitValue(), report);
-    }
-
-    /** @param arguments the number of seeds */
-    public static void main(String[] arguments) throws Exception {
-        // Exit with the parent. If Maven kills the test JVM on a timeout, this JVM would otherwise keep all cores busy.
-        ProcessHandle.current().parent().orElseThrow().onExit().thenRun(() -> System.exit(1));
-        new QuietLog().beforeAll(null);
-        run(1, Long.parseLong(arguments[0]));
+        run(1, Long.getLong(SEEDS, SEEDS_IN_LONG_TIER));
     }
 
     private static void run(long first, long seeds) throws Exception {
