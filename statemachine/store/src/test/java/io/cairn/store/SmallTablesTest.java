@@ -4,9 +4,12 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Bytes;
+import io.cairn.store.keys.Put;
 import io.cairn.store.model.RewriteBudget;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Random;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -27,9 +30,13 @@ class SmallTablesTest {
         for (int i = 0; i < FLUSHES; i++) {
             String number = "%06d".formatted(peer.index);
             peer.apply(Fixture.put(number, "value"), Fixture.append("log", 0, number));
-            try (PinnedView view = peer.store.pinned()) {
-                view.database().flush();
-            }
+            flush(peer);
+        }
+    }
+
+    private static void flush(Fixture peer) throws RocksDBException {
+        try (PinnedView view = peer.store.pinned()) {
+            view.database().flush();
         }
     }
 
@@ -57,6 +64,30 @@ class SmallTablesTest {
                 assertEquals(round * FLUSHES, peer.all().size());
                 assertEquals(round * FLUSHES, peer.read("log", 1).size());
             }
+        }
+    }
+
+    @Test
+    @Tag("slow")
+    void shouldMergeAFamilyThatIsLargerThanTheFreeSpace() throws IOException, RocksDBException {
+        int flushes = 2 * FLUSHES;
+        byte[] value = new byte[256 << 10];
+        long freeBytes = (long) flushes * value.length / 4;
+        Random random = new Random(1);
+        try (Fixture peer = new Fixture(directory)) {
+            for (int i = 0; i < flushes; i++) {
+                random.nextBytes(value);
+                peer.apply(Put.of(Bytes.utf8("%06d".formatted(i)), Bytes.copyOf(value)));
+                flush(peer);
+            }
+            long hash = peer.hash(0);
+            assertTrue(peer.store.tables().hasSmallTables());
+
+            assertTrue(peer.store.tables().mergeSmallTables(bytes -> freeBytes));
+
+            int count = tableCount(peer);
+            assertTrue(count <= MERGED_TABLES_MAX, count + " tables");
+            assertEquals(hash, peer.hash(0));
         }
     }
 }
