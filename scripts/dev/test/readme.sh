@@ -20,6 +20,7 @@ clean_up() {
   local code=$?
   local unpacked
   for unpacked in "$dir"/cairn-*/; do
+    chmod u+w "$unpacked"
     "$unpacked/scripts/stop-cluster.sh" --purge >/dev/null || true
   done
   rm -rf "$dir"
@@ -31,6 +32,12 @@ tar -xzf "${archives[-1]}" -C "$dir"
 cd "$dir"/cairn-*/
 ! find . -name '*-tests.jar' -o -name 'cairn-testkit*' -o -name 'cairn-chaos*' -o -name 'cairn-explorer*' -o -name 'junit*' -o -path ./scripts/dev | grep . \
   || die "the distribution contains test tooling"
+# The tour runs on every push. In a read-only installation, its first start skips the class archives, which take over a
+# minute to create. The tutorial covers a writable installation.
+if [[ $PAGE == README.md ]]; then
+  mkdir data
+  chmod a-w .
+fi
 if ((EUID == 0)); then
   chown -R nobody: "$dir"
   as_user=(setpriv --reuid=nobody --regid="$(id -g nobody)" --clear-groups env HOME="$dir")
