@@ -16,6 +16,7 @@ import io.cairn.consensus.ratis.storage.RaftLogFiles;
 import io.cairn.consensus.ratis.storage.RaftLogFiles.Segment;
 import io.cairn.consensus.ratis.workaround.ElectionTimer;
 import io.cairn.consensus.ratis.workaround.OpenSegment;
+import io.cairn.consensus.ratis.workaround.StaleTimeouts;
 import io.cairn.store.batch.Entry;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
@@ -361,11 +362,15 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
             return CompletableFuture.anyOf(
                     running().closed(), division.getRaftLog().purge(reported.getIndex()));
         }
-        SnapshotManagementRequest request = SnapshotManagementRequest.newCreate(
-                clientId, server().getId(), groupId(), callId.incrementAndGet(), timeout.toMillis(), 1);
         // Stop waiting if the division closes, because Ratis would leave the request to time out. If it closes for a
         // snapshot install, that install supersedes the purge anyway.
-        return CompletableFuture.anyOf(running().closed(), succeeded(server().snapshotManagementAsync(request)));
+        CompletableFuture<?> closed = running().closed();
+        return CompletableFuture.anyOf(closed, succeeded(StaleTimeouts.retry(timeout, closed, this::requestSnapshot)));
+    }
+
+    private CompletableFuture<RaftClientReply> requestSnapshot(long timeoutMillis) {
+        return server().snapshotManagementAsync(SnapshotManagementRequest.newCreate(
+                clientId, server().getId(), groupId(), callId.incrementAndGet(), timeoutMillis, 1));
     }
 
     /** Converts a rejection, which Ratis reports as a normal reply, to a failure. */

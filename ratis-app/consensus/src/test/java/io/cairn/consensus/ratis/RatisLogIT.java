@@ -26,8 +26,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.apache.ratis.protocol.exceptions.TimeoutIOException;
 import org.apache.ratis.server.RaftServer.Division;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -112,6 +115,31 @@ class RatisLogIT {
         }
         Await.termination(closing);
         assertEquals(0, OpenSegment.bytes(division));
+    }
+
+    /** Ratis' apply thread needs the monitor of the purge limit, so holding it keeps a purge pending. */
+    @Test
+    void shouldNotFailAPurgeWhenTheTimeoutOfAnEarlierOneExpires() throws Exception {
+        Duration brief = Duration.ofMillis(500);
+        append(1);
+        server.raft().purge(brief).exceptionally(slowHost -> null).join();
+        CompletableFuture<?> later;
+        synchronized (delivered.purgeLimit) {
+            later = server.raft().purge(WITHIN);
+            assertThrows(TimeoutException.class, () -> later.get(2 * brief.toMillis(), TimeUnit.MILLISECONDS));
+        }
+        later.get(WITHIN.toSeconds(), TimeUnit.SECONDS);
+    }
+
+    @Test
+    void shouldFailAPurgeWhenItsOwnTimeoutExpires() throws Exception {
+        append(1);
+        synchronized (delivered.purgeLimit) {
+            CompletableFuture<?> purge = server.raft().purge(Duration.ofMillis(100));
+            ExecutionException failure =
+                    assertThrows(ExecutionException.class, () -> purge.get(WITHIN.toSeconds(), TimeUnit.SECONDS));
+            assertInstanceOf(TimeoutIOException.class, failure.getCause());
+        }
     }
 
     /** Another peer may send a proposal too early. That must not terminate the thread that handles it. */
