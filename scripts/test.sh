@@ -45,6 +45,8 @@ readonly DEV=$CAIRN_HOME/scripts/dev
 readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage lint outdated)
 # No new scenario or chaos run starts after this many minutes, so that each part completes within 25 minutes.
 readonly CAMPAIGN_MINUTES=20
+# Replaces HANG_MINUTES for the slow simulations, which need about half an hour of CPU time.
+readonly SIMULATION_HANG_MINUTES=180
 # The modules that take about half of the time of the unit and integration tests.
 readonly FIRST_GROUP=ratis-app/consensus,ratis-app/client,ratis-app/embedded,ratis-app/testing/system,ratis-app/testing/explorer
 
@@ -152,10 +154,10 @@ part_storage() { slow_tests ratis-app/testing/system storage; }
 part_libraries() { slow_tests '!ratis-app/testing/system,!ratis-app/testing/conformance' '!simulation'; }
 part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/testing/conformance; }
 
-# Other test JVMs disable the optimizing compiler, without which the simulations take several times as long. They need
-# about half an hour of CPU time, which would exceed the usual timeout on one core.
+# Other test JVMs disable the optimizing compiler, without which the simulations take several times as long.
 part_simulation() {
-  slow_tests ratis-app/consensus simulation -Dtest.jvm.small='-Xmx1g -XX:+UseParallelGC' -Dsurefire.timeout=$((3 * 3600))
+  slow_tests ratis-app/consensus simulation -Dtest.jvm.small='-Xmx1g -XX:+UseParallelGC' \
+    -Dsurefire.timeout=$((60 * SIMULATION_HANG_MINUTES))
 }
 
 part_scripts() {

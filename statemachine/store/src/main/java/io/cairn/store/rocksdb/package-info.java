@@ -11,7 +11,7 @@
  * Files of Cairn's own would save CPU time for incompressible records, but would need their own garbage collection.
  *
  * <p>A blob file is deleted when all its records are trimmed. Files that mix live and trimmed records are rewritten
- * once most of their data is garbage. The small files that small writes leave are rewritten too
+ * once most of their data is garbage. Large numbers of small files are merged too
  * ({@code BlobFiles}). RocksDB does not verify blob files (see
  * {@code findings/rocksdb-verify-checksum-skips-blob-files.sh}), so {@code TableScrub} reads every record in them, and
  * the header and footer of each file.

@@ -21,7 +21,8 @@ public final class StaleTimeouts {
     /**
      * Sends a request, and sends it again if it times out early.
      *
-     * @param closed a future that completes when the division closes. A later retry could reach its successor.
+     * @param closed a future that completes when the Raft log closes. This ends the retries, which could otherwise
+     *     reach the Raft log that a snapshot install opens.
      * @param request a function that sends the request with the given timeout in milliseconds
      */
     public static CompletableFuture<RaftClientReply> retry(
