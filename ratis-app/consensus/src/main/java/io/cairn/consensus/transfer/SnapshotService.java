@@ -234,6 +234,8 @@ final class SnapshotService implements AutoCloseable {
             return source.snapshots().read(use.pin.snapshot(), request.getFile(), request.getOffset(), length);
         } catch (CorruptSnapshotException e) {
             throw withdraw(use, e);
+        } catch (IllegalArgumentException notInSnapshot) {
+            throw new PeerRefusalException(Refusal.Reason.INVALID, String.valueOf(notInSnapshot.getMessage()));
         }
     }
 

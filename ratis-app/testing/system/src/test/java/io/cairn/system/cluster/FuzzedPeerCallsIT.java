@@ -25,6 +25,7 @@ import io.cairn.protocol.PeerResponse;
 import io.cairn.protocol.ProposeRequest;
 import io.cairn.protocol.Refusal;
 import io.cairn.protocol.SnapshotRequest;
+import io.cairn.protocol.SnapshotResponse;
 import io.cairn.protocol.TermRequest;
 import io.cairn.server.Peer;
 import io.cairn.server.config.PeerConfigReader;
@@ -45,6 +46,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicReference;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -127,8 +129,22 @@ class FuzzedPeerCallsIT {
         }
     }
 
+    /** Returns a snapshot that the peer is now ready to send. Until then, it rejects chunk requests unread. */
+    private SnapshotResponse offeredSnapshot() {
+        PeerRequest.Builder request = to(PeerRequest.newBuilder())
+                .setSender(OTHER)
+                .setSnapshot(SnapshotRequest.newBuilder().setMinIndex(1).setName("n2"));
+        AtomicReference<PeerResponse> offer = new AtomicReference<>();
+        Await.until("it offers a snapshot", () -> {
+            offer.set(call(request));
+            return offer.get().hasSnapshot();
+        });
+        return offer.get().getSnapshot();
+    }
+
     /** Returns one valid call of every kind except the removal notification, which correctly terminates a peer. */
     private List<byte[]> good() {
+        SnapshotResponse offered = offeredSnapshot();
         InitialMember joiner = InitialMember.newBuilder()
                 .setName("n2")
                 .setId(OTHER)
@@ -156,8 +172,8 @@ class FuzzedPeerCallsIT {
                                 .setName("n2")),
                 PeerRequest.newBuilder()
                         .setChunk(ChunkRequest.newBuilder()
-                                .setTerm(1)
-                                .setIndex(1)
+                                .setTerm(offered.getTerm())
+                                .setIndex(offered.getIndex())
                                 .setFile("CURRENT")
                                 .setLength(10)),
                 PeerRequest.newBuilder()
