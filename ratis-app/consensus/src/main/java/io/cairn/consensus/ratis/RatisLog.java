@@ -353,19 +353,29 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
 
     @Override
     public CompletableFuture<?> purge(Duration timeout) {
-        Division division = running().division();
+        // Stop waiting if the division closes, because Ratis would leave the request to time out. If it closes for a
+        // snapshot install, that install supersedes the purge anyway.
+        Running current = running();
+        try {
+            return CompletableFuture.anyOf(current.closed(), beginPurge(current, timeout));
+        } catch (IllegalStateException e) {
+            if (current.closed().isDone()) {
+                return current.closed();
+            }
+            throw e;
+        }
+    }
+
+    private CompletableFuture<?> beginPurge(Running current, Duration timeout) {
+        Division division = current.division();
         SnapshotInfo reported = division.getStateMachine().getLatestSnapshot();
         if (reported != null && reported.getIndex() == division.getInfo().getLastAppliedIndex()) {
             // Ratis ignores a snapshot request if its latest snapshot already covers the last applied entry. The Raft
             // log may still need a purge, because after startup Ratis treats the store's last entry as its snapshot
             // although nothing is purged yet. Purge the Raft log directly instead.
-            return CompletableFuture.anyOf(
-                    running().closed(), division.getRaftLog().purge(reported.getIndex()));
+            return division.getRaftLog().purge(reported.getIndex());
         }
-        // Stop waiting if the division closes, because Ratis would leave the request to time out. If it closes for a
-        // snapshot install, that install supersedes the purge anyway.
-        CompletableFuture<?> closed = running().closed();
-        return CompletableFuture.anyOf(closed, succeeded(StaleTimeouts.retry(timeout, closed, this::requestSnapshot)));
+        return succeeded(StaleTimeouts.retry(timeout, current.closed(), this::requestSnapshot));
     }
 
     private CompletableFuture<RaftClientReply> requestSnapshot(long timeoutMillis) {

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertNotEquals;
+import static org.junit.jupiter.api.Assertions.assertNull;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -140,6 +141,15 @@ class RatisLogIT {
                     assertThrows(ExecutionException.class, () -> purge.get(WITHIN.toSeconds(), TimeUnit.SECONDS));
             assertInstanceOf(TimeoutIOException.class, failure.getCause());
         }
+    }
+
+    /** A snapshot install closes the Raft log at any time, and makes the purge needless. */
+    @Test
+    void shouldNotFailAPurgeOfAClosedRaftLog() throws Exception {
+        append(1);
+        server.close();
+        delivered.purgeLimit.reset(delivered.last);
+        assertNull(server.raft().purge(WITHIN).get(WITHIN.toSeconds(), TimeUnit.SECONDS));
     }
 
     /** Another peer may send a proposal too early. That must not terminate the thread that handles it. */
