@@ -26,6 +26,7 @@ import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Records;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.function.Function;
 import java.util.stream.Stream;
 
 /** A store with one member, whose batches are numbered as its proposer would number them. */
@@ -138,10 +140,14 @@ public final class Fixture implements AutoCloseable {
 
     /** The rows of this kind that are stored. */
     public List<byte[]> values(UserDataRows kind) {
+        return readUserData(table -> table.first(kind.range(KeyRange.all()), Integer.MAX_VALUE).stream()
+                .map(Map.Entry::getValue)
+                .toList());
+    }
+
+    public <T> T readUserData(Function<RowTable, T> read) {
         try (PinnedView view = (PinnedView) store.view()) {
-            return view.rows().userData().first(kind.range(KeyRange.all()), Integer.MAX_VALUE).stream()
-                    .map(Map.Entry::getValue)
-                    .toList();
+            return read.apply(view.rows().userData());
         }
     }
 

@@ -100,12 +100,9 @@ public final class CursorLags {
 
     private Backlog backlog(LogReader reader, LogView.Cursor cursor, int rowsMax) {
         Backlog known = cursor.id().logs().isPrefix() || !cursor.tag().isEmpty() ? counted.get(cursor) : null;
-        Backlog backlog = reader.backlog(known == null ? cursor.after() : known.through(), rowsMax);
-        if (known != null) {
-            long oldest = known.records() > 0 ? known.oldestMillis() : backlog.oldestMillis();
-            backlog = new Backlog(
-                    known.records() + backlog.records(), oldest, Math.max(known.through(), backlog.through()));
-        }
+        Backlog backlog = known == null
+                ? reader.backlog(cursor.after(), rowsMax)
+                : known.plus(reader.backlog(known.through(), rowsMax));
         counted.put(cursor, backlog);
         return backlog;
     }

@@ -43,7 +43,15 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader, Ta
      * @param oldestMillis the time of the first of these records, or 0 if there is none
      * @param through the sequence number up to which records were counted
      */
-    public record Backlog(long records, long oldestMillis, long through) {}
+    public record Backlog(long records, long oldestMillis, long through) {
+        /** Adds the backlog that was counted after {@link #through}. */
+        public Backlog plus(Backlog later) {
+            return new Backlog(
+                    records + later.records,
+                    records > 0 ? oldestMillis : later.oldestMillis,
+                    Math.max(through, later.through));
+        }
+    }
 
     /** Returns the view's last sequence number. A reader that has reached it has seen all records. */
     public final long end() {

@@ -32,6 +32,8 @@ final class PrefixReader extends LogReader {
     /** From this many shards on, looking up a shard's own index rows is cheaper than scanning all of them. */
     private static final int MANY_SHARDS = 8;
 
+    private static final int STEP_GROWTH = 8;
+
     private final LogSelector prefix;
     private final ShardIndex shardIndex;
 
@@ -132,8 +134,24 @@ final class PrefixReader extends LogReader {
         Removals.checkSince(table, UserDataRows.LOG_DELETION, prefix, millis, after, examined);
     }
 
+    /**
+     * Counts in steps, because each scan ends with a {@link #skip} over the records of other logs. The steps grow, so
+     * that a long backlog pays for few skips.
+     */
     @Override
     public Backlog backlog(long after, int rowsMax) {
+        Backlog backlog = new Backlog(0, 0, after);
+        long rowsLeft = rowsMax;
+        long step = FEW_LOGS;
+        do {
+            backlog = backlog.plus(count(backlog.through(), (int) Math.min(step, rowsLeft)));
+            rowsLeft -= step;
+            step *= STEP_GROWTH;
+        } while (rowsLeft > 0 && backlog.through() < end());
+        return backlog;
+    }
+
+    private Backlog count(long after, int rowsMax) {
         AtomicLong records = new AtomicLong();
         AtomicLong oldestMillis = new AtomicLong();
         long through = scan(after, rowsMax, row -> {

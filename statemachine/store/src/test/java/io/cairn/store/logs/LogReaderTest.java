@@ -6,6 +6,9 @@ import static org.junit.jupiter.api.Assertions.assertInstanceOf;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.common.Bytes;
+import io.cairn.common.Shard;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.store.Fixture;
 import io.cairn.store.View;
 import io.cairn.store.command.Command;
@@ -17,6 +20,7 @@ import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
+import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -27,7 +31,10 @@ import java.util.Deque;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -209,6 +216,68 @@ class LogReaderTest {
                             .after());
         }
         assertEquals(List.of("found"), found);
+    }
+
+    /** A peer counts the backlog of every cursor for its metrics, and most cursors may be idle. */
+    @Test
+    void shouldCountTheBacklogOfAQuietPrefixWithoutScanningTheOtherAppends() {
+        fixture.apply(Fixture.append("quiet", 0, "first"));
+        for (int entry = 0; entry < 10; entry++) {
+            fixture.apply(
+                    Collections.nCopies(1000, Fixture.append("busy", 0, "x")).toArray(Command[]::new));
+        }
+        fixture.apply(Fixture.append("quiet", 0, "second"));
+
+        AtomicLong rows = new AtomicLong();
+        LogReader.Backlog backlog = fixture.readUserData(table -> new LogView(() -> new CountedTable(table, rows))
+                .reader(LogSelector.prefix("q"))
+                .backlog(0, Integer.MAX_VALUE));
+        assertEquals(2, backlog.records());
+        assertEquals(10_002, backlog.through());
+        assertTrue(rows.get() < 200, rows + " rows");
+    }
+
+    @Test
+    void shouldCountEachRecordInTheBacklogOfExactlyOneShard() {
+        Random random = new Random(1);
+        long records = 0;
+        for (int entry = 0; entry < 10; entry++) {
+            List<Command> appends = new ArrayList<>();
+            for (int i = 0; i < 1000; i++) {
+                boolean isCounted = random.nextInt(entry % 2 == 0 ? 3 : 500) == 0;
+                records += isCounted ? 2 : 0;
+                appends.add(Fixture.append(isCounted ? "a/" + random.nextInt(20) : "b", 0, "x", "y"));
+            }
+            fixture.apply(appends.toArray(Command[]::new));
+        }
+        try (View view = fixture.store.view()) {
+            for (int shards : List.of(1, 4, 64)) {
+                long counted = IntStream.range(0, shards)
+                        .mapToObj(index -> LogSelector.prefix("a/").with(new Shard(index, shards)))
+                        .mapToLong(logs -> view.logs()
+                                .reader(logs)
+                                .backlog(0, Integer.MAX_VALUE)
+                                .records())
+                        .sum();
+                assertEquals(records, counted, shards + " shards");
+            }
+        }
+    }
+
+    private record CountedTable(RowTable table, AtomicLong rows) implements RowTable {
+        @Override
+        public byte[] row(Bytes key) {
+            rows.incrementAndGet();
+            return table.row(key);
+        }
+
+        @Override
+        public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+            table.scan(range, (key, row) -> {
+                rows.incrementAndGet();
+                return visitor.test(key, row);
+            });
+        }
     }
 
     @Test
