@@ -3,6 +3,8 @@ package io.cairn.consensus.recovery;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.LogInterval;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -17,9 +19,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Delays opening the client port at startup. Clients must not see state older than what was acknowledged before, so the
- * peer first gets the leader's commit index and applies up to it. The exception is a peer that neither reaches a
- * majority nor hears from a leader that it can call. Such a peer serves the state that it had before it stopped.
- * Blocks.
+ * peer first gets the leader's commit index and applies up to it, and then follows the leader until its lag is small. The
+ * exception is a peer that neither reaches a majority nor hears from a leader that it can call. Such a peer serves the
+ * state that it had before it stopped. Blocks.
  */
 public final class StartupBarrier {
     private static final Logger LOG = LoggerFactory.getLogger(StartupBarrier.class);
@@ -39,6 +41,12 @@ public final class StartupBarrier {
      * round.
      */
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(3);
+
+    /** A peer that applies a new commit index within this time is close enough to the leader to serve clients. */
+    private static final Duration LAG_MAX = Duration.ofSeconds(1);
+
+    /** The wait for such a small lag ends after this time, or after as long as the catch-up took, if that is longer. */
+    private static final Duration LAG_TIMEOUT_MIN = Duration.ofSeconds(30);
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
     private static final Duration PROBE_INTERVAL = Duration.ofSeconds(1);
@@ -77,6 +85,57 @@ public final class StartupBarrier {
      *     port; this method then returns false
      */
     public boolean await(long storedCommit, BooleanSupplier awaitsOperator) throws InterruptedException {
+        long began = clock.nanoTime();
+        boolean caughtUp = awaitFirstIndex(storedCommit, awaitsOperator);
+        Duration took = since(began);
+        if (caughtUp && took.compareTo(LAG_MAX) > 0) {
+            awaitSmallLag(Collections.max(List.of(took, LAG_TIMEOUT_MIN)), awaitsOperator);
+        }
+        return caughtUp;
+    }
+
+    /**
+     * Waits for the entries that were committed during the catch-up, because requests would time out behind them. This
+     * is not needed for safety, so a peer that cannot keep up with the writes, or that loses its leader, still serves.
+     */
+    private void awaitSmallLag(Duration timeout, BooleanSupplier awaitsOperator) throws InterruptedException {
+        long began = clock.nanoTime();
+        long answered = began;
+        LogInterval logInterval = LogInterval.delayed(clock);
+        while (since(began).compareTo(timeout) < 0
+                && since(answered).compareTo(ALONE_AFTER) < 0
+                && !awaitsOperator.getAsBoolean()) {
+            Long index = resultOrNull(committed.get());
+            if (index == null) {
+                clock.sleep(POLL_INTERVAL);
+            } else if (isAppliedSoon(index)) {
+                return;
+            } else {
+                answered = clock.nanoTime();
+                logProgress(logInterval, index);
+            }
+        }
+    }
+
+    private boolean isAppliedSoon(long index) throws InterruptedException {
+        long began = clock.nanoTime();
+        while (applied.getAsLong() < index && since(began).compareTo(LAG_MAX) < 0) {
+            clock.sleep(POLL_INTERVAL);
+        }
+        return applied.getAsLong() >= index;
+    }
+
+    private Duration since(long nanos) {
+        return Duration.ofNanos(clock.nanoTime() - nanos);
+    }
+
+    private void logProgress(LogInterval interval, @Nullable Long target) {
+        if (interval.tryAcquire()) {
+            LOG.info("catching up: applied {} of {}", applied.getAsLong(), target == null ? "unknown" : target);
+        }
+    }
+
+    private boolean awaitFirstIndex(long storedCommit, BooleanSupplier awaitsOperator) throws InterruptedException {
         Long target = null;
         long now = clock.nanoTime();
         long began = now;
@@ -103,9 +162,7 @@ public final class StartupBarrier {
                 }
                 nextProbe = clock.nanoTime() + PROBE_INTERVAL.toNanos();
             }
-            if (logInterval.tryAcquire()) {
-                LOG.info("catching up: applied {} of {}", applied.getAsLong(), target == null ? "unknown" : target);
-            }
+            logProgress(logInterval, target);
             clock.sleep(POLL_INTERVAL);
         }
     }

@@ -11,6 +11,8 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class StartupBarrierTest {
     private static final CompletableFuture<Long> NO_LEADER =
@@ -20,6 +22,7 @@ class StartupBarrierTest {
     private static final BooleanSupplier SILENCE = () -> false;
 
     private final SimulatedTime time = new SimulatedTime();
+    private final long startNanos = time.nanoTime();
 
     @Test
     void shouldWaitUntilTheFirstCommitIndexIsApplied() throws Exception {
@@ -33,6 +36,55 @@ class StartupBarrierTest {
                 time);
         assertTrue(barrier.await(0, () -> false));
         assertEquals(100, applied.get());
+    }
+
+    /** A snapshot takes ten minutes, in which 10 entries are committed per second. The peer then applies 30 per second. */
+    @Test
+    void shouldAlsoApplyWhatWasCommittedDuringALongTransfer() throws Exception {
+        LongSupplier committed = () -> 100 + millis() / 100;
+        LongSupplier applied =
+                () -> millis() < 600_000 ? 0 : Math.min(committed.getAsLong(), 100 + (millis() - 600_000) * 3 / 100);
+
+        assertTrue(barrier(committed, applied).await(0, () -> false));
+        assertEquals(committed.getAsLong(), applied.getAsLong(), 10);
+    }
+
+    @Test
+    void shouldNotWaitForeverIfItCannotKeepUp() throws Exception {
+        assertTrue(barrier(() -> 100 + millis() / 10, () -> millis() / 100).await(0, () -> false));
+        assertEquals(10_000 + 30_000, millis(), 1100);
+    }
+
+    /** Ratis is reopened after a snapshot install, and knows no leader for a moment. */
+    @ParameterizedTest
+    @CsvSource({"2000, 12000", "100000, 15000"})
+    void shouldWaitBrieflyForALeaderAfterReachingTheFirstIndex(long leaderlessMillis, long opensAt) throws Exception {
+        StartupBarrier barrier = new StartupBarrier(
+                () -> millis() >= 10_000 && millis() < 10_000 + leaderlessMillis
+                        ? NO_LEADER
+                        : CompletableFuture.completedFuture(100L),
+                () -> YES,
+                SILENCE,
+                () -> millis() / 100,
+                time);
+
+        assertTrue(barrier.await(0, () -> false));
+        assertEquals(opensAt, millis(), 100);
+    }
+
+    @Test
+    void shouldStopChasingTheLeaderIfAnEntryNeedsAnOperator() throws Exception {
+        assertTrue(barrier(() -> 100 + millis() / 10, () -> millis() / 100).await(0, () -> millis() > 12_000));
+        assertEquals(12_000, millis(), 1100);
+    }
+
+    private StartupBarrier barrier(LongSupplier committed, LongSupplier applied) {
+        return new StartupBarrier(
+                () -> CompletableFuture.completedFuture(committed.getAsLong()), () -> YES, SILENCE, applied, time);
+    }
+
+    private long millis() {
+        return Duration.ofNanos(time.nanoTime() - startNanos).toMillis();
     }
 
     /** The index included entries that were never committed, and the next leader's log is shorter. */
@@ -55,19 +107,18 @@ class StartupBarrierTest {
 
     @Test
     void shouldKeepWaitingWhileAMajorityHasNoLeader() throws Exception {
-        AtomicLong requests = new AtomicLong();
         long began = time.nanoTime();
         // Longer than a peer without a majority would wait.
         StartupBarrier barrier = new StartupBarrier(
                 () -> time.nanoTime() - began < 2 * StartupBarrier.ALONE_AFTER.toNanos()
                         ? NO_LEADER
-                        : CompletableFuture.completedFuture(requests.incrementAndGet()),
+                        : CompletableFuture.completedFuture(5L),
                 () -> YES,
                 SILENCE,
                 () -> 5,
                 time);
         assertTrue(barrier.await(0, () -> false));
-        assertEquals(1, requests.get());
+        assertEquals(2 * StartupBarrier.ALONE_AFTER.toMillis(), millis());
     }
 
     /** A request that timed out because this peer stalled is no evidence that the other peers are down. */
