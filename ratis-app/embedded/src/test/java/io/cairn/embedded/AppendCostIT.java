@@ -21,7 +21,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Limits the bytes that an append writes and allocates. Unlike time, these do not depend on the host or its load. */
+/** Limits the bytes that an append writes and allocates. Unlike time, these depend little on the host or its load. */
 class AppendCostIT {
     private static final int PEERS = 3;
     private static final int LOGS = 16;
@@ -38,6 +38,9 @@ class AppendCostIT {
     /** The threads whose writes are excluded, because the kernel's byte count includes some writes to sockets. */
     private static final Pattern NETWORK_THREADS =
             Pattern.compile("grpc.*|client-io.*|peer-port.*|replicator.*", Pattern.DOTALL);
+
+    /** The threads of periodic work. What they allocate grows with the elapsed time, and so with the host's load. */
+    private static final Pattern PERIODIC_THREADS = Pattern.compile("cairn-timer|cairn-worker|JvmPauseMonitor.*");
 
     private final Random random = new Random(0);
 
@@ -71,7 +74,7 @@ class AppendCostIT {
                     (double) (allocatedBytes() - allocated) / MEASURED_BYTES,
                     "bytes allocated by the client and all peers for each byte");
 
-            assertAtMost(140_000, allocatedForLoneAppend(client), "bytes allocated for a lone append");
+            assertAtMost(136_000, allocatedForLoneAppend(client), "bytes allocated for a lone append");
         }
     }
 
@@ -101,12 +104,20 @@ class AppendCostIT {
     private static long allocatedForLoneAppend(CairnClient client) {
         long[] rounds = new long[LONE_ROUNDS];
         for (int round = 0; round < LONE_ROUNDS; round++) {
-            long before = allocatedBytes();
+            long[] threads = threadsWithoutPeriodicWork();
+            long before = allocatedBytes(threads);
             IntStream.range(0, LONE_APPENDS).forEach(i -> client.log("lone").append("record"));
-            rounds[round] = (allocatedBytes() - before) / LONE_APPENDS;
+            rounds[round] = (allocatedBytes(threads) - before) / LONE_APPENDS;
         }
         Arrays.sort(rounds);
         return rounds[LONE_ROUNDS / 2];
+    }
+
+    private static long[] threadsWithoutPeriodicWork() {
+        return Thread.getAllStackTraces().keySet().stream()
+                .filter(thread -> !PERIODIC_THREADS.matcher(thread.getName()).matches())
+                .mapToLong(Thread::threadId)
+                .toArray();
     }
 
     private static long writtenBytes() throws IOException {
@@ -131,8 +142,11 @@ class AppendCostIT {
 
     /** Returns the bytes allocated by all live threads. A thread that exits can only reduce a measured difference. */
     private static long allocatedBytes() {
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
-        return LongStream.of(threads.getThreadAllocatedBytes(threads.getAllThreadIds()))
+        return allocatedBytes(ManagementFactory.getThreadMXBean().getAllThreadIds());
+    }
+
+    private static long allocatedBytes(long[] threads) {
+        return LongStream.of(((ThreadMXBean) ManagementFactory.getThreadMXBean()).getThreadAllocatedBytes(threads))
                 .filter(bytes -> bytes > 0)
                 .sum();
     }
