@@ -203,7 +203,8 @@ part_disasters() { chaos --faults disaster --minutes "$CAMPAIGN_MINUTES"; }
 
 part_coverage() {
   rm -f "$CAIRN_HOME/target/jacoco.exec"
-  maven_tests verify -Pcoverage -DexcludedGroups=slow -DskipPackages
+  # Instrumented classes load slowly. With more JVMs than cores, the first call of a test can time out.
+  maven_tests verify -Pcoverage -DexcludedGroups=slow -DskipPackages -Dtest.forks.integration=2
   coverage_report
 }
 
