@@ -6,7 +6,7 @@
 # time and take turns of a few seconds, so that the noise of the machine affects them equally.
 # The default groups, whose results are published:
 #   failover   the pause of writes when the leader is killed or frozen, compared with etcd, ZooKeeper, Kafka and JetStream
-#   lasting    the pause of writes during each lasting fault (needs root)
+#   lasting    the pause of writes during each lasting fault (needs root and nftables)
 #   restart    recovery after all servers or one follower were killed, compared with etcd and ZooKeeper
 #   transfer   recovery of a wiped peer, a backup and a restore with 1 GiB of records, compared with a plain copy
 #   logs       appends, and the latency until a subscriber has a record, compared with Kafka and NATS JetStream
@@ -489,6 +489,8 @@ for argument; do
 done
 ((${#groups[@]} > 0)) || groups=(failover lasting restart transfer logs jobs queue small flood million size start zookeeper embedded)
 
+# One failed group keeps the whole run from being published, so check this before the first group.
+[[ " ${groups[*]} " != *" lasting "* ]] || command -v nft >/dev/null || die "the group lasting needs nft; install nftables" 2
 require_clusters
 require_generator
 [[ -z $base ]] || require_base "$base"
