@@ -6,7 +6,7 @@
 # time and take turns of a few seconds, so that the noise of the machine affects them equally.
 # The default groups, whose results are published:
 #   failover   the pause of writes when the leader is killed or frozen, compared with etcd, ZooKeeper, Kafka and JetStream
-#   lasting    the pause of writes during each lasting fault (needs root and nftables)
+#   lasting    the pause of writes during each lasting fault (needs root, nftables and strace)
 #   restart    recovery after all servers or one follower were killed, compared with etcd and ZooKeeper
 #   transfer   recovery of a wiped peer, a backup and a restore with 1 GiB of records, compared with a plain copy
 #   logs       appends, and the latency until a subscriber has a record, compared with Kafka and NATS JetStream
@@ -97,7 +97,7 @@ group_failover() {
 group_lasting() {
   local fault pause
   systems=(cairn)
-  "$CAIRN_HOME/scripts/dev/chaos.sh" --pauses >"$DIR/pauses" || die "a guarantee was violated: $(<"$DIR/pauses")"
+  "$CAIRN_HOME/scripts/dev/chaos.sh" --pauses >"$DIR/pauses" || die "chaos.sh has failed: $(<"$DIR/pauses")"
   while IFS=$'\t' read -r fault pause; do
     record "$fault" cairn 1 "ms $pause"
     show "$fault" ms
@@ -487,10 +487,9 @@ for argument; do
       ;;
   esac
 done
-((${#groups[@]} > 0)) || groups=(failover lasting restart transfer logs jobs queue small flood million size start zookeeper embedded)
+# The group lasting is first, so that a lack of its tools shows at once.
+((${#groups[@]} > 0)) || groups=(lasting failover restart transfer logs jobs queue small flood million size start zookeeper embedded)
 
-# One failed group keeps the whole run from being published, so check this before the first group.
-[[ " ${groups[*]} " != *" lasting "* ]] || command -v nft >/dev/null || die "the group lasting needs nft; install nftables" 2
 require_clusters
 require_generator
 [[ -z $base ]] || require_base "$base"

@@ -33,12 +33,13 @@ readonly MAIN_CLASS=io.cairn.chaos.run.ChaosMain
 case ${1:-} in
   -h | --help) help_of "${BASH_SOURCE[0]}"; exit 0 ;;
 esac
-build_if_needed
-build_module_if_needed ratis-app/testing/chaos
+# bench.sh reads each line of the standard output as a result.
+build_if_needed >&2
+build_module_if_needed ratis-app/testing/chaos >&2
 find_java java
 class_archives
 # Create the class archive, because every run starts at least three peers. A CHAOS_BUILD has its own archive.
-[[ -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" --quick || true
+[[ -n ${CHAOS_BUILD:-} ]] || is_current "$PEER_ARCHIVE" || "$CAIRN_HOME/scripts/prepare.sh" --quick >&2 || true
 
 # Removes what a killed harness leaves behind: peers, network namespaces (named after its pid), and disks.
 clean_up() {

@@ -117,7 +117,10 @@ record Plan(long seed, List<String> kinds, List<Fault> faults, List<String> flag
     }
 
     static boolean possible(String name, Set<Network.Capability> capabilities) {
-        Fault any = Faults.make(name, new Random(0));
-        return any.isSupported() && capabilities.containsAll(any.requiredCapabilities());
+        return possible(Faults.make(name, new Random(0)), capabilities);
+    }
+
+    static boolean possible(Fault fault, Set<Network.Capability> capabilities) {
+        return fault.isSupported() && capabilities.containsAll(fault.requiredCapabilities());
     }
 }
