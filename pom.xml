@@ -6,7 +6,7 @@
 
   <groupId>io.cairn</groupId>
   <artifactId>cairn</artifactId>
-  <version>2.0.0</version>
+  <version>2.1.0</version>
   <packaging>pom</packaging>
   <name>Cairn</name>
   <description>A Raft consensus log with snapshots that truncate it, and an etcd v3 key-value store on top</description>

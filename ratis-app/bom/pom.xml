@@ -7,7 +7,7 @@
 
   <groupId>io.cairn</groupId>
   <artifactId>cairn-bom</artifactId>
-  <version>2.0.0</version>
+  <version>2.1.0</version>
   <packaging>pom</packaging>
   <name>Cairn BOM</name>
   <description>The versions of all artifacts of Cairn that programs depend on</description>

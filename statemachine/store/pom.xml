@@ -7,7 +7,7 @@
   <parent>
     <groupId>io.cairn</groupId>
     <artifactId>cairn</artifactId>
-    <version>2.0.0</version>
+    <version>2.1.0</version>
     <relativePath>../../pom.xml</relativePath>
   </parent>
 

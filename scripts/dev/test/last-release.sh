@@ -8,8 +8,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=../lib/commit.sh
 source "$CAIRN_HOME/scripts/dev/lib/commit.sh"
 
-# Version 1.2.0.
-readonly COMMIT=56cae65ad
+# Version 2.0.0.
+readonly COMMIT=8932feedd
 
 if [[ -n ${LAST_RELEASE:-} ]]; then
   realpath -e -- "$LAST_RELEASE"
