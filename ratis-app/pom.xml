@@ -37,6 +37,7 @@
     <module>testing/testkit</module>
     <module>testing/chaos</module>
     <module>testing/system</module>
+    <module>testing/simulation</module>
     <module>testing/explorer</module>
     <module>testing/conformance</module>
   </modules>

@@ -345,21 +345,19 @@ groups:
           runbook: docs/reference/alerts.md#cairnconsumerlagging
 
       - alert: CairnConsumerBlocked
-        expr: min by (namespace, job, cursor) (cairn_cursor_stalled_seconds) > 60
+        expr: min by (namespace, job, cursor) (cairn_cursor_blocked) == 1
         for: 1m
         labels: {severity: warning}
         annotations:
-          summary: "The consumer of the cursor {{ $labels.cursor }} of {{ $labels.job }} is stuck before a record."
+          summary: "The consumer of the cursor {{ $labels.cursor }} of {{ $labels.job }} is blocked."
           runbook: docs/reference/alerts.md#cairnconsumerblocked
 
       - alert: CairnQueueWithoutWorkers
-        expr: >-
-          min by (namespace, job, cursor) (cairn_cursor_lag_records - cairn_queue_jobs_waiting) > 0
-          and max by (namespace, job, cursor) (cairn_queue_jobs_in_flight) == 0
-        for: 5m
+        expr: min by (namespace, job, cursor) (cairn_queue_without_workers) == 1
+        for: 4m
         labels: {severity: warning}
         annotations:
-          summary: "The queue {{ $labels.cursor }} of {{ $labels.job }} has new jobs, but none in flight."
+          summary: "The queue {{ $labels.cursor }} of {{ $labels.job }} has jobs, but no worker."
           runbook: docs/reference/alerts.md#cairnqueuewithoutworkers
 
       - alert: CairnDeadLetters

@@ -88,6 +88,15 @@ neutral_locale() {
   } 2>/dev/null
 }
 
+# Exports the user's locale variables as CAIRN_USER_LOCALE, from which the command line restores them for the user's commands.
+save_locale() {
+  local name saved=
+  for name in LANG "${!LC_@}"; do
+    [[ -z ${!name+set} ]] || saved+=$name=${!name}$'\n'
+  done
+  export CAIRN_USER_LOCALE=$saved
+}
+
 # peer_jvm HOME DIST ARCHIVE ARGUMENT...: sets PEER_JVM to all JVM flags, except the class path, for a peer with these
 # arguments. HOME contains conf/, and DIST contains lib/.
 peer_jvm() {
@@ -134,6 +143,7 @@ encrypts_bulk_data() {
 cli_jvm() {
   local home=$1 dist=$2 archive more jit=(-XX:TieredStopAtLevel=1) access=("$ALLOW_UNSAFE")
   occupy_closed_descriptors
+  save_locale
   neutral_locale
   class_archive "$3"
   shift 3

@@ -125,6 +125,20 @@ refused() {
 
 has_ended() { ! kill -0 "${pid[$1]}" 2>/dev/null; }
 
+# Lets workers of both builds drain one queue, in which some jobs fail at first. Each job must succeed once.
+share_queue() {
+  local queue=jobs-$SECONDS workers=() worker
+  # shellcheck disable=SC2016 # The command's shell expands the variables.
+  local job='[ "$RECORD_ATTEMPT" -gt 1 ] || [ $((RECORD_POSITION % 10)) != 0 ] || exit 1; sleep 0.1; cat'
+  seq 60 | cairn log append "$queue" >/dev/null
+  for worker in release current; do
+    build=$worker cairn log work "$queue" --name="$queue" --concurrency=2 --drain -- sh -c "$job" >"$worker.jobs" 2>"$worker-worker.log" &
+    workers+=($!)
+  done
+  for worker in "${workers[@]}"; do wait "$worker" || die "a worker has failed"; done
+  [[ $(sort -n release.jobs current.jobs) == "$(seq 60)" ]] || die "the workers of both builds did not complete each job once"
+}
+
 is_healthy() { cairn doctor 2>&1 | grep '^no problems found' >/dev/null; }
 
 step "the last release founds a cluster, and the clients of both builds begin to write"
@@ -142,7 +156,7 @@ leads n1
 expect_failure "a plan" "n3 runs a build of cluster version $FROM" cairn --endpoints=127.0.1.1:2379 upgrade finalize --plan
 expect_failure "an early finalize" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.1:2379 upgrade finalize
 expect_failure "a finalize at the release" "nothing was finalized: n2 runs a build" cairn --endpoints=127.0.1.2:2379 upgrade finalize
-expect_failure "a tag at the release" 'upgrade finalize' cairn --endpoints=127.0.1.2:2379 log append tagged a --tag=t
+share_queue
 build=release leads n2
 
 step "the release's leader crashes and is upgraded; each build leads"
@@ -153,9 +167,7 @@ build=release leads n2
 step "all peers run this build, at the release's cluster version"
 restart current n3
 expect_failure "doctor" 'the upgrade is not finalized' cairn doctor
-expect_failure "a new command" 'upgrade finalize' cairn log cursor reset --skip-removed events copier
-expect_failure "a tag" 'upgrade finalize' cairn log append tagged a --tag=t
-expect_failure "a delay" 'upgrade finalize' cairn log append tagged a --delay=1s
+share_queue
 expect "a plan" "^All members are ready" cairn upgrade finalize --plan
 expect "the finding" 'upgrade_not_finalized"} 1' curl -s 127.0.1.1:2381/metrics
 
@@ -180,10 +192,7 @@ build=release expect "the release's comparison" . cairn hash
 step "forwards again, and finalize"
 restart current n1 n2 n3
 expect "finalize" "^Finalized the upgrade from cluster version $FROM to cluster version $TO" cairn upgrade finalize
-cairn log cursor reset --skip-removed events copier
-cairn log append tagged a --tag=t --header=h=1 >/dev/null
-build=release expect "a tagged record at the release's client" '^a$' cairn log read tagged
-expect "a job" '^a$' cairn log work tagged --name=workers --drain -- cat
+share_queue
 expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
 
 step "the release is refused: after a crash, on its own data, and as a new member"

@@ -597,32 +597,28 @@ tests:
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_cursor_stalled_seconds{cursor="billing",job="bad",instance="a"}', values: 0+60x60}
-      - {series: 'cairn_cursor_stalled_seconds{cursor="billing",job="good",instance="a"}', values: 5+0x60}
+      - {series: 'cairn_cursor_blocked{cursor="billing",job="bad",instance="a"}', values: 0 0 1+0x60}
+      - {series: 'cairn_cursor_blocked{cursor="billing",job="good",instance="a"}', values: 0+0x60}
     alert_rule_test:
       - alertname: CairnConsumerBlocked
         eval_time: 4m
         exp_alerts:
           - exp_labels: {cursor: billing, job: bad, severity: warning}
             exp_annotations:
-              summary: The consumer of the cursor billing of bad is stuck before a record.
+              summary: The consumer of the cursor billing of bad is blocked.
               runbook: docs/reference/alerts.md#cairnconsumerblocked
 
   - interval: 1m
     input_series:
-      - {series: 'cairn_cursor_lag_records{cursor="mail",job="bad",instance="a"}', values: 3+0x10}
-      - {series: 'cairn_queue_jobs_waiting{cursor="mail",job="bad",instance="a"}', values: 1+0x10}
-      - {series: 'cairn_queue_jobs_in_flight{cursor="mail",job="bad",instance="a"}', values: 0+0x10}
-      - {series: 'cairn_cursor_lag_records{cursor="mail",job="good",instance="a"}', values: 3+0x10}
-      - {series: 'cairn_queue_jobs_waiting{cursor="mail",job="good",instance="a"}', values: 3+0x10}
-      - {series: 'cairn_queue_jobs_in_flight{cursor="mail",job="good",instance="a"}', values: 0+0x10}
+      - {series: 'cairn_queue_without_workers{cursor="mail",job="bad",instance="a"}', values: 1+0x10}
+      - {series: 'cairn_queue_without_workers{cursor="mail",job="good",instance="a"}', values: 0+0x10}
     alert_rule_test:
       - alertname: CairnQueueWithoutWorkers
         eval_time: 7m
         exp_alerts:
           - exp_labels: {cursor: mail, job: bad, severity: warning}
             exp_annotations:
-              summary: The queue mail of bad has new jobs, but none in flight.
+              summary: The queue mail of bad has jobs, but no worker.
               runbook: docs/reference/alerts.md#cairnqueuewithoutworkers
 
   - interval: 1m

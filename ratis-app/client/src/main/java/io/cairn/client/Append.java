@@ -140,10 +140,6 @@ public record Append(
         return delay.isPresent() || due.isPresent();
     }
 
-    boolean isUnconditional() {
-        return !isDelayed() && position == 0 && lastSequence == 0 && idempotencyKey.isEmpty() && conditions.isEmpty();
-    }
-
     /** Returns a copy in which the records without a trace context have this one. */
     Append traced(Map<String, String> context) {
         if (context.isEmpty()) {

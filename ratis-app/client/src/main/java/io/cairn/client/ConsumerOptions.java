@@ -1,8 +1,9 @@
 package io.cairn.client;
 
+import io.cairn.client.internal.engine.RetryPolicy;
+import io.cairn.client.internal.engine.Settings;
 import io.cairn.common.Preview;
 import io.cairn.common.Shard;
-import io.cairn.common.concurrent.Backoff;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.OptionalInt;
@@ -141,9 +142,10 @@ public final class ConsumerOptions {
     }
 
     /**
-     * Returns a copy with the given handler timeout. If a call of the handler takes longer, the instance offers that
-     * shard to the other instances. The call is not interrupted, and its operations are still committed if no other
-     * instance has taken the shard. The instance then doubles its timeout, so that a slow record is finished eventually.
+     * Returns a copy with the given handler timeout. A call of the handler that takes longer is interrupted and reported. If it
+     * then throws, the attempt has failed, and this instance doubles the timeout for that record, up to three times. If it
+     * still runs three seconds later, the instance offers the shard or job to the others, and its operations are committed only
+     * if none has taken it. An interrupt does not end a blocking read from a socket, so give such calls a timeout.
      */
     public ConsumerOptions handlerTimeout(Duration timeout) {
         return with(copy -> copy.handlerTimeout = timeout);
@@ -157,14 +159,6 @@ public final class ConsumerOptions {
         return with(copy -> copy.skipsRemoved = skips);
     }
 
-    Duration handlerTimeout() {
-        return values.handlerTimeout;
-    }
-
-    boolean skipsRemoved() {
-        return values.skipsRemoved;
-    }
-
     int shards() {
         return values.shards;
     }
@@ -173,36 +167,25 @@ public final class ConsumerOptions {
         return values.concurrency;
     }
 
-    int batchSize() {
-        return values.batchSize;
-    }
-
-    int maxAttempts() {
-        return values.maxAttempts.orElse(Integer.MAX_VALUE);
-    }
-
     boolean hasExplicitlyUnlimitedAttempts() {
         return values.maxAttempts.equals(OptionalInt.of(Integer.MAX_VALUE));
-    }
-
-    Start start() {
-        return values.start;
-    }
-
-    long leaseSeconds() {
-        return values.takeoverTimeout.minusNanos(1).toSeconds() + 1;
     }
 
     String deadLetterLogOf(String cursor) {
         return values.deadLetterLog.isEmpty() ? "dead-letter/" + cursor : values.deadLetterLog;
     }
 
-    /**
-     * Returns the delay before the next attempt.
-     *
-     * @param failures the number of consecutive failed attempts, at least 1
-     */
-    Duration backoff(int failures) {
-        return Backoff.delay(values.maxBackoff.dividedBy(50), values.maxBackoff, failures);
+    Settings settings(LogSource source, String cursor, boolean batches) {
+        return new Settings(
+                source.cursorName(cursor),
+                source.request(values.start.skippingRemoved()).build(),
+                values.shards,
+                values.concurrency,
+                batches ? values.batchSize : 1,
+                new RetryPolicy(values.maxAttempts.orElse(Integer.MAX_VALUE), values.maxBackoff),
+                values.handlerTimeout,
+                values.takeoverTimeout.minusNanos(1).toSeconds() + 1,
+                deadLetterLogOf(cursor),
+                values.skipsRemoved);
     }
 }

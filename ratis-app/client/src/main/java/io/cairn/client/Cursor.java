@@ -2,8 +2,10 @@ package io.cairn.client;
 
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.CursorState;
 import io.cairn.api.log.CursorSummary;
 import io.cairn.api.log.MoveCursorRequest;
+import io.cairn.client.internal.engine.Problems;
 import io.cairn.common.Preview;
 import java.time.Duration;
 import java.time.Instant;
@@ -76,6 +78,8 @@ public final class Cursor implements Follower {
      * @param stalled for how long a shard has stayed before one record, although a consumer holds it or has failed on that record
      * @param tag the tag of the records that the cursor consumes, or empty for all records
      * @param queue the jobs if the cursor is a work queue. They are part of its lag, and its oldest record is that of the oldest job.
+     * @param state whether the cursor needs attention
+     * @param cause why it does, as text for people, or an empty string
      */
     public record Info(
             String name,
@@ -92,10 +96,12 @@ public final class Cursor implements Follower {
             long failures,
             Duration stalled,
             String tag,
-            Optional<Jobs> queue) {
+            Optional<Jobs> queue,
+            State state,
+            String cause) {
         /** Returns whether {@link #failures} has reached the number at which a consumer reports itself as blocked. */
         public boolean keepsFailing() {
-            return failures >= ConsumerReport.BLOCKING_FAILURES;
+            return failures >= Problems.BLOCKING_FAILURES;
         }
 
         static Info of(CursorSummary wire) {
@@ -121,7 +127,40 @@ public final class Cursor implements Follower {
                             ? Optional.of(new Jobs(
                                     wire.getQueue().getInFlight(),
                                     wire.getQueue().getWaiting()))
-                            : Optional.empty());
+                            : Optional.empty(),
+                    State.of(wire),
+                    wire.getState() == CursorState.UNREPORTED ? wire.getError() : wire.getStateCause());
+        }
+    }
+
+    /** The state of a cursor or queue, as the peer has determined it. */
+    @Preview
+    public enum State {
+        /** No record or job is left. */
+        CAUGHT_UP,
+        /** Records or jobs are left, and nothing is known to keep them from being processed. */
+        BEHIND,
+        /**
+         * A record has failed ten times, a consumer has spent a minute on one record, a handler of a job hangs, or a worker
+         * cannot commit.
+         */
+        BLOCKED,
+        /** A work queue has had jobs for a minute, and no worker has held any. */
+        NO_WORKERS,
+        /** Records were removed before the cursor had passed them. See {@link LogSource#skipRemoved}. */
+        NEEDS_RESET,
+        /** The peer reports no state, or one that this client does not know. */
+        UNKNOWN;
+
+        private static State of(CursorSummary wire) {
+            return switch (wire.getState()) {
+                case CAUGHT_UP -> CAUGHT_UP;
+                case BEHIND -> BEHIND;
+                case BLOCKED -> BLOCKED;
+                case NO_WORKERS -> NO_WORKERS;
+                case NEEDS_RESET -> NEEDS_RESET;
+                case UNREPORTED, UNRECOGNIZED -> wire.getError().isEmpty() ? UNKNOWN : NEEDS_RESET;
+            };
         }
     }
 

@@ -8,6 +8,8 @@ import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.SequenceRange;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Deadline;
+import io.cairn.client.internal.Wire;
+import io.cairn.client.internal.engine.Failure;
 import io.cairn.common.Shard;
 import io.cairn.common.concurrent.Backoff;
 import java.time.Duration;
@@ -53,7 +55,7 @@ record CursorWait(LogSource source, String cursor, long sequence) {
             return false;
         } catch (CairnException e) {
             // Records are missing if the cursor has advanced since it was listed, and they were then removed.
-            if (e.isTransient() || RecordFailures.isGap(e)) {
+            if (e.isTransient() || Failure.isGap(e)) {
                 return false;
             }
             throw e;
@@ -79,8 +81,9 @@ record CursorWait(LogSource source, String cursor, long sequence) {
             Shard shard = new Shard(index, shards.size());
             if (source.isPrefix() || shard.contains(source.text())) {
                 requireNoDeadLetter(shards.get(index));
-                passed =
-                        passed && (caughtUp || hasPassed(source.withTagOf(stored), shard, shards.get(index), deadline));
+                passed = passed
+                        && (caughtUp
+                                || hasPassed(source.withTagOf(stored), shard, resumption(stored, index), deadline));
             }
         }
         return passed;
@@ -89,24 +92,38 @@ record CursorWait(LogSource source, String cursor, long sequence) {
     private void requireNoDeadLetter(CursorShard shard) {
         for (SequenceRange range : shard.getDeadLettersList()) {
             if (range.getFirst() <= sequence && sequence <= range.getLast()) {
-                throw new CairnException(
-                        CairnException.Kind.FAILED_PRECONDITION,
-                        CairnException.Applied.NO,
-                        "the cursor " + cursor + " has not processed all records up to " + sequence
-                                + ": the record with the sequence number " + range.getFirst() + " became a dead letter",
-                        null);
+                throw deadLetter(range);
             }
         }
     }
 
+    private CairnException deadLetter(SequenceRange range) {
+        boolean isCertain = range.getExact() || sequence == range.getFirst();
+        String letter = "the record with the sequence number " + range.getFirst() + " became a dead letter";
+        return new CairnException(
+                CairnException.Kind.FAILED_PRECONDITION,
+                isCertain ? CairnException.Applied.NO : CairnException.Applied.UNKNOWN,
+                isCertain
+                        ? "the cursor " + cursor + " has not processed all records up to " + sequence + ": " + letter
+                        : "it is unknown whether the cursor " + cursor + " has processed the write " + sequence + ": "
+                                + letter + ", and later ones may have; look for the write in the dead-letter log",
+                null);
+    }
+
+    /** Only the cursor knows which removals concern it, because it may have a tag. */
+    private static Start resumption(DescribeCursorResponse stored, int index) {
+        CursorShard shard = stored.getShards(index);
+        return Start.resume(
+                shard.getAfter(), Math.max(shard.getChecked(), shard.getMissedRecords() ? 0 : stored.getEnd()));
+    }
+
     /** Returns whether the source has no record in the shard that follows its position and must be waited for. */
-    private boolean hasPassed(LogSource consumed, Shard shard, CursorShard stored, Deadline deadline)
+    private boolean hasPassed(LogSource consumed, Shard shard, Start from, Deadline deadline)
             throws InterruptedException, TimeoutException {
-        for (Start start = Start.resume(stored.getAfter(), stored.getChecked());
-                start.request().getAfter() < sequence; ) {
+        for (Start start = from; start.request().getAfter() < sequence; ) {
             ReadRequest.Builder request = consumed.request(start).setLimit(1);
             ReadResponse page = get(
-                    source.calls.readAsync(source.isPrefix() ? request.setShard(ShardCursor.wire(shard)) : request),
+                    source.calls.readAsync(source.isPrefix() ? request.setShard(Wire.shard(shard)) : request),
                     deadline);
             if (page.getRecordsCount() > 0 || page.getAfter() >= page.getEnd()) {
                 return page.getRecordsCount() == 0 || page.getRecords(0).getSequence() > sequence;

@@ -1,15 +1,13 @@
 package io.cairn.client;
 
+import io.cairn.client.internal.engine.DeadLetters;
 import io.cairn.common.Bytes;
-import io.cairn.common.NewRecord;
-import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
-import java.util.Set;
 import java.util.function.UnaryOperator;
 import java.util.stream.IntStream;
 
@@ -24,8 +22,8 @@ import java.util.stream.IntStream;
  *
  * <p>A dead letter has the value, headers and tags of the original record. Its headers {@code cairn-origin-log},
  * {@code cairn-origin-position}, {@code cairn-origin-sequence}, {@code cairn-origin-time} and {@code cairn-error} describe
- * that record and the failure. Before cluster version 9, these and the length of the value are instead one line of text
- * before the value, with tabs between them. Redacting a record does not redact its dead letter.
+ * that record and the failure. A dead letter that fails again keeps its first origin. Dead letters from before cluster
+ * version 9 instead have one line of text before the value. Redacting a record does not redact its dead letter.
  *
  * @param record the original record, which can be passed to the handler again
  * @param error the last failure with its causes, as one line of text
@@ -33,18 +31,6 @@ import java.util.stream.IntStream;
  */
 public record DeadLetter(LogRecord record, String error, boolean hasValue) {
     private static final int FIELDS = 6;
-    private static final int ERROR_LENGTH_MAX = 1000;
-    private static final String LOG = "cairn-origin-log";
-    private static final String POSITION = "cairn-origin-position";
-    private static final String SEQUENCE = "cairn-origin-sequence";
-    private static final String TIME = "cairn-origin-time";
-    private static final String ERROR = "cairn-error";
-
-    /** The other reserved headers that a dead letter keeps. With a bounded length, they always leave room for its own. */
-    private static final Set<String> KEPT =
-            Set.of(NewRecord.TRACE_PARENT, NewRecord.TRACE_STATE, NewRecord.ORIGINAL_TIME);
-
-    private static final int KEPT_LENGTH_MAX = 512;
 
     /**
      * Returns the original record.
@@ -67,7 +53,7 @@ public record DeadLetter(LogRecord record, String error, boolean hasValue) {
      */
     public static DeadLetter of(LogRecord stored) {
         try {
-            return stored.headers().containsKey(ERROR)
+            return stored.headers().containsKey(DeadLetters.ERROR)
                     ? ofHeaders(stored)
                     : ofLine(stored.value().unsafeArray());
         } catch (RuntimeException e) {
@@ -79,13 +65,13 @@ public record DeadLetter(LogRecord record, String error, boolean hasValue) {
     private static DeadLetter ofHeaders(LogRecord stored) {
         Map<String, String> headers = new HashMap<>(stored.headers());
         UnaryOperator<String> take = name -> Objects.requireNonNull(headers.remove(name), name);
-        String error = take.apply(ERROR);
+        String error = take.apply(DeadLetters.ERROR);
         return new DeadLetter(
                 new LogRecord(
-                        take.apply(LOG),
-                        Long.parseLong(take.apply(POSITION)),
-                        Long.parseLong(take.apply(SEQUENCE)),
-                        Instant.parse(take.apply(TIME)),
+                        take.apply(DeadLetters.LOG),
+                        Long.parseLong(take.apply(DeadLetters.POSITION)),
+                        Long.parseLong(take.apply(DeadLetters.SEQUENCE)),
+                        Instant.parse(take.apply(DeadLetters.TIME)),
                         stored.value(),
                         headers,
                         stored.tags(),
@@ -104,49 +90,5 @@ public record DeadLetter(LogRecord record, String error, boolean hasValue) {
         LogRecord record = new LogRecord(
                 fields[0], Long.parseLong(fields[1]), Long.parseLong(fields[2]), Instant.parse(fields[3]), value);
         return new DeadLetter(record, fields[5], value.length() == Integer.parseInt(fields[4]));
-    }
-
-    /** Returns the operation that stores a record as a dead letter, in the form that the cluster supports. It may block. */
-    static Op append(LogCalls calls, String log, LogRecord record, Throwable cause) {
-        DeadLetter letter = new DeadLetter(record, RecordFailures.describe(cause), true);
-        return Op.append(log, calls.storesHeaders() ? letter.withHeaders() : NewRecord.of(letter.encode()));
-    }
-
-    private NewRecord withHeaders() {
-        Map<String, String> headers = new HashMap<>(record.headers());
-        headers.entrySet()
-                .removeIf(header -> NewRecord.isReserved(header.getKey())
-                        && !(KEPT.contains(header.getKey()) && header.getValue().length() <= KEPT_LENGTH_MAX));
-        headers.putAll(Map.of(
-                LOG,
-                record.log(),
-                POSITION,
-                Long.toString(record.position()),
-                SEQUENCE,
-                Long.toString(record.sequence()),
-                TIME,
-                record.time().toString(),
-                ERROR,
-                reason()));
-        return new NewRecord(record().value(), headers, record.tags());
-    }
-
-    /** Returns the form for a cluster that has no headers. */
-    Bytes encode() {
-        byte[] line = (record.log() + "\t" + record.position() + "\t" + record.sequence() + "\t" + record.time() + "\t"
-                        + record.value().length() + "\t" + reason() + "\n")
-                .getBytes(StandardCharsets.UTF_8);
-        byte[] value = record().value().unsafeArray();
-        return Bytes.unsafeWrap(ByteBuffer.allocate(line.length + value.length)
-                .put(line)
-                .put(value)
-                .array());
-    }
-
-    /** The round trip through UTF-8 replaces a surrogate pair that was cut in half. */
-    private String reason() {
-        return Bytes.utf8(error.substring(0, Math.min(error.length(), ERROR_LENGTH_MAX))
-                        .replaceAll("\\p{Cntrl}", " "))
-                .text();
     }
 }

@@ -1,11 +1,9 @@
 package io.cairn.client;
 
-import io.cairn.api.log.JobSettlement;
-import io.cairn.api.log.JobSettlement.Verdict;
-import io.cairn.client.internal.Deadline;
-import io.cairn.client.internal.Wire;
+import io.cairn.client.internal.Calls;
+import io.cairn.client.internal.engine.Failure;
+import io.cairn.client.internal.engine.HandlerCalls;
 import io.cairn.common.Codec;
-import io.cairn.common.GoDuration;
 import io.cairn.common.Preview;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
@@ -24,30 +22,12 @@ public final class Job {
         List<Op> handle(Job job) throws Exception;
     }
 
-    /** Asks for another attempt after a chosen delay. */
-    static final class RetryLater extends RuntimeException {
-        private static final long serialVersionUID = 1L;
-        final Duration delay;
-
-        private RetryLater(Duration delay) {
-            super("the handler asked for a retry after " + GoDuration.format(delay), null, false, false);
-            this.delay = delay;
-        }
-    }
-
     private final LogRecord record;
-    private final int attempt;
-    private final long receipt;
-    private final JobCommits commits;
-    private final Deadline deadline;
-    private volatile boolean extended;
+    private final HandlerCalls.Call call;
 
-    Job(LogRecord record, int attempt, long receipt, JobCommits commits, Deadline deadline) {
-        this.deadline = deadline;
+    Job(LogRecord record, HandlerCalls.Call call) {
         this.record = record;
-        this.attempt = attempt;
-        this.receipt = receipt;
-        this.commits = commits;
+        this.call = call;
     }
 
     /** Returns the record. Use its sequence number as an idempotency key for effects outside Cairn. */
@@ -55,14 +35,14 @@ public final class Job {
         return record;
     }
 
-    /** Returns the decoded value. If it cannot be decoded, this throws so that the job becomes a {@link DeadLetter}. */
+    /** Returns the decoded value. If it is malformed, the job becomes a {@link DeadLetter}; see {@link NonRetryableException#decode}. */
     public <V> V value(Codec<V> codec) {
         return NonRetryableException.decode(record, codec);
     }
 
     /** Returns the number of this attempt, beginning at 1. The cluster counts the attempts of all workers. */
     public int attempt() {
-        return attempt;
+        return call.attempt();
     }
 
     /**
@@ -72,17 +52,7 @@ public final class Job {
      * @throws IllegalArgumentException if the time is negative, or more than 1,000 years
      */
     public void extend(Duration timeout) {
-        commits.extend(this, checkRange(timeout));
-        extended = true;
-    }
-
-    /** Returns whether the time for which the job was taken has passed, regardless of extensions. */
-    boolean isLate() {
-        return deadline.left().isZero();
-    }
-
-    boolean wasExtended() {
-        return extended;
+        Calls.await(call.extend(checkRange(timeout)));
     }
 
     /**
@@ -92,7 +62,7 @@ public final class Job {
      * @throws IllegalArgumentException if the delay is negative, or more than 1,000 years
      */
     public RuntimeException retryAfter(Duration delay) {
-        return new RetryLater(checkRange(delay));
+        return new Failure.RetryLater(checkRange(delay));
     }
 
     private static Duration checkRange(Duration time) {
@@ -100,14 +70,5 @@ public final class Job {
             throw new IllegalArgumentException("a delay or timeout must be from 0 to 1,000 years: " + time);
         }
         return time;
-    }
-
-    JobSettlement settlement(Verdict verdict, Duration after) {
-        return JobSettlement.newBuilder()
-                .setSequence(record.sequence())
-                .setReceipt(receipt)
-                .setVerdict(verdict)
-                .setAfterMs(Wire.millis(after))
-                .build();
     }
 }

@@ -103,11 +103,6 @@ final class KvCalls {
         return tracing;
     }
 
-    /** Returns whether records can have headers. It may block. */
-    boolean storesHeaders() {
-        return batches.awaitSupport();
-    }
-
     private Deadline due() {
         return Deadline.after(calls.requestTimeout());
     }
@@ -186,7 +181,7 @@ final class KvCalls {
         return writePipeline.add(protocol, name, request, blocking);
     }
 
-    private CompletableFuture<TxnResponse> commit(TxnRequest txn) {
+    CompletableFuture<TxnResponse> commit(TxnRequest txn) {
         boolean small = txn.getCompareList().stream()
                         .allMatch(compare -> compare.getRangeEnd().isEmpty())
                 && txn.getSuccessList().stream().allMatch(KvCalls::mayShareBatch)

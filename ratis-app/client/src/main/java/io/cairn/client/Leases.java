@@ -97,29 +97,6 @@ public final class Leases {
         return Calls.await(async.grant(ttlSeconds, id));
     }
 
-    /** Grants a lease for holding cursors, and keeps it alive. This works even while the quota is full. */
-    LeaseKeeper keepForCursors(long ttlSeconds) {
-        long requestedNanos = System.nanoTime();
-        return keepAlive(
-                Calls.await(async.grant(LeaseGrantRequest.newBuilder()
-                        .setTTL(ttlSeconds)
-                        .setForCursors(true)
-                        .build())),
-                requestedNanos);
-    }
-
-    /** Stops renewing a lease, and revokes it unless it has expired. */
-    void end(LeaseKeeper keeper) {
-        keeper.close();
-        try {
-            revoke(keeper.id());
-        } catch (CairnException e) {
-            if (e.kind() != CairnException.Kind.NOT_FOUND) {
-                throw e;
-            }
-        }
-    }
-
     /** Revokes a lease and deletes its keys. Fails with NOT_FOUND if there is no such lease. */
     public Header revoke(long id) {
         return Calls.await(async.revoke(id));
@@ -221,7 +198,7 @@ public final class Leases {
          * Renews a lease for a keeper. The future completes on a network thread, so that the application's callbacks
          * cannot delay it.
          */
-        private CompletableFuture<Lease> renewInBackground(long id) {
+        CompletableFuture<Lease> renewInBackground(long id) {
             LeaseKeepAliveRequest request =
                     LeaseKeepAliveRequest.newBuilder().setID(id).build();
             return calls.anywhere(

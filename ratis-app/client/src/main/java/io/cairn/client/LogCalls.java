@@ -25,8 +25,6 @@ import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainPrefixRequest;
 import io.cairn.api.log.RetainRequest;
-import io.cairn.api.log.TakeJobsRequest;
-import io.cairn.api.log.TakeJobsResponse;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.client.internal.Appends;
 import io.cairn.client.internal.Calls;
@@ -45,12 +43,13 @@ final class LogCalls implements AutoCloseable {
     private final KvCalls keys;
     private final Appends appends;
     private final FollowStream subscribers;
-    private final Consumers consumers = new Consumers();
+    private final Consumers consumers;
 
     LogCalls(Calls calls, KvCalls keys) {
         this.calls = calls;
         this.keys = keys;
         this.subscribers = new FollowStream(calls.connections(), calls.requestTimeout());
+        this.consumers = new Consumers(new ClusterCalls(calls, keys, subscribers), keys.tracing());
         this.appends = new Appends(
                 this::send,
                 (request, series, deadline) -> keys.pipeline(LogGrpc.getAppendMethod(), request, series, deadline));
@@ -88,10 +87,6 @@ final class LogCalls implements AutoCloseable {
         return keys.tracing();
     }
 
-    boolean storesHeaders() {
-        return keys.storesHeaders();
-    }
-
     ReadResponse read(ReadRequest.Builder request) {
         return Calls.await(readAsync(request));
     }
@@ -104,40 +99,13 @@ final class LogCalls implements AutoCloseable {
         return new LogSubscriber(subscribers.subscribe(source.request(start).build()), source.text(), source.tag());
     }
 
-    /** @param listener runs when the subscriber may have records or has failed, and must not block */
-    LogSubscriber follow(LogSource source, CursorName cursor, CursorResponse acquired, Runnable listener) {
-        ReadRequest.Builder request = source.request(Start.resume(acquired.getAfter(), acquired.getEpoch()));
-        if (cursor.hasShard()) {
-            request.setShard(cursor.getShard());
-        }
-        return new LogSubscriber(
-                subscribers.subscribe(request.build(), cursor.getName(), acquired.getEpoch(), listener),
-                source.text(),
-                source.tag());
-    }
-
-    /** See {@link FollowStream#watch}. */
-    FollowStream.Subscription watch(CursorName cursor, Runnable listener) {
-        return subscribers.watch(cursor, listener);
-    }
-
-    /** See {@link FollowStream#awaitJobs}. */
-    FollowStream.Subscription awaitJobs(CursorName queue, Runnable listener) {
-        return subscribers.awaitJobs(queue, listener);
-    }
-
-    TakeJobsResponse take(TakeJobsRequest request) {
-        return Calls.await(
-                calls.startWrite(() -> keys.write(LogGrpc.getTakeJobsMethod(), request), Function.identity()));
+    LogSubscriber follow(LogSource source, CursorName cursor, CursorResponse acquired) {
+        return new LogSubscriber(subscribers.subscribe(cursor, acquired, () -> {}), source.text(), source.tag());
     }
 
     ListDelayedResponse delayed(ListDelayedRequest request) {
         BeforeCalls.run();
         return Calls.await(keys.read(LogGrpc.getListDelayedMethod(), request));
-    }
-
-    Leases leases() {
-        return new Leases(calls);
     }
 
     CursorResponse claim(ClaimCursorRequest.Builder request) {

@@ -58,15 +58,7 @@ public record LogRecord(
         if (!tag.isEmpty() && !wire.getTagsList().contains(tag)) {
             throw Errors.ignored("read by tag");
         }
-        return new LogRecord(
-                wire.getLog().isEmpty() ? log : wire.getLog(),
-                wire.getPosition(),
-                wire.getSequence(),
-                Instant.ofEpochMilli(wire.getTimeMs()),
-                Wire.fromWire(wire.getValue()),
-                wire.getHeadersCount() == 0 ? Map.of() : wire.getHeadersMap(),
-                wire.getTagsCount() == 0 ? Set.of() : Set.copyOf(wire.getTagsList()),
-                wire.getRedacted());
+        return Wire.record(wire, log);
     }
 
     /** Returns the value, decoded with {@code codec}. See also {@link Log#typed}. */

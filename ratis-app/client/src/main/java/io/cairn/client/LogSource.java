@@ -8,6 +8,8 @@ import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.client.internal.Calls;
+import io.cairn.client.internal.Wire;
+import io.cairn.client.internal.engine.Engine;
 import io.cairn.common.Codec;
 import io.cairn.common.Preview;
 import io.cairn.common.concurrent.BeforeCalls;
@@ -130,7 +132,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     public final Cursor cursor(String name) {
         CursorResponse acquired =
                 calls.acquire(AcquireCursorRequest.newBuilder().setCursor(cursorName(name)));
-        return new Cursor(calls, cursorName(name), acquired, calls.follow(this, cursorName(name), acquired, () -> {}));
+        return new Cursor(calls, cursorName(name), acquired, calls.follow(this, cursorName(name), acquired));
     }
 
     /**
@@ -152,11 +154,11 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      *     of attempts was set to {@link Integer#MAX_VALUE}, or if a single log is given several shards or a concurrency above 1
      */
     public final CursorConsumer consume(String cursor, ConsumerOptions options, CursorConsumer.RecordHandler handler) {
-        return start(cursor, options, false, (records, first) -> handler.handle(first.record()));
+        return start(cursor, options, false, (records, _) -> handler.handle(records.getFirst()));
     }
 
     /**
-     * Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but passes the decoded value and its {@link Delivery} to the handler. A value that cannot be decoded becomes a {@link DeadLetter}.
+     * Like {@link #consume(String, ConsumerOptions, CursorConsumer.RecordHandler)}, but passes the decoded value and its {@link Delivery} to the handler. A malformed value becomes a {@link DeadLetter}; see {@link NonRetryableException#decode}.
      *
      * <pre>{@code
      * client.logs("order/").consume("billing", options, RecordCodec.of(Order.class), (order, delivery) -> bill(order));
@@ -168,25 +170,19 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
                 cursor,
                 options,
                 false,
-                (records, first) -> handler.handle(NonRetryableException.decode(first.record(), codec), first));
+                (records, call) -> handler.handle(
+                        NonRetryableException.decode(records.getFirst(), codec),
+                        new Delivery(records.getFirst(), call.attempt(), call.rejection())));
     }
 
-    private CursorConsumer start(
-            String cursor, ConsumerOptions options, boolean batches, ShardConsumer.Handler handler) {
+    private CursorConsumer start(String cursor, ConsumerOptions options, boolean batches, Consumers.Handler handler) {
         requireOtherDeadLetterLog(cursor, options);
         if (!isPrefix && (options.shards() > 1 || options.concurrency() > 1)) {
             throw new IllegalArgumentException(
                     "the consumer " + cursor
                             + " cannot have shards or concurrent calls, because the records of one log stay in order; consume a prefix");
         }
-        ShardConsumer.Settings settings =
-                new ShardConsumer.Settings(this, cursor, options, batches, handler, new HandlerCalls(options));
-        return calls.consumers()
-                .start(new CursorConsumer(
-                        this,
-                        cursor,
-                        options,
-                        (threads, changed, failed) -> new ShardGroup(settings, threads, changed, failed)));
+        return calls.consumers().start(Engine::consume, options.settings(this, cursor, batches), handler);
     }
 
     private void requireOtherDeadLetterLog(String cursor, ConsumerOptions options) {
@@ -206,8 +202,9 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      * }</pre>
      *
      * <p>Retries, dead letters and closing follow the rules of a {@link CursorConsumer}. Among the options, the concurrency
-     * is the number of jobs that run at a time, each on a thread. A job returns to the queue after the handler timeout, or
-     * after the takeover timeout if its worker has died. Both count as failed attempts. Shards and the batch size do not apply.
+     * is the number of jobs that run at a time, each on a thread. A job is interrupted at the handler timeout, and returns
+     * after the takeover timeout if its worker has died. Both count as failed attempts. A job that was lost twice runs
+     * alone, so that only the one that kills its worker becomes a dead letter. Shards and the batch size do not apply.
      *
      * @param queue the name of the queue's cursor, which is created if it does not exist
      * @throws IllegalArgumentException if the dead-letter log is one of these logs, as for a consumer
@@ -216,16 +213,10 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     public final CursorConsumer work(String queue, ConsumerOptions options, Job.Handler handler) {
         requireOtherDeadLetterLog(queue, options);
         return calls.consumers()
-                .start(new CursorConsumer(
-                        this,
-                        queue,
-                        options,
-                        (threads, changed, failed) -> new JobGroup(
-                                new JobCommits(this, queue, options, threads.apply(queue + "-commits"), changed),
-                                handler,
-                                threads.apply(queue + "-job"),
-                                changed,
-                                failed)));
+                .start(
+                        Engine::work,
+                        options.settings(this, queue, false),
+                        (records, call) -> handler.handle(new Job(records.getFirst(), call)));
     }
 
     /**
@@ -243,7 +234,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      */
     public final CursorConsumer consumeBatches(
             String cursor, ConsumerOptions options, CursorConsumer.BatchHandler handler) {
-        return start(cursor, options, true, (records, first) -> handler.handle(records));
+        return start(cursor, options, true, (records, _) -> handler.handle(records));
     }
 
     /**
@@ -253,9 +244,10 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      *
      * @param sequence a {@link Sequenced#sequence} or a {@link LogRecord#sequence}
      * @return true if the cursor has committed the records, or false if the timeout expired first
-     * @throws CairnException with FAILED_PRECONDITION if a record of that write became a {@link DeadLetter}. The dead
-     *     letter of another write has this effect only if both were appended in the same millisecond, or if 16 later
-     *     writes in the shard have dead letters too.
+     * @throws CairnException with FAILED_PRECONDITION if a record of that write became a {@link DeadLetter}. If
+     *     {@link CairnException#applied} is UNKNOWN, the cluster cannot tell whether the dead letter is from this write. That happens
+     *     after 16 later writes in the shard have had dead letters too, if the client has combined appends of several
+     *     records, and for writes from before cluster version 10.
      * @throws IllegalArgumentException if the sequence number is {@link Sequenced#UNKNOWN}
      */
     public final boolean awaitCursor(String cursor, long sequence, Duration timeout) throws InterruptedException {
@@ -356,11 +348,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     private Start resolve(Start start) {
         BeforeCalls.run();
         ReadResponse page = calls.read(request(start).setLimit(1));
-        return Start.resume(
-                page.getRecordsCount() == 0
-                        ? page.getAfter()
-                        : page.getRecords(0).getSequence() - 1,
-                page.getChecked());
+        return Start.resume(Wire.beforeFirst(page), page.getChecked());
     }
 
     final ReadRequest.Builder request(Start start) {

@@ -62,11 +62,6 @@ final class LogSubscriber implements Follower {
                 .orElse(new Checkpoint(last, checked));
     }
 
-    /** Returns whether more records are on their way, although {@link #poll} may have none yet. */
-    boolean isBehind() {
-        return subscription.isBehind();
-    }
-
     @Override
     public boolean isConnected() {
         return subscription.isConnected();

@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.client.internal.engine.Failure;
 import io.cairn.common.Codec;
 
 /**
@@ -12,13 +13,17 @@ public final class NonRetryableException extends RuntimeException {
     /**
      * Decodes a record for a handler.
      *
-     * @throws NonRetryableException if the codec throws, because the value will not change
+     * @throws NonRetryableException if the codec throws, because the value is malformed and will not change. If the
+     *     codec's exception is, or is caused by, a {@link TypeNotPresentException}, this method throws that exception instead. The value
+     *     then has a component, type or constant that only newer code knows, and must wait for it.
      */
     public static <V> V decode(LogRecord record, Codec<V> codec) {
         try {
             return record.value(codec);
         } catch (RuntimeException e) {
-            RecordFailures.throwIfOutage(e);
+            if (Failure.isNewerValue(e) || Failure.outageIn(e).isPresent()) {
+                throw e;
+            }
             throw new NonRetryableException("the value cannot be decoded", e);
         }
     }

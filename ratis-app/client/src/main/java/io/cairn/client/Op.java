@@ -6,7 +6,6 @@ import io.cairn.api.log.CancelAppendRequest;
 import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.RedactRequest;
-import io.cairn.api.log.SettleJobsRequest;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.api.machine.SubmitRequest;
 import io.cairn.client.internal.AppendWire;
@@ -35,7 +34,7 @@ public final class Op {
     /** Finds the moves of cursors in this operation. See {@link Txn#moves}. */
     private final Function<@Nullable TxnResponse, List<Cursor.Move>> moves;
 
-    /** The arguments of an append, or the nested transaction, from which {@link #traced} and {@link Commit} build other operations. */
+    /** The arguments of an append, or the nested transaction, from which {@link #traced} builds another operation. */
     private final @Nullable Append append;
 
     private final @Nullable Txn txn;
@@ -184,27 +183,12 @@ public final class Op {
                         CancelAppendRequest.newBuilder().setLog(log).setId(id)));
     }
 
-    static Op settle(SettleJobsRequest.Builder request) {
-        return new Op(RequestOp.newBuilder().setRequestSettleJobs(request));
-    }
-
-    /** Returns the arguments if this is an append. */
-    @Nullable
-    Append asAppend() {
-        return append;
-    }
-
     /** Returns a copy in which the records without a trace context have this one. */
     Op traced(Map<String, String> context) {
         if (append != null && !context.isEmpty()) {
             return append(wire.getRequestAppend().getLog(), append.traced(context));
         }
         return txn == null ? this : txn(txn.traced(context));
-    }
-
-    /** Returns a move that is not tracked by a {@link Cursor}. */
-    static Op move(MoveCursorRequest.Builder request) {
-        return new Op(RequestOp.newBuilder().setRequestMoveCursor(request));
     }
 
     static Op move(MoveCursorRequest request, Cursor.Move move) {

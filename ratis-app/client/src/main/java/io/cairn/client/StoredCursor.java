@@ -65,23 +65,6 @@ record StoredCursor(LogSource source, String name) {
                                 .getAfter());
     }
 
-    /** Throws INVALID_REQUEST if the cursor exists, and was created for other records or as another kind. */
-    void requireFits(DescribeCursorResponse stored, boolean asQueue) {
-        if (stored.getShardsCount() > 0 && stored.getIsQueue() != asQueue) {
-            throw failure(Kind.INVALID_REQUEST, (asQueue ? "is not" : "is") + " a work queue; use another name");
-        }
-        if (stored.getShardsCount() > 0 && !stored.getTag().equals(source.tag())) {
-            throw failure(
-                    Kind.INVALID_REQUEST,
-                    "consumes " + (stored.getTag().isEmpty() ? "all records" : "the tag " + stored.getTag())
-                            + "; select the same records, or use another name");
-        }
-    }
-
-    CairnException deleted() {
-        return failure(Kind.NOT_FOUND, "was deleted");
-    }
-
     private String missing() {
         return "does not exist on the " + (source.isPrefix() ? "prefix " : "log ") + source.text();
     }

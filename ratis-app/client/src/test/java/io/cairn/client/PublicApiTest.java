@@ -26,7 +26,7 @@ class PublicApiTest {
             .arePublic()
             .and()
             .areDeclaredInClassesThat()
-            .resideOutsideOfPackage("..internal")
+            .resideOutsideOfPackage("..internal..")
             .should()
             .haveRawReturnType(WIRE);
 
@@ -39,7 +39,7 @@ class PublicApiTest {
             .arePublic()
             .and()
             .areDeclaredInClassesThat()
-            .resideOutsideOfPackage("..internal")
+            .resideOutsideOfPackage("..internal..")
             .should()
             .haveRawParameterTypes(DescribedPredicate.anyElementThat(WIRE));
 

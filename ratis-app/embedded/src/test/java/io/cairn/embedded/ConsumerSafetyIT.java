@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
+import io.cairn.client.Append;
 import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
@@ -19,16 +20,19 @@ import io.cairn.client.Log;
 import io.cairn.client.Logs;
 import io.cairn.client.NonRetryableException;
 import io.cairn.client.Op;
+import io.cairn.client.Sequenced;
 import io.cairn.client.Start;
+import io.cairn.client.Txn;
 import io.cairn.client.admin.Auth;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
+import io.cairn.common.NewRecord;
 import io.cairn.common.Shard;
 import io.cairn.testkit.Await;
 import java.net.ConnectException;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
@@ -95,7 +99,7 @@ class ConsumerSafetyIT {
             assertTrue(log.cursors().get(0).stalled().toNanos() > 0);
             down.set(false);
             assertTrue(log.awaitCursor("outage", last, Await.LONG));
-            assertEquals(List.of(), consumer.problems());
+            Await.until("no problem is left", () -> consumer.problems().isEmpty());
         }
         assertEquals(List.of("opened", "deposited"), read("outage-view"));
     }
@@ -113,6 +117,66 @@ class ConsumerSafetyIT {
             assertEquals(List.of(), consumer.problems());
         }
         assertEquals(1, read("dead-letter/typed").size());
+    }
+
+    /** The client combines concurrent appends, to one log in one request, and to many in one entry. */
+    @ParameterizedTest
+    @ValueSource(ints = {1, 100})
+    void shouldBlameADeadLetterOnlyOnItsOwnWrite(int logs) throws InterruptedException {
+        String prefix = "blame-" + logs + "/";
+        List<CompletableFuture<Sequenced<Long>>> writes = IntStream.range(0, 100)
+                .mapToObj(i -> client.log(prefix + i % logs)
+                        .async()
+                        .appendSequenced(List.of(Bytes.utf8(i % 25 == 10 ? "bad" : "1")), ""))
+                .toList();
+        try (CursorConsumer _ = client.logs(prefix).consume("blame", QUICK, Codec.LONG, (_, _) -> List.of())) {
+            for (int i = 0; i < writes.size(); i++) {
+                Log log = client.log(prefix + i % logs);
+                long sequence = writes.get(i).join().sequence();
+                if (i % 25 == 10) {
+                    assertEquals(
+                            CairnException.Applied.NO,
+                            assertThrows(CairnException.class, () -> log.awaitCursor("blame", sequence, Await.LONG))
+                                    .applied());
+                } else {
+                    assertTrue(log.awaitCursor("blame", sequence, Await.LONG));
+                }
+            }
+        }
+    }
+
+    @Test
+    void shouldSayThatItIsUnknownWhetherAnOldWriteHasADeadLetter() {
+        Log log = client.log("old");
+        append("old", "bad");
+        long between = append("old", "1");
+        IntStream.range(0, 17).forEach(_ -> append("old", "bad"));
+        try (CursorConsumer _ = log.consume("old", QUICK, Codec.LONG, (_, _) -> List.of())) {
+            Await.until(
+                    "it has caught up",
+                    () -> log.cursors().stream().anyMatch(cursor -> cursor.state() == Cursor.State.CAUGHT_UP));
+        }
+        assertEquals(
+                CairnException.Applied.UNKNOWN,
+                assertThrows(CairnException.class, () -> log.awaitCursor("old", between, Await.LONG))
+                        .applied());
+    }
+
+    @Test
+    void shouldConsumeATagWhileOtherRecordsAreTrimmed() throws InterruptedException {
+        Logs logs = client.logs("tagged/");
+        Log log = client.log("tagged/1");
+        try (CursorConsumer consumer = logs.tagged("t").consume("tagged", QUICK, copyTo("tagged-copy"))) {
+            Await.until("it is active", consumer::isActive);
+            for (int i = 1; i <= 20; i++) {
+                client.kv().commit(Txn.when().then(Op.append("tagged/2", "other"), Op.trim("tagged/2", i + 1)));
+                assertTrue(log.awaitCursor(
+                        "tagged",
+                        log.append(Append.of(NewRecord.of("" + i).tag("t"))).sequence(),
+                        Await.LONG));
+            }
+        }
+        assertEquals(20, read("tagged-copy").size());
     }
 
     @Test
@@ -240,11 +304,11 @@ class ConsumerSafetyIT {
         String name = "hung-" + waits;
         Log log = client.log(name);
         long last = append(name, "a");
-        CountDownLatch finish = new CountDownLatch(1);
+        CompletableFuture<Void> finish = new CompletableFuture<>();
         AtomicInteger calls = new AtomicInteger();
         try (CursorConsumer hung = log.consume(name, QUICK.handlerTimeout(Duration.ofMillis(100)), record -> {
             if (calls.incrementAndGet() == 1) {
-                finish.await();
+                finish.join();
             }
             return List.of(Op.append(name + "-copy", "slow " + record.value().text()));
         })) {
@@ -255,7 +319,7 @@ class ConsumerSafetyIT {
                 assertTrue(log.awaitCursor(name, last, Await.LONG));
                 standby.close();
             }
-            finish.countDown();
+            finish.complete(null);
             assertTrue(log.awaitCursor(name, append(name, "b"), Await.LONG));
         }
         assertEquals(List.of(waits ? "a" : "slow a", "slow b"), read(name + "-copy"));

@@ -7,7 +7,6 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.client.Append;
 import io.cairn.client.CairnClient;
-import io.cairn.client.CairnException;
 import io.cairn.client.ConsumerOptions;
 import io.cairn.client.Cursor;
 import io.cairn.client.CursorConsumer;
@@ -35,7 +34,6 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -108,62 +106,24 @@ class WorkQueueIT {
     }
 
     @Test
-    void shouldPassAStuckJobAndFenceItsWorkerAfterTheDeadline() throws InterruptedException {
+    void shouldInterruptAJobAtItsDeadlineAndSurviveAnAllocationThatIsTooLarge() {
         Log log = client.log("stuck");
-        List.of("slow", "quick").forEach(log::append);
-        CountDownLatch release = new CountDownLatch(1);
-        CompletableFuture<CairnException.Kind> extension = new CompletableFuture<>();
-        try (CursorConsumer worker = log.work("q", QUICK, job -> {
-            if (job.record().position() == 1 && job.attempt() == 1) {
-                results("stuck-done", 1);
+        List.of("hangs", "allocates", "quick").forEach(log::append);
+        try (CursorConsumer worker = log.work("q", QUICK.concurrency(1), job -> {
+            if (job.attempt() == 1 && job.record().position() == 1) {
                 job.extend(Duration.ofMillis(100));
-                release.await();
-                extension.complete(assertThrows(CairnException.class, () -> job.extend(Duration.ofMinutes(1)))
-                        .kind());
+                new CountDownLatch(1).await();
+            } else if (job.attempt() == 1 && job.record().position() == 2) {
+                return List.of(Op.append("never", "" + new long[Integer.MAX_VALUE].length));
             }
-            return copy(job);
+            // An interrupt that outlives the call must not reach the commit.
+            Thread.currentThread().interrupt();
+            return List.of(Op.put("stuck", "a key"), copy(job).get(0));
         })) {
-            assertEquals(List.of("quick", "slow"), results("stuck-done", 2));
-            release.countDown();
-            assertEquals(CairnException.Kind.FENCED, extension.join());
-            assertEquals(List.of(), worker.problems());
+            assertEquals(Set.of("hangs", "allocates", "quick"), Set.copyOf(results("stuck-done", 3)));
+            Await.until("no problem is left", () -> worker.problems().isEmpty());
         }
-        assertEquals(2, results("stuck-done", 2).size());
-    }
-
-    @Test
-    void shouldCommitALateJobThatNobodyElseHasTaken() {
-        Log log = client.log("late");
-        List.of("a", "b", "c", "d", "e", "f").forEach(log::append);
-        ConsumerOptions options = QUICK.concurrency(1).maxAttempts(1).handlerTimeout(Duration.ofMillis(1));
-        try (CursorConsumer worker = log.work("late", options, job -> {
-            Thread.sleep(100);
-            return copy(job);
-        })) {
-            awaitEmpty(log);
-            assertEquals(List.of(), worker.problems());
-        }
-        assertEquals(7, client.log("late-done").info().next());
-    }
-
-    @Test
-    @Tag("slow") // A handler gets 30 seconds.
-    void shouldNotCountTheAttemptOfAWorkerThatIsClosed() throws InterruptedException {
-        Log log = client.log("closed");
-        log.append("a");
-        CountDownLatch started = new CountDownLatch(1);
-        CursorConsumer first = log.work("q", QUICK, job -> {
-            started.countDown();
-            new CountDownLatch(1).await();
-            return List.of();
-        });
-        started.await();
-        first.close();
-        try (CursorConsumer second = log.work("q", QUICK.maxAttempts(1), WorkQueueIT::copy)) {
-            awaitEmpty(log);
-            assertEquals(List.of(), second.problems());
-        }
-        assertEquals(2, client.log("closed-done").info().next());
+        assertEquals(3, results("stuck-done", 3).size());
     }
 
     @Test

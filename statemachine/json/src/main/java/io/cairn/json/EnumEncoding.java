@@ -83,7 +83,8 @@ final class EnumEncoding implements Encoding {
     public Object readKey(String key, JsonInput in) {
         Object constant = constants.get(key);
         if (constant == null) {
-            throw new IllegalArgumentException(type.getSimpleName() + " has no constant " + key);
+            throw new IllegalArgumentException(
+                    type.getSimpleName() + " has no constant " + key, JsonInput.unknown(key));
         }
         return constant;
     }

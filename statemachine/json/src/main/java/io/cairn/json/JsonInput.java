@@ -3,6 +3,7 @@ package io.cairn.json;
 import io.cairn.common.Bytes;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
+import tools.jackson.core.JacksonException;
 import tools.jackson.core.JsonParser;
 import tools.jackson.core.JsonToken;
 import tools.jackson.core.ObjectReadContext;
@@ -53,6 +54,25 @@ final class JsonInput {
     static @Nullable Object decode(Encoding encoding, Bytes bytes, boolean ignoresUnknown, long heapBytesMax) {
         try (JsonParser json = parser(bytes)) {
             return new JsonInput(json, ignoresUnknown, heapBytesMax).readAll(encoding);
+        } catch (IllegalArgumentException e) {
+            throw e.getCause() == null || isWellFormed(bytes) ? e : new IllegalArgumentException(e.getMessage());
+        }
+    }
+
+    /**
+     * Returns the cause that tells a consumer that newer code may have written the value. It is a class of the JDK, because
+     * this library is stored with state machines, and then also runs on peers of older releases.
+     */
+    static TypeNotPresentException unknown(String name) {
+        return new TypeNotPresentException(name, null);
+    }
+
+    private static boolean isWellFormed(Bytes bytes) {
+        try (JsonParser json = parser(bytes)) {
+            json.nextToken();
+            return json.skipChildren().nextToken() == null;
+        } catch (JacksonException malformed) {
+            return false;
         }
     }
 

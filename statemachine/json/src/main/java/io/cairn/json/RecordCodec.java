@@ -63,7 +63,10 @@ public final class RecordCodec<V> implements Codec<V> {
         }
     }
 
-    /** @throws IllegalArgumentException if the bytes are not valid JSON for this type, or are the JSON literal null */
+    /**
+     * @throws IllegalArgumentException if the bytes are not valid JSON for this type, or are the JSON literal null. If they
+     *     are well-formed and have an unknown component, type or constant, a {@link TypeNotPresentException} is among its causes.
+     */
     @Override
     public V decode(Bytes bytes) {
         return decode(bytes, Long.MAX_VALUE);

@@ -112,14 +112,14 @@ final class RecordEncoding implements Encoding {
         }
         if (seen.isEmpty() && !components.isEmpty() && first != null && !StoredNames.isSkipped(type, first)) {
             // The object is another type, and would otherwise be read as zeros and nulls.
-            throw new ComponentException(type.getSimpleName() + " has no component " + first, null);
+            throw new ComponentException(type.getSimpleName() + " has no component " + first, JsonInput.unknown(first));
         }
         return create(constructor, values);
     }
 
     private void skip(String name, JsonInput in) {
         if (!in.ignoresUnknown() && !StoredNames.isSkipped(type, name)) {
-            throw new ComponentException(type.getSimpleName() + " has no component " + name, null);
+            throw new ComponentException(type.getSimpleName() + " has no component " + name, JsonInput.unknown(name));
         }
         in.json().skipChildren();
     }

@@ -27,9 +27,13 @@ record VariantEncoding(SortedMap<String, Encoding> byName, Map<Class<?>, String>
                 ? byName.get(Objects.requireNonNullElse(in.json().nextName(), ""))
                 : null;
         if (variant == null) {
-            throw in.unexpected(byName.keySet().stream()
+            IllegalArgumentException unexpected = in.unexpected(byName.keySet().stream()
                     .map(name -> "{\"" + name + "\": {...}}")
                     .collect(Collectors.joining(" or ")));
+            if (in.json().currentToken() == JsonToken.PROPERTY_NAME) {
+                unexpected.initCause(JsonInput.unknown(in.json().currentName()));
+            }
+            throw unexpected;
         }
         in.json().nextToken();
         Object value = in.read(variant);

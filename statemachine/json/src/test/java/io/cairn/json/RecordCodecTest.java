@@ -1,6 +1,7 @@
 package io.cairn.json;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -33,6 +34,7 @@ import java.util.ArrayList;
 import java.util.Currency;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SortedSet;
@@ -432,5 +434,32 @@ class RecordCodecTest {
                 "no such order",
                 assertThrows(Rejection.class, () -> orders.apply(Bytes.utf8("{\"order\":-1}"), transaction))
                         .reason());
+    }
+
+    private enum Channel {
+        APP
+    }
+
+    private sealed interface Booking permits Booked {}
+
+    private record Booked(long amount, Channel channel) implements Booking {}
+
+    private static boolean isNewer(String json) {
+        Throwable failure = assertThrows(
+                IllegalArgumentException.class,
+                () -> RecordCodec.of(Booking.class).decode(Bytes.utf8(json)));
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .anyMatch(TypeNotPresentException.class::isInstance);
+    }
+
+    @Test
+    void shouldTellANewerValueFromAMalformedOne() {
+        assertTrue(isNewer("{\"Booked\":{\"amount\":1,\"added\":2}}"));
+        assertTrue(isNewer("{\"Booked\":{\"channel\":\"WEB\"}}"));
+        assertTrue(isNewer("{\"Cancelled\":{}}"));
+        for (String malformed : List.of(
+                "{\"Booked\":{\"added\":2", "{\"Cancelled\":{}} x", "{\"Booked\":{\"amount\":\"x\"}}", "{}", "7")) {
+            assertFalse(isNewer(malformed), malformed);
+        }
     }
 }

@@ -34,7 +34,12 @@ record EntryRules(
                 new MachineRules(userData, metadata, metadata.checksum(), entry.machine(), entry.driver());
         IdempotencyKeys idempotencyKeys = new IdempotencyKeys(userData, budget::take);
         LogRules logs = new LogRules(
-                state.rows(), state.keys()::revision, metadata.timeMillis(), machineRules::versions, budget::take);
+                state.rows(),
+                state.keys()::revision,
+                metadata.timeMillis(),
+                entry.clockMillis(),
+                machineRules::versions,
+                budget::take);
         MachineTimers timers = new MachineTimers(userData, budget::take);
         CommandTransaction.Context transactions = new CommandTransaction.Context(
                 state.keys(), userData, logs, timers, metadata.timeMillis(), budget::take);

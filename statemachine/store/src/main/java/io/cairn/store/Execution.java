@@ -52,11 +52,13 @@ final class Execution {
      * The inputs of an entry other than the stored rows.
      *
      * @param metadata the metadata before the entry, but with the entry's ID and time
+     * @param clockMillis the entry's own timestamp, which is behind its time while the clocks are set back
      * @param access the authorizer for the users and roles before the entry
      * @param isLast tests whether a replay has reached its target, after which no timer or command begins
      */
     record Context(
             StoreMetadata metadata,
+            long clockMillis,
             Access access,
             EntryLimit limit,
             MachineState machine,

@@ -246,7 +246,13 @@ public final class Store implements ReplicatedState {
         StoreMetadata before = pending == null ? metadata : pending.metadata();
         Execution execution = execute(
                 new Execution.Context(
-                        before.at(entryId, entry.timeMillis()), access, entryLimit, machine, driver, isLast),
+                        before.at(entryId, entry.timeMillis()),
+                        entry.timeMillis(),
+                        access,
+                        entryLimit,
+                        machine,
+                        driver,
+                        isLast),
                 entry.batches());
         StoreMetadata after = complete(execution, before, entryId, entry.timeMillis());
         recordChecksums(after);

@@ -210,6 +210,7 @@ class StateMachineTest {
         for (Consumer<Transaction> read : reads) {
             var entry = new Execution.Context(
                     StoreMetadata.EMPTY,
+                    0,
                     Access.of(empty, Versions.INITIAL),
                     new EntryLimit(ENTRY_BYTES_MAX),
                     MachineState.NONE,

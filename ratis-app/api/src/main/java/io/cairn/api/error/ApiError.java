@@ -128,7 +128,10 @@ public enum ApiError {
             "cairn: a delay or timeout can be at most 1,000 years, and a time at most in the year 2969"),
     JOBS(
             Code.INVALID_ARGUMENT,
-            "cairn: take at most 256 jobs, settle 1 to 4096 with a known verdict, and name no shard of a queue"),
+            "cairn: take at most 256 jobs besides 4096 running ones, settle 1 to 4096 with a known verdict, and name no shard of a queue"),
+    NO_DEAD_LETTER(
+            Code.INVALID_ARGUMENT,
+            "cairn: the verdict DEAD_LETTER needs a transaction that also appends the dead letter of each such job"),
     NEGATIVE(Code.INVALID_ARGUMENT, "cairn: a position, limit or duration must not be negative"),
     PREFIX_POSITION(Code.INVALID_ARGUMENT, "cairn: a prefix has no positions; start after a sequence number"),
     SHARD(Code.INVALID_ARGUMENT, "cairn: only a prefix has shards, at most 64, and their indexes begin at 0"),

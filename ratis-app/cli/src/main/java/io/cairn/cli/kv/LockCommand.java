@@ -3,6 +3,7 @@ package io.cairn.cli.kv;
 import static io.cairn.cli.command.CliCommand.SYNOPSIS;
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.cli.command.SupervisedProcess;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
@@ -31,7 +32,8 @@ public final class LockCommand extends LockHoldingCommand {
     @Option(names = "--ttl", paramLabel = "SECONDS", description = "TTL of the lock's lease (default: 10)")
     private long ttl = 10;
 
-    private final LockedProcess command = new LockedProcess();
+    /** The lock is still held while the command cleans up. */
+    private final SupervisedProcess command = new SupervisedProcess(Duration.ofSeconds(30));
 
     @Override
     protected void check() {
@@ -67,7 +69,7 @@ public final class LockCommand extends LockHoldingCommand {
                         "ETCD_LOCK_KEY", lock.key().text(),
                         "ETCD_LOCK_REV", Long.toString(lock.fencingToken())));
         try {
-            int code = command.run(builder, lock.lost())
+            int code = command.run(builder, _ -> {}, lock.lost())
                     .orElseThrow(() -> new CliException("the lock was lost, so the command was terminated"));
             if (code != 0) {
                 throw new CliException(code, "exit status " + code);

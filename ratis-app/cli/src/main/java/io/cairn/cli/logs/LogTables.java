@@ -9,6 +9,7 @@ import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
+import java.util.Locale;
 import java.util.StringJoiner;
 
 /** Describes logs and cursors, as tables and as JSON. */
@@ -97,10 +98,17 @@ final class LogTables {
     }
 
     private static String state(Cursor.Info cursor) {
-        return cursor.error()
-                .map(error -> "needs a reset: " + error.substring(error.indexOf("; ") + 2))
-                .or(() -> cursor.oldest().map(time -> "behind since " + time.truncatedTo(ChronoUnit.SECONDS)))
-                .orElse(cursor.lagIncomplete() ? "unknown" : "caught up");
+        return switch (cursor.state()) {
+            case CAUGHT_UP -> "caught up";
+            case BEHIND ->
+                cursor.oldest()
+                        .map(time -> "behind since " + time.truncatedTo(ChronoUnit.SECONDS))
+                        .orElse("behind");
+            case BLOCKED -> "blocked: " + cursor.cause();
+            case NO_WORKERS -> "without workers: " + cursor.cause();
+            case NEEDS_RESET -> "needs a reset: " + cursor.cause();
+            case UNKNOWN -> "unknown";
+        };
     }
 
     static Json json(Cursor.Info cursor) {
@@ -108,6 +116,8 @@ final class LogTables {
                 .put("name", cursor.name())
                 .put(cursor.isPrefix() ? "prefix" : "log", cursor.logs())
                 .putUnlessEmpty("tag", cursor.tag())
+                .put("state", cursor.state().name().toLowerCase(Locale.ROOT))
+                .putUnlessEmpty("cause", cursor.cause())
                 .put("after", cursor.after())
                 .put("lag", cursor.lag())
                 .put("lag_incomplete", cursor.lagIncomplete())

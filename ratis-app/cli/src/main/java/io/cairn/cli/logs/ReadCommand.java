@@ -184,7 +184,7 @@ final class ReadCommand extends ClientCommand {
         RecordCommand worker = new RecordCommand(command, raw);
         for (long done = 0, reached = consumer.startedAfter(); done < limit && reached < end; done++) {
             LogRecord record = consumer.next();
-            int exitCode = record.isRedacted() ? 0 : worker.run(record, 1);
+            int exitCode = record.isRedacted() ? 0 : worker.runUntilSignal(record);
             if (exitCode != 0) {
                 throw new CliException("the command exited with " + exitCode + " for record " + record.position()
                         + " of " + record.log() + "; the cursor stays before that record");

@@ -1,12 +1,15 @@
 package io.cairn.cli.logs;
 
+import io.cairn.cli.command.SupervisedProcess;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.Json;
 import io.cairn.client.LogRecord;
 import java.io.IOException;
 import java.io.OutputStream;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import picocli.CommandLine.Model.CommandSpec;
 
 /**
@@ -15,6 +18,9 @@ import picocli.CommandLine.Model.CommandSpec;
  * @param raw whether to omit the line feed after the record
  */
 record RecordCommand(List<String> command, boolean raw) {
+    /** How long the command may take to clean up after SIGTERM. Its record may be delivered again meanwhile. */
+    private static final Duration GRACE = Duration.ofSeconds(2);
+
     /** Throws unless the command is separated from the options by two dashes, so that a mistyped argument never runs. */
     static void requireDashes(CommandSpec spec, List<String> command) {
         List<String> given = spec.commandLine().getParseResult().originalArgs();
@@ -28,17 +34,39 @@ record RecordCommand(List<String> command, boolean raw) {
      *
      * @throws CliException if the command cannot be started
      */
-    int run(LogRecord record, int attempt) throws InterruptedException {
-        Process process = start(record, attempt);
+    private int run(LogRecord record, int attempt, SupervisedProcess process) throws InterruptedException {
         try {
-            feed(process, record);
-            return process.waitFor();
-        } finally {
-            process.destroy();
+            // A command that does not read its input must not block the thread that can end it.
+            return process.run(
+                            builder(record, attempt),
+                            started -> Thread.startVirtualThread(() -> feed(started, record)),
+                            new CompletableFuture<>())
+                    .orElseThrow();
+        } catch (IOException e) {
+            throw new CliException(String.valueOf(e.getMessage()));
         }
     }
 
-    private Process start(LogRecord record, int attempt) {
+    /** Like {@link #run(LogRecord, int, SupervisedProcess)}. An interrupt ends the command. */
+    int run(LogRecord record, int attempt) throws InterruptedException {
+        return run(record, attempt, new SupervisedProcess(GRACE));
+    }
+
+    /** Like {@link #run(LogRecord, int)}, but a signal to this process ends the command too. */
+    int runUntilSignal(LogRecord record) throws InterruptedException {
+        SupervisedProcess process = new SupervisedProcess(GRACE);
+        Thread hook = new Thread(process::stop);
+        try {
+            Runtime.getRuntime().addShutdownHook(hook);
+            int exitCode = run(record, 1, process);
+            Runtime.getRuntime().removeShutdownHook(hook);
+            return exitCode;
+        } catch (IllegalStateException shuttingDown) {
+            throw new InterruptedException("the command was stopped");
+        }
+    }
+
+    private ProcessBuilder builder(LogRecord record, int attempt) {
         ProcessBuilder builder = new ProcessBuilder(command).inheritIO().redirectInput(ProcessBuilder.Redirect.PIPE);
         builder.environment()
                 .putAll(Map.of(
@@ -54,11 +82,7 @@ record RecordCommand(List<String> command, boolean raw) {
         Json headers = new Json();
         record.headers().forEach(headers::put);
         builder.environment().put("RECORD_HEADERS", Json.text(headers));
-        try {
-            return builder.start();
-        } catch (IOException e) {
-            throw new CliException(String.valueOf(e.getMessage()));
-        }
+        return builder;
     }
 
     private void feed(Process process, LogRecord record) {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
@@ -40,6 +41,17 @@ import picocli.CommandLine.Spec;
         })
 final class WorkCommand extends ClientCommand {
     private static final Duration DRAIN_CHECK_INTERVAL = Duration.ofMillis(200);
+
+    /** The exit codes after SIGHUP, SIGINT and SIGTERM. */
+    private static final Set<Integer> STOPPED = Set.of(129, 130, 143);
+
+    /** How long after its command this process may notice a signal to their process group. */
+    private static final Duration SIGNAL_DELAY_MAX = Duration.ofSeconds(2);
+
+    /** Like that, for a command that may have caught the signal. It is short, because every failed job waits this long. */
+    private static final Duration SIGNAL_DELAY = Duration.ofMillis(100);
+
+    private final CountDownLatch signalled = new CountDownLatch(1);
 
     @Mixin
     private final SourceOptions source = new SourceOptions();
@@ -70,7 +82,7 @@ final class WorkCommand extends ClientCommand {
     @Option(
             names = "--job-timeout",
             paramLabel = "DURATION",
-            description = "time after which a job returns to the queue (default: 5m)")
+            description = "time after which a command is ended, and its attempt has failed (default: 5m)")
     private @Nullable Duration timeout;
 
     @Option(names = "--drain", description = "exit once all jobs are complete, instead of waiting for more")
@@ -97,7 +109,7 @@ final class WorkCommand extends ClientCommand {
         LogSource logs = source.forCursor(client, queue, console());
         CompletableFuture<Void> ended = new CompletableFuture<>();
         try (CursorConsumer worker = start(logs, ended)) {
-            Runtime.getRuntime().addShutdownHook(new Thread(worker::close));
+            Runtime.getRuntime().addShutdownHook(new Thread(() -> closeOnSignal(worker)));
             worker.stopped().whenComplete((stopped, failure) -> {
                 if (failure == null) {
                     ended.complete(null);
@@ -108,6 +120,12 @@ final class WorkCommand extends ClientCommand {
             await(logs, ended);
         }
         return ExitCode.OK;
+    }
+
+    private void closeOnSignal(CursorConsumer worker) {
+        worker.stop();
+        signalled.countDown();
+        worker.close();
     }
 
     private CursorConsumer start(LogSource logs, CompletableFuture<Void> ended) {
@@ -126,21 +144,25 @@ final class WorkCommand extends ClientCommand {
         try {
             exitCode = new RecordCommand(command, raw).run(job.record(), job.attempt());
         } catch (CliException cannotStart) {
-            // No job is to blame, so this is reported as an outage, which uses up no attempt.
             ended.completeExceptionally(cannotStart);
-            throw new CairnException(
-                    CairnException.Kind.UNAVAILABLE,
-                    CairnException.Applied.NO,
-                    "the command cannot be started",
-                    cannotStart);
+            throw outage("the command cannot be started");
         }
         if (exitCode != 0) {
+            if (signalled.await(
+                    (STOPPED.contains(exitCode) ? SIGNAL_DELAY_MAX : SIGNAL_DELAY).toNanos(), TimeUnit.NANOSECONDS)) {
+                throw outage("the worker and its command were stopped");
+            }
             IOException failed = new IOException("the command exited with " + exitCode);
             // The worker logs a failure with its stack trace, which says nothing about another process.
             failed.setStackTrace(new StackTraceElement[0]);
             throw failed;
         }
         return List.of();
+    }
+
+    /** Returns a failure for which no job is to blame, and which therefore uses up no attempt. */
+    private static CairnException outage(String message) {
+        return new CairnException(CairnException.Kind.UNAVAILABLE, CairnException.Applied.NO, message, null);
     }
 
     private void await(LogSource logs, CompletableFuture<Void> ended) throws InterruptedException {

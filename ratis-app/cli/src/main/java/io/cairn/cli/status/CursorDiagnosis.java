@@ -4,17 +4,12 @@ import io.cairn.cli.logs.CursorAdvice;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Cursor;
 import io.cairn.client.Log;
-import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Finds the cursors that cannot continue or may lose records, among those that the user may read. */
 final class CursorDiagnosis {
-    /** Longer than a handover, an election and any ordinary call of a handler. */
-    private static final Duration STALL_MAX = Duration.ofMinutes(1);
-
     /** Bounds the time that a cursor on a large prefix adds to a diagnosis. */
     private static final int LOGS_EXAMINED_MAX = 10_000;
 
@@ -26,48 +21,36 @@ final class CursorDiagnosis {
                 .toList();
     }
 
-    static Optional<Finding> progress(Cursor.Info cursor) {
-        if (cursor.error().isPresent()) {
-            return finding(
-                    cursor,
-                    "cursor_needs_reset",
-                    "needs a reset: " + cursor.error().get(),
-                    "compensate for the missed records, and then run " + CursorAdvice.skipRemoved(cursor));
-        }
-        if (cursor.queue().isPresent()) {
-            return jobs(cursor, cursor.queue().get());
-        }
-        if (cursor.lag() == 0 || (!cursor.keepsFailing() && cursor.stalled().compareTo(STALL_MAX) < 0)) {
-            return Optional.empty();
-        }
-        return finding(
-                cursor,
-                "cursor_blocked",
-                "has been stuck before a record for " + Finding.seconds(cursor.stalled()) + " (failed attempts: "
-                        + cursor.failures() + ")",
-                "read the consumer's log, which names the record, the cause and the remedy. If it has no error, its handler is slow or hangs: take a thread dump");
-    }
-
-    private static Optional<Finding> jobs(Cursor.Info cursor, Cursor.Jobs jobs) {
-        Duration oldest = cursor.oldest()
-                .map(time -> Duration.between(time, Instant.now()))
-                .orElse(Duration.ZERO);
-        String state = " (lag: " + cursor.lag() + ", oldest job: " + Finding.seconds(oldest) + ", in flight: "
-                + jobs.inFlight() + ", dead letters: " + cursor.deadLetters() + ")";
-        if (cursor.keepsFailing()) {
-            return finding(
-                    cursor,
-                    "cursor_blocked",
-                    "is a queue with a job that has failed " + cursor.failures() + " times" + state,
-                    "read the workers' logs, which name the record, the cause and the remedy");
-        }
-        return jobs.inFlight() == 0 && jobs.waiting() == 0 && cursor.lag() > 0 && oldest.compareTo(STALL_MAX) > 0
-                ? finding(
+    private static Optional<Finding> progress(Cursor.Info cursor) {
+        return switch (cursor.state()) {
+            case CAUGHT_UP, BEHIND -> Optional.empty();
+            case BLOCKED ->
+                finding(
+                        cursor,
+                        "cursor_blocked",
+                        "is blocked, because " + cursor.cause() + " (lag: " + cursor.lag() + ")",
+                        "read the logs of its consumers or workers, which name the record, the cause and the remedy. If they have no error, the handler is slow: take a thread dump");
+            case NO_WORKERS ->
+                finding(
                         cursor,
                         "queue_without_workers",
-                        "is a queue whose jobs no worker takes" + state,
-                        "start a worker, or delete the cursor if it is unused")
-                : Optional.empty();
+                        "is a queue from which " + cursor.cause() + " (lag: " + cursor.lag() + ")",
+                        "start a worker, or delete the cursor if it is unused");
+            case NEEDS_RESET ->
+                finding(
+                        cursor,
+                        "cursor_needs_reset",
+                        "needs a reset: " + cursor.cause(),
+                        "compensate for the missed records, and then run " + CursorAdvice.skipRemoved(cursor));
+            case UNKNOWN ->
+                cursor.lag() == 0
+                        ? Optional.empty()
+                        : finding(
+                                cursor,
+                                "cursor_unchecked",
+                                "is behind, and the peer does not report whether it is blocked",
+                                "use the command line of the peers' release");
+        };
     }
 
     private static Optional<Finding> retention(CairnClient client, Cursor.Info cursor) {

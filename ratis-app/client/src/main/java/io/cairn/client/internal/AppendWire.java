@@ -42,6 +42,12 @@ public final class AppendWire {
                 }
             }
         }
+        if (run.size() > 1) {
+            request.setWrites(
+                    request.getRecordsCount() + request.getEntriesCount() == run.size()
+                            ? AppendRequest.Writes.ONE_PER_RECORD
+                            : AppendRequest.Writes.SEVERAL);
+        }
         return request.build();
     }
 

@@ -82,21 +82,6 @@ public final class Batches {
         }
     }
 
-    /** Returns whether the cluster has version 9. Blocks unless that is known, and throws if no peer responds. */
-    public boolean awaitSupport() {
-        try {
-            if (support != Support.YES) {
-                Calls.await(probe(calls.requestTimeout()));
-            }
-            return true;
-        } catch (CairnException e) {
-            if (!Errors.isTooNew(e)) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
     /** Returns the same call. If it shows that the cluster was replaced by an older one, stops further batches. */
     public CompletableFuture<BatchResponse> watch(CompletableFuture<BatchResponse> call) {
         call.whenComplete((response, failure) -> {

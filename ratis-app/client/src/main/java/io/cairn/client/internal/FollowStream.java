@@ -1,6 +1,7 @@
 package io.cairn.client.internal;
 
 import io.cairn.api.log.CursorName;
+import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
 import io.cairn.api.log.LogGrpc;
@@ -83,7 +84,7 @@ public final class FollowStream implements AutoCloseable {
 
     /** Subscribes to the records that the request selects. Does not block. */
     public Subscription subscribe(ReadRequest request) {
-        return subscribe(request, "", 0, () -> {});
+        return add(FollowRequest.newBuilder().setCreate(request).setWindowed(true), () -> {});
     }
 
     /**
@@ -92,21 +93,27 @@ public final class FollowStream implements AutoCloseable {
      *
      * @param listener runs after each response and after a failure, on any thread, and must not block
      */
-    public Subscription subscribe(ReadRequest request, String cursor, long epoch, Runnable listener) {
+    public Subscription subscribe(CursorName cursor, CursorResponse acquired, Runnable listener) {
+        ReadRequest.Builder request = ReadRequest.newBuilder()
+                .setTag(cursor.getTag())
+                .setAfter(acquired.getAfter())
+                .setChecked(acquired.getEpoch());
         return add(
                 FollowRequest.newBuilder()
-                        .setCreate(request)
+                        .setCreate(
+                                cursor.hasPrefix()
+                                        ? request.setPrefix(cursor.getPrefix()).setShard(cursor.getShard())
+                                        : request.setLog(cursor.getLog()))
                         .setWindowed(true)
-                        .setCursor(cursor)
-                        .setEpoch(epoch),
+                        .setCursor(cursor.getName())
+                        .setEpoch(acquired.getEpoch()),
                 listener);
     }
 
     /**
-     * Watches who holds the shards of a cursor. The subscription has no records, and reports changes only while it
-     * {@linkplain Subscription#isAccepted is accepted}. Does not block.
+     * Watches who holds the shards of a cursor. The subscription has no records. Does not block.
      *
-     * @param listener runs when a peer accepts the watch and after each change, on any thread, and must not block
+     * @param listener runs when a peer accepts the watch, after each change and after a failure, on any thread, and must not block
      */
     public Subscription watch(CursorName cursor, Runnable listener) {
         return add(FollowRequest.newBuilder().setWatchCursor(cursor), listener);
@@ -232,6 +239,16 @@ public final class FollowStream implements AutoCloseable {
                 while (pages.isEmpty() && failure == null && left > 0) {
                     left = changed.awaitNanos(left);
                 }
+                return poll();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /** Like {@link #take}, but does not wait. */
+        public Page poll() {
+            lock.lock();
+            try {
                 Buffered taken = pages.poll();
                 if (taken == null && failure != null) {
                     throw Errors.rethrown(failure);
@@ -336,7 +353,7 @@ public final class FollowStream implements AutoCloseable {
                 return;
             }
             readingAhead -= creation.getPagesAhead() > 0 ? 1 : 0;
-            if (creation.hasCreate()) {
+            if (creation.hasCreate() || why.kind() != Kind.CANCELLED) {
                 listener.run();
             }
             if (call == null) {
@@ -349,14 +366,10 @@ public final class FollowStream implements AutoCloseable {
             }
         }
 
-        /** Returns whether the peer has announced records that have not arrived yet. */
-        public boolean isBehind() {
-            return test(() -> behind && isAccepted());
-        }
-
-        /** Returns whether the current peer serves this subscription. */
-        public boolean isAccepted() {
-            return test(() -> failure == null && call != null && call.equals(accepted) && call.equals(created));
+        /** Returns whether the current peer serves this subscription, and has announced no more records. */
+        public boolean isCaughtUp() {
+            return test(
+                    () -> !behind && failure == null && call != null && call.equals(accepted) && call.equals(created));
         }
 
         public boolean hasFailed() {

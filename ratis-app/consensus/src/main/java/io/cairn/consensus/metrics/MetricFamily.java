@@ -108,6 +108,16 @@ public enum MetricFamily {
             Type.GAUGE,
             "Time for which the consumer of the cursor has been unable to get past one record, or 0.",
             "cursor"),
+    CURSOR_BLOCKED(
+            "cairn_cursor_blocked",
+            Type.GAUGE,
+            "1 if the cursor or queue is in the state blocked, otherwise 0.",
+            "cursor"),
+    QUEUE_WITHOUT_WORKERS(
+            "cairn_queue_without_workers",
+            Type.GAUGE,
+            "1 if the queue has had jobs but no worker for a minute, otherwise 0.",
+            "cursor"),
     QUEUE_JOBS_IN_FLIGHT(
             "cairn_queue_jobs_in_flight", Type.GAUGE, "Number of jobs that the workers of the queue hold.", "cursor"),
     QUEUE_JOBS_WAITING(

@@ -2,27 +2,23 @@ package io.cairn.server.logs;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.error.ApiError;
-import io.cairn.api.etcd.RequestOp;
-import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.log.AppendCondition;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.common.NewRecord;
 import io.cairn.common.TagCondition;
-import io.cairn.consensus.UnavailableException;
-import io.cairn.server.rpc.Reads;
 import io.cairn.server.rpc.WireBytes;
-import io.cairn.store.View;
 import io.cairn.store.logs.Append;
 import io.cairn.store.logs.DelayAppend;
 import io.cairn.store.logs.LogWrite;
+import io.cairn.store.logs.WriteBounds;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Records;
+import io.cairn.store.model.Versions;
 import io.cairn.store.sessions.IdempotencyKeys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Predicate;
-import java.util.stream.Stream;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Validates an append, and converts a valid one for the store. */
@@ -82,7 +78,15 @@ public final class AppendRequests {
         return request.getEntriesCount() == 0 && request.getTracesCount() == 0;
     }
 
-    public static LogWrite operation(AppendRequest request) {
+    /**
+     * Converts a valid request. It drops the hints that the cluster cannot store yet, so that they never fail an append.
+     *
+     * @param versions consulted only for a request with such hints
+     */
+    public static LogWrite operation(AppendRequest given, Supplier<Versions> versions) {
+        AppendRequest request = given.getTracesCount() == 0 || versions.get().hasV20()
+                ? given
+                : given.toBuilder().clearTraces().build();
         Records records = isPlain(request)
                 ? Records.copyOf(request.getRecordsList().stream()
                         .map(ByteString::asReadOnlyByteBuffer)
@@ -102,7 +106,15 @@ public final class AppendRequests {
                 request.getExpected(),
                 request.getExpectedSequence(),
                 request.getIdempotencyKey(),
-                request.getConditionsCount() == 0 ? List.of() : conditions(request));
+                request.getConditionsCount() == 0 ? List.of() : conditions(request),
+                bounds(request.getWrites(), versions));
+    }
+
+    private static WriteBounds bounds(AppendRequest.Writes writes, Supplier<Versions> versions) {
+        if (writes == AppendRequest.Writes.ONE || !versions.get().hasV21()) {
+            return WriteBounds.BEGINS;
+        }
+        return writes == AppendRequest.Writes.ONE_PER_RECORD ? WriteBounds.EACH_RECORD : WriteBounds.UNKNOWN;
     }
 
     private static List<NewRecord> records(AppendRequest request) {
@@ -137,49 +149,5 @@ public final class AppendRequests {
             case PREFIX -> condition.getPrefix();
             case LOGS_NOT_SET -> request.getLog();
         };
-    }
-
-    /** Drops the trace contexts if the cluster cannot store them yet, so that tracing never fails an append. */
-    static AppendRequest storable(AppendRequest request, Reads reads) {
-        return request.getTracesCount() == 0 || storesHeaders(reads)
-                ? request
-                : request.toBuilder().clearTraces().build();
-    }
-
-    /** Like {@link #storable(AppendRequest, Reads)}, for each append of a transaction. */
-    public static TxnRequest storable(TxnRequest request, Reads reads) {
-        if (!hasTraces(request) || storesHeaders(reads)) {
-            return request;
-        }
-        TxnRequest.Builder copy = request.toBuilder();
-        clearTraces(copy);
-        return copy.build();
-    }
-
-    private static boolean hasTraces(TxnRequest txn) {
-        Predicate<RequestOp> traced = op -> op.hasRequestTxn()
-                ? hasTraces(op.getRequestTxn())
-                : op.getRequestAppend().getTracesCount() > 0;
-        return txn.getSuccessList().stream().anyMatch(traced)
-                || txn.getFailureList().stream().anyMatch(traced);
-    }
-
-    private static void clearTraces(TxnRequest.Builder txn) {
-        Stream.concat(txn.getSuccessBuilderList().stream(), txn.getFailureBuilderList().stream())
-                .forEach(op -> {
-                    if (op.hasRequestTxn()) {
-                        clearTraces(op.getRequestTxnBuilder());
-                    } else if (op.hasRequestAppend()) {
-                        op.getRequestAppendBuilder().clearTraces();
-                    }
-                });
-    }
-
-    private static boolean storesHeaders(Reads reads) {
-        try (View view = reads.local()) {
-            return view.versions().hasV20();
-        } catch (UnavailableException noState) {
-            return false;
-        }
     }
 }

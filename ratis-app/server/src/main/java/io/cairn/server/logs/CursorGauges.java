@@ -2,6 +2,7 @@ package io.cairn.server.logs;
 
 import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
+import io.cairn.api.log.CursorState;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.UnavailableException;
@@ -53,15 +54,27 @@ public final class CursorGauges implements AutoCloseable {
         Map<String, Long> measured = new HashMap<>();
         for (CursorLag lag : lags.of(view, cursor -> true)) {
             long ageMillis = lag.oldestMillis() == 0 ? 0 : System.currentTimeMillis() - lag.oldestMillis();
+            CursorState state = CursorHealth.of(lag).state();
             Map.of(
-                            MetricFamily.CURSOR_LAG_RECORDS, lag.records(),
-                            MetricFamily.CURSOR_LAG_SECONDS, TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
-                            MetricFamily.CURSOR_STALLED_SECONDS, lag.stalled().toSeconds(),
-                            MetricFamily.CURSOR_DEAD_LETTERS, lag.deadLetters(),
-                            MetricFamily.CURSOR_NEEDS_RESET, lag.gap().isEmpty() ? 0L : 1L)
+                            MetricFamily.CURSOR_LAG_RECORDS,
+                            lag.records(),
+                            MetricFamily.CURSOR_LAG_SECONDS,
+                            TimeUnit.MILLISECONDS.toSeconds(Math.max(0, ageMillis)),
+                            MetricFamily.CURSOR_STALLED_SECONDS,
+                            lag.stalled().toSeconds(),
+                            MetricFamily.CURSOR_DEAD_LETTERS,
+                            lag.deadLetters(),
+                            MetricFamily.CURSOR_BLOCKED,
+                            state == CursorState.BLOCKED ? 1L : 0L,
+                            MetricFamily.CURSOR_NEEDS_RESET,
+                            state == CursorState.NEEDS_RESET ? 1L : 0L)
                     .forEach((metric, value) ->
                             measured.merge(metric.series(lag.id().name()), value, Math::max));
             if (lag.queue() != null) {
+                measured.merge(
+                        MetricFamily.QUEUE_WITHOUT_WORKERS.series(lag.id().name()),
+                        state == CursorState.NO_WORKERS ? 1L : 0L,
+                        Math::max);
                 measured.merge(
                         MetricFamily.QUEUE_JOBS_IN_FLIGHT.series(lag.id().name()),
                         (long) lag.queue().inFlight(),

@@ -12,8 +12,13 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** How far one cursor is behind, over all its shards. The queue is null unless the cursor is one. */
-record CursorLag(CursorId id, List<OfShard> shards, LogView.@Nullable Queue queue) {
+/**
+ * How far one cursor is behind, over all its shards.
+ *
+ * @param queue null unless the cursor is one
+ * @param unattended for how long the queue has had jobs that no worker takes
+ */
+record CursorLag(CursorId id, List<OfShard> shards, LogView.@Nullable Queue queue, Duration unattended) {
     /**
      * @param isComplete false if counting stopped before the last record
      * @param stalled for how long a consumer has not got past the next record

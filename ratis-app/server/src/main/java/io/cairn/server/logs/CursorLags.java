@@ -9,7 +9,6 @@ import io.cairn.store.logs.LogView;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -29,16 +28,14 @@ public final class CursorLags {
      */
     private static final int ROWS_MAX = 1 << 20;
 
-    /** A job that waits for a retry delays no other, so a queue counts as stalled only once a job has failed this often. */
-    private static final int JOB_FAILURES_MAX = 10;
-
     private final Map<LogView.Cursor, Backlog> counted = new HashMap<>();
 
     private final Map<CursorId, Stall> stalls = new HashMap<>();
+    private final Map<CursorId, Stall> unattended = new HashMap<>();
     private final Clock clock;
 
-    /** The position of a shard that has a record to process, and when it was first seen there. */
-    private record Stall(long after, long sinceNanos) {}
+    /** The progress of a cursor that has work to do, and when it was first seen there. */
+    private record Stall(List<Long> progress, long sinceNanos) {}
 
     public CursorLags(Clock clock) {
         this.clock = clock;
@@ -47,43 +44,73 @@ public final class CursorLags {
     synchronized List<CursorLag> of(View view, Predicate<CursorId> wanted) {
         List<LogView.Cursor> all = view.logs().cursors();
         counted.keySet().retainAll(Set.copyOf(all));
-        stalls.keySet().retainAll(all.stream().map(LogView.Cursor::id).collect(Collectors.toSet()));
+        Set<CursorId> ids = all.stream().map(LogView.Cursor::id).collect(Collectors.toSet());
+        stalls.keySet().retainAll(ids);
+        unattended.keySet().retainAll(ids);
         List<LogView.Cursor> chosen =
                 all.stream().filter(cursor -> wanted.test(cursor.id())).toList();
-        Map<CursorId, List<CursorLag.OfShard>> shards = new LinkedHashMap<>();
-        for (LogView.Cursor cursor : chosen) {
-            LogReader reader = view.logs().reader(cursor.id().logs(), cursor.tag());
-            LogView.Queue queue = LogResponses.queue(view, cursor.id());
-            Backlog backlog = queue == null
-                    ? backlog(reader, cursor, ROWS_MAX / chosen.size())
-                    : backlog(reader, cursor, queue, ROWS_MAX / chosen.size());
-            shards.computeIfAbsent(cursor.id().with(Shard.ALL), whole -> new ArrayList<>())
-                    .add(new CursorLag.OfShard(
-                            cursor,
-                            backlog,
-                            backlog.through() >= reader.end(),
-                            queue == null || cursor.claim().failures() >= JOB_FAILURES_MAX
-                                    ? stalled(view, cursor, backlog)
-                                    : Duration.ZERO));
-        }
-        return shards.entrySet().stream()
-                .map(cursor ->
-                        new CursorLag(cursor.getKey(), cursor.getValue(), LogResponses.queue(view, cursor.getKey())))
+        return chosen.stream()
+                .collect(Collectors.groupingBy(
+                        cursor -> cursor.id().with(Shard.ALL), LinkedHashMap::new, Collectors.toList()))
+                .entrySet()
+                .stream()
+                .map(cursor -> of(view, cursor.getKey(), cursor.getValue(), ROWS_MAX / chosen.size()))
                 .toList();
     }
 
+    private CursorLag of(View view, CursorId id, List<LogView.Cursor> shards, int rowsMax) {
+        LogView.Queue queue =
+                view.logs().queue(id, view.timeMillis(), clock.currentTimeMillis(), lease -> view.lease(lease) != null);
+        if (queue == null) {
+            return new CursorLag(
+                    id,
+                    shards.stream().map(shard -> ofShard(view, shard, rowsMax)).toList(),
+                    null,
+                    Duration.ZERO);
+        }
+        LogView.Cursor cursor = shards.getFirst();
+        LogReader reader = view.logs().reader(id.logs(), cursor.tag());
+        Backlog backlog = backlog(reader, cursor, queue, rowsMax);
+        boolean isBlocked =
+                !CursorHealth.jobObstacle(queue, cursor.claim().failures()).isEmpty();
+        boolean hasWork = queue.hasReturned() || backlog.records() > queue.inFlight() + queue.waiting();
+        return new CursorLag(
+                id,
+                List.of(new CursorLag.OfShard(
+                        cursor,
+                        backlog,
+                        backlog.through() >= reader.end(),
+                        stalled(stalls, id, isBlocked, List.of(cursor.after())))),
+                queue,
+                stalled(
+                        unattended,
+                        id,
+                        hasWork && queue.inFlight() == queue.lost(),
+                        List.of(queue.taken(), queue.nextDue())));
+    }
+
     /** A cursor without a consumer is merely behind. A hung consumer releases its shard, but first counts a failure. */
-    private Duration stalled(View view, LogView.Cursor cursor, Backlog backlog) {
+    private CursorLag.OfShard ofShard(View view, LogView.Cursor cursor, int rowsMax) {
+        LogReader reader = view.logs().reader(cursor.id().logs(), cursor.tag());
+        Backlog backlog = backlog(reader, cursor, rowsMax);
         CursorClaim claim = cursor.claim().among(lease -> view.lease(lease) != null);
-        if (backlog.records() == 0 || (claim.holder() == 0 && claim.failures() == 0)) {
-            stalls.remove(cursor.id());
+        boolean isWorking = backlog.records() > 0 && (claim.holder() != 0 || claim.failures() > 0);
+        return new CursorLag.OfShard(
+                cursor,
+                backlog,
+                backlog.through() >= reader.end(),
+                stalled(stalls, cursor.id(), isWorking, List.of(cursor.after())));
+    }
+
+    /** Returns for how long a condition has held without progress. */
+    private Duration stalled(Map<CursorId, Stall> known, CursorId id, boolean holds, List<Long> progress) {
+        if (!holds) {
+            known.remove(id);
             return Duration.ZERO;
         }
         long now = clock.nanoTime();
-        Stall stall = stalls.merge(
-                cursor.id(),
-                new Stall(cursor.after(), now),
-                (known, seen) -> known.after() == seen.after() ? known : seen);
+        Stall stall = known.merge(
+                id, new Stall(progress, now), (old, seen) -> old.progress().equals(progress) ? old : seen);
         return Duration.ofNanos(now - stall.sinceNanos());
     }
 

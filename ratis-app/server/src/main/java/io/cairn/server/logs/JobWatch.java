@@ -33,8 +33,8 @@ final class JobWatch {
         long quiet = subscription.rearm();
         try (View view = reads.local()) {
             caller.check(view, LogRequests.toRead(cursor.logs()));
-            LogView.Queue queue = view.logs()
-                    .queue(cursor, Math.max(nowMillis, view.timeMillis()), lease -> view.lease(lease) != null);
+            LogView.Queue queue =
+                    view.logs().queue(cursor, view.timeMillis(), nowMillis, lease -> view.lease(lease) != null);
             if (queue == null || queue.hasReturned()) {
                 // A peer that lags may not know the queue yet.
                 return queue != null || nowMillis > 0;

@@ -8,7 +8,6 @@ import io.cairn.api.log.CursorSummary;
 import io.cairn.api.log.DescribeCursorResponse;
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
-import io.cairn.server.rpc.LogErrors;
 import io.cairn.store.View;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.CursorClaim;
@@ -17,7 +16,6 @@ import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Retention;
-import org.jspecify.annotations.Nullable;
 
 /** Converts the store's results to the responses of {@code log.proto}. */
 public final class LogResponses {
@@ -66,13 +64,10 @@ public final class LogResponses {
                 .build();
     }
 
-    static LogView.@Nullable Queue queue(View view, CursorId cursor) {
-        return view.logs().queue(cursor, 0, lease -> true);
-    }
-
     static DescribeCursorResponse shards(View view, CursorId cursor) {
-        DescribeCursorResponse.Builder response =
-                DescribeCursorResponse.newBuilder().setIsQueue(queue(view, cursor) != null);
+        DescribeCursorResponse.Builder response = DescribeCursorResponse.newBuilder()
+                .setIsQueue(view.logs().isQueue(cursor))
+                .setEnd(view.logs().lastSequence());
         for (LogView.Cursor shard : view.logs().shards(cursor)) {
             CursorClaim claim = shard.claim().among(lease -> view.lease(lease) != null);
             CursorShard.Builder described = response.setTag(shard.tag())
@@ -82,13 +77,15 @@ public final class LogResponses {
                     .setSuccessor(claim.successor())
                     .setFailures(claim.failures())
                     .setChecked(shard.epoch())
-                    .setMissedRecords(shard.gap() != null);
+                    .setMissedRecords(shard.gap() != null)
+                    .setRedacted(shard.redacted());
             shard.deadLetters()
                     .ranges()
                     .forEach(range -> described
                             .addDeadLettersBuilder()
                             .setFirst(range.first())
-                            .setLast(range.last()));
+                            .setLast(range.last())
+                            .setExact(range.isExact()));
         }
         return response.build();
     }
@@ -104,7 +101,10 @@ public final class LogResponses {
                     .setInFlight(lag.queue().inFlight())
                     .setWaiting(lag.queue().waiting());
         }
-        return summary.setCursor(logs.isPrefix() ? name.setPrefix(logs.text()) : name.setLog(logs.text()))
+        CursorHealth health = CursorHealth.of(lag);
+        return summary.setState(health.state())
+                .setStateCause(health.cause())
+                .setCursor(logs.isPrefix() ? name.setPrefix(logs.text()) : name.setLog(logs.text()))
                 .setAfter(lag.after())
                 .setShards(lag.shards().size())
                 .setDeadLetters(lag.deadLetters())
@@ -114,9 +114,7 @@ public final class LogResponses {
                 .setIgnoredByRetention(!lag.holdsRetention())
                 .setLagIncomplete(!lag.isComplete())
                 .setOldestTimeMs(lag.oldestMillis())
-                .setError(lag.gap()
-                        .map(gap -> LogErrors.of(gap).getStatus().getDescription())
-                        .orElse(""))
+                .setError(lag.gap().map(CursorHealth::describe).orElse(""))
                 .build();
     }
 }

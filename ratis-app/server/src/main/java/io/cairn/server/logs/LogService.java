@@ -88,10 +88,7 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     @Override
     public void append(AppendRequest request, StreamObserver<AppendResponse> call) {
         if (!context.rejectIfInvalid(call, AppendRequests.check(request), request)) {
-            write(
-                    AppendRequests.operation(AppendRequests.storable(request, context.reads())),
-                    call,
-                    LogResponses::appended);
+            write(AppendRequests.operation(request, context.reads()::versions), call, LogResponses::appended);
         }
     }
 
@@ -190,14 +187,14 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     @Override
     public void takeJobs(TakeJobsRequest request, StreamObserver<TakeJobsResponse> call) {
         if (!context.rejectIfInvalid(call, QueueRequests.check(request), request)) {
-            new QueueCalls(context).take(QueueRequests.operation(request), call);
+            new QueueCalls(context).take(QueueRequests.operation(request, context.reads()::versions), call);
         }
     }
 
     @Override
     public void settleJobs(SettleJobsRequest request, StreamObserver<CursorResponse> call) {
-        if (!context.rejectIfInvalid(call, QueueRequests.check(request), request)) {
-            write(QueueRequests.operation(request), call, LogResponses::cursor);
+        if (!context.rejectIfInvalid(call, QueueRequests.checkAlone(request), request)) {
+            write(QueueRequests.operation(request, context.reads()::versions), call, LogResponses::cursor);
         }
     }
 

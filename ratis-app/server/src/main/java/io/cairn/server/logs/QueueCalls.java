@@ -10,9 +10,9 @@ import io.cairn.api.log.TakenJob;
 import io.cairn.common.Shard;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.ServiceContext;
-import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.logs.TakeJobs;
+import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Records;
@@ -41,31 +41,33 @@ record QueueCalls(ServiceContext context) {
                                     CompletableFuture.completedFuture(
                                             context.reads().local()),
                                     view -> {
-                                        addJobs(
-                                                view.logs()
-                                                        .reader(command.cursor().logs(), command.tag()),
-                                                taken,
-                                                response);
+                                        addJobs(view.logs(), command, taken, response);
                                         return outcome;
                                     });
                 });
         context.replies().write(read, call, outcome -> response.build());
     }
 
-    private static void addJobs(LogReader reader, Outcome.Taken taken, TakeJobsResponse.Builder response) {
+    static void addJobs(LogView logs, TakeJobs command, Outcome.Taken taken, TakeJobsResponse.Builder response) {
         Map<Long, Long> attempts = new TreeMap<>();
         taken.jobs().forEach(job -> attempts.put(job.sequence(), job.attempt()));
         response.setReceipt(taken.receipt()).setWaitMs(taken.waitMillis());
-        reader.readEach(
-                List.copyOf(attempts.keySet()),
-                record -> response.addJobs(TakenJob.newBuilder()
-                        .setAttempt(attempts.getOrDefault(record.sequence(), 1L))
-                        .setRecord(RecordPage.labels(record.labels()).toBuilder()
-                                .setLog(record.log())
-                                .setPosition(record.position())
-                                .setSequence(record.sequence())
-                                .setTimeMs(record.timeMillis())
-                                .setValue(ByteString.copyFrom(record.bytes().duplicate())))));
+        Map<Long, JobLoss> losses =
+                taken.jobs().stream().anyMatch(job -> job.attempt() > 1) ? logs.losses(command.cursor()) : Map.of();
+        logs.reader(command.cursor().logs(), command.tag())
+                .readEach(
+                        List.copyOf(attempts.keySet()),
+                        record -> response.addJobs(TakenJob.newBuilder()
+                                .setAttempt(attempts.getOrDefault(record.sequence(), 1L))
+                                .setLossValue(losses.getOrDefault(record.sequence(), JobLoss.NONE)
+                                        .ordinal())
+                                .setRecord(RecordPage.labels(record.labels()).toBuilder()
+                                        .setLog(record.log())
+                                        .setPosition(record.position())
+                                        .setSequence(record.sequence())
+                                        .setTimeMs(record.timeMillis())
+                                        .setValue(ByteString.copyFrom(
+                                                record.bytes().duplicate())))));
     }
 
     void listDelayed(ListDelayedRequest request, StreamObserver<ListDelayedResponse> call) {

@@ -97,7 +97,7 @@ final class SubscriberState {
         try (View view = context.reads().local()) {
             caller.check(view, LogRequests.toRead(logs));
             LogReader reader = view.logs().reader(logs, created.getCreate().getTag());
-            reached = reader.read(atEnd ? from.advancedTo(quiet) : from, page);
+            reached = reader.read(resumption(view, atEnd ? from.advancedTo(quiet) : from), page);
             atEnd = reached.after() >= reader.end();
         }
         bookmark = reached;
@@ -119,6 +119,12 @@ final class SubscriberState {
             bytesInWindow = 0;
         }
         return shouldSend;
+    }
+
+    private Bookmark resumption(View view, Bookmark from) {
+        return created.getCursor().isEmpty() || created.getCreate().getTag().isEmpty()
+                ? from
+                : view.logs().pastOtherRemovals(new CursorId(logs, created.getCursor()), created.getEpoch(), from);
     }
 
     void close() {

@@ -4,6 +4,7 @@ import io.cairn.consensus.TooStaleException;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.store.View;
 import io.cairn.store.model.TokenKey;
+import io.cairn.store.model.Versions;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -35,6 +36,15 @@ public interface Reads {
 
     /** Returns the current local view: possibly stale, but always consistent. */
     View local();
+
+    /** Returns the versions in the local state. The cluster's may be higher. */
+    default Versions versions() {
+        try (View view = local()) {
+            return view.versions();
+        } catch (UnavailableException noState) {
+            return Versions.INITIAL;
+        }
+    }
 
     /**
      * Returns whether a call of the state machine keeps this peer from applying entries, so that only {@link #local}

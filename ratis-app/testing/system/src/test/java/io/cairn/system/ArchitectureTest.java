@@ -27,6 +27,10 @@ import com.tngtech.archunit.core.domain.JavaMethodCall;
 import com.tngtech.archunit.core.domain.ReferencedClassObject;
 import com.tngtech.archunit.core.importer.ClassFileImporter;
 import com.tngtech.archunit.core.importer.ImportOption;
+import io.cairn.client.CairnException;
+import io.cairn.client.LogRecord;
+import io.cairn.client.NonRetryableException;
+import io.cairn.client.Tracing;
 import io.cairn.store.ReplicatedState;
 import io.cairn.store.cluster.ClusterState;
 import io.cairn.store.command.Action;
@@ -390,9 +394,45 @@ class ArchitectureTest {
                 .should()
                 .beFreeOfCycles()
                 .ignoreDependency(
-                        resideInAnyPackage("io.cairn.client.admin", "io.cairn.client.internal"),
+                        resideInAnyPackage("io.cairn.client.admin", "io.cairn.client.internal.."),
                         resideInAPackage("io.cairn.client"))
                 .check(product);
+    }
+
+    /** The engine runs in a simulation, and must not know the classes that start it. */
+    @Test
+    void shouldPassTimeThreadsAndCallsIntoTheEngineOfConsumers() {
+        JavaClasses engine = within("io.cairn.client.internal.engine");
+        noClasses()
+                .should()
+                .dependOnClassesThat(resideInAPackage("io.cairn.client")
+                        .and(DescribedPredicate.not(belongToAnyOf(
+                                CairnException.class, LogRecord.class, NonRetryableException.class, Tracing.class))))
+                .orShould()
+                .dependOnClassesThat()
+                .haveNameMatching(
+                        ".*\\.(Delays|Deadline|DaemonThreads|Executors?|\\w+Scheduler|FollowStream|Connections)")
+                .orShould()
+                .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("SYSTEM|now|sleep|start\\w*Thread"))
+                        .and(JavaAccess.Predicates.targetOwner(outside("io.cairn.client.."))))
+                .orShould()
+                .callMethod(System.class, "nanoTime")
+                .orShould()
+                .callMethod(System.class, "currentTimeMillis")
+                .check(engine);
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("RetryPolicy")
+                .should()
+                .dependOnClassesThat()
+                .haveSimpleName("Backoff")
+                .check(engine);
+        noClasses()
+                .that()
+                .doNotHaveSimpleName("Committer")
+                .should()
+                .accessTargetWhere(JavaAccess.Predicates.target(nameMatching("halves")))
+                .check(engine);
     }
 
     @Test

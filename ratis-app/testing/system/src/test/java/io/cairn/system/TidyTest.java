@@ -46,8 +46,7 @@ class TidyTest {
             "PeerPortIT.java", "an event loop stays busy while the port closes",
             "PingRulesIT.java", "gRPC measures the time between pings with its own clock",
             "RequestBudgetIT.java", "requests wait for longer than the stall timeout",
-            "WakeupTest.java", "parking threads is what it tests",
-            "WorkQueueIT.java", "a job outlasts its deadline");
+            "WakeupTest.java", "parking threads is what it tests");
 
     /** The quick tier runs the classes named *Test. One that needs a port belongs to a later tier, and is named *IT. */
     @Test

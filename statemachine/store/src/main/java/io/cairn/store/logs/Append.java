@@ -4,6 +4,7 @@ import static io.cairn.store.command.CommandText.shown;
 import static io.cairn.store.command.OnCorruption.STOPS;
 import static io.cairn.store.model.ClusterVersion.OLDEST;
 import static io.cairn.store.model.ClusterVersion.V2_0;
+import static io.cairn.store.model.ClusterVersion.V2_1;
 
 import io.cairn.common.TagCondition;
 import io.cairn.statemachine.KeyRange;
@@ -15,6 +16,7 @@ import io.cairn.store.command.Rights;
 import io.cairn.store.command.Scope;
 import io.cairn.store.command.Terms;
 import io.cairn.store.command.Trait;
+import io.cairn.store.command.UnknownCommandException;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
@@ -36,9 +38,16 @@ import org.jspecify.annotations.Nullable;
  * @param expected the position that the first record must get, or 0 for any
  * @param expectedSequence the sequence number that the log's last record must have, or 0 for any
  * @param key the idempotency key, or empty for none
+ * @param bounds {@link WriteBounds#BEGINS}, unless a client has combined independent writes
  */
 public record Append(
-        String log, Records records, long expected, long expectedSequence, String key, List<TagCondition> conditions)
+        String log,
+        Records records,
+        long expected,
+        long expectedSequence,
+        String key,
+        List<TagCondition> conditions,
+        WriteBounds bounds)
         implements LogWrite, KeyedWrite {
     public Append {
         LogInfo.checkName(log);
@@ -49,6 +58,16 @@ public record Append(
             // allocating that number, so the next new log would get the same ID.
             throw new IllegalArgumentException("an append needs at least one record");
         }
+    }
+
+    public Append(
+            String log,
+            Records records,
+            long expected,
+            long expectedSequence,
+            String key,
+            List<TagCondition> conditions) {
+        this(log, records, expected, expectedSequence, key, conditions, WriteBounds.BEGINS);
     }
 
     public Append(String log, Records records, long expected, long expectedSequence, String key) {
@@ -75,16 +94,24 @@ public record Append(
         return new Append(plain.log, records, plain.expected, plain.expectedSequence, plain.key, conditions);
     }
 
+    static Append readCombined(CommandReader in) throws UnknownCommandException {
+        WriteBounds bounds = in.readConstant(WriteBounds.values());
+        Append one = in.readFlag() ? read(in) : readLabelled(in);
+        return new Append(one.log, one.records, one.expected, one.expectedSequence, one.key, one.conditions, bounds);
+    }
+
     private boolean isPlain() {
         return !records.hasLabels() && conditions.isEmpty();
     }
 
     @Override
     public void write(CommandWriter out) {
-        out.tag(isPlain() ? LogTags.APPEND : LogTags.APPEND_LABELLED)
-                .writeText(log)
-                .writeVarint(expected)
-                .writeVarint(expectedSequence);
+        if (bounds != WriteBounds.BEGINS) {
+            out.tag(LogTags.APPEND_COMBINED).writeByte(bounds.ordinal()).writeFlag(isPlain());
+        } else {
+            out.tag(isPlain() ? LogTags.APPEND : LogTags.APPEND_LABELLED);
+        }
+        out.writeText(log).writeVarint(expected).writeVarint(expectedSequence);
         out.writeText(key).writeVarint(records.size()).writeRaw(records.packed());
         if (!isPlain()) {
             out.writeVarint(records.packedLabels().remaining())
@@ -100,7 +127,11 @@ public record Append(
     @Override
     public Terms terms() {
         long growth = Terms.WRITE_BYTES + Math.max(records.size(), records.bytes());
-        return new Terms(isPlain() ? OLDEST : V2_0, new RequiredPermission.Execute(this), growth, STOPS)
+        return new Terms(
+                        bounds != WriteBounds.BEGINS ? V2_1 : isPlain() ? OLDEST : V2_0,
+                        new RequiredPermission.Execute(this),
+                        growth,
+                        STOPS)
                 .withIf(!key.isEmpty(), Trait.HAS_IDEMPOTENCY_KEY);
     }
 

@@ -3,6 +3,8 @@ package io.cairn.store.logs;
 import io.cairn.common.Bytes;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.DeadLetterRanges;
+import io.cairn.store.model.Versions;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.util.ArrayList;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key = ('s' | 'j') lastSequence:fixed64
- * row = name log:varint lastPosition:varint count:varint previous:varint timeMillis:varint (expiring:byte (chunk tags?)?)?
+ * row = name log:varint lastPosition:varint count:varint previous:varint timeMillis:varint (flags:byte (chunk tags?)?)?
+ * flags = expiring | bounds &lt;&lt; 1
  * </pre>
  *
  * @param log the {@link LogHead#id}
@@ -38,6 +41,7 @@ record ChunkIndex(
         long previous,
         long timeMillis,
         boolean expiring,
+        WriteBounds bounds,
         Bytes chunk,
         List<Long> tags) {
     /** The row with the first sequence number whose index row is an {@link UserDataRows#ORDERED_INDEX} row. */
@@ -45,6 +49,11 @@ record ChunkIndex(
 
     private static final int HELD_POSITIONS_MAX = 64;
     private static final int HELD_BYTES_MAX = 768;
+
+    /** Bounds the search for the end of a write. */
+    private static final int WRITE_CHUNKS_MAX = 128;
+
+    private static final List<WriteBounds> BOUNDS = List.of(WriteBounds.values());
 
     /** Makes all further index rows {@link UserDataRows#ORDERED_INDEX} rows. */
     static void useOwnFamily(LogRows rows) {
@@ -62,7 +71,7 @@ record ChunkIndex(
         return row == null ? Long.MAX_VALUE : ByteReader.parseRow(row, ByteReader::readVarint);
     }
 
-    static ChunkIndex of(RowTable table, LogHead log, Chunk chunk, List<Long> tags) {
+    static ChunkIndex of(RowTable table, LogHead log, Chunk chunk, WriteBounds bounds, List<Long> tags) {
         boolean ordered = chunk.lastSequence() >= orderedFrom(table);
         return new ChunkIndex(
                 ordered ? UserDataRows.ORDERED_INDEX : UserDataRows.LOG_INDEX,
@@ -74,6 +83,7 @@ record ChunkIndex(
                 chunk.previous(),
                 chunk.timeMillis(),
                 log.isExpiring(chunk.first()),
+                bounds,
                 ordered && holds(chunk) ? Bytes.unsafeWrap(chunk.encode()) : Bytes.EMPTY,
                 tags);
     }
@@ -160,28 +170,61 @@ record ChunkIndex(
         return low;
     }
 
+    /**
+     * Returns the sequence numbers from a record to the end of its write. If that end is unknown, the range includes all
+     * later records with the same time.
+     */
+    static DeadLetterRanges.Range restOfWrite(RowTable table, long sequence, Versions versions) {
+        ChunkIndex own = first(table, sequence - 1).orElse(null);
+        if (own == null
+                || (versions.hasV21() && own.lastSequence - own.count >= sequence)
+                || own.bounds == WriteBounds.EACH_RECORD) {
+            return new DeadLetterRanges.Range(sequence, sequence, versions.hasV21());
+        }
+        List<ChunkIndex> write = new ArrayList<>(List.of(own));
+        scan(
+                table,
+                own.lastSequence,
+                row -> row.bounds == WriteBounds.CONTINUES
+                        && row.timeMillis == own.timeMillis
+                        && write.add(row)
+                        && write.size() < WRITE_CHUNKS_MAX);
+        return own.bounds == WriteBounds.UNKNOWN || write.size() == WRITE_CHUNKS_MAX
+                ? new DeadLetterRanges.Range(sequence, before(table, own.timeMillis + 1), false)
+                : new DeadLetterRanges.Range(sequence, write.getLast().lastSequence, true);
+    }
+
     private static ChunkIndex decode(UserDataRows kind, long lastSequence, byte[] row) {
-        return ByteReader.parseRow(
-                row,
-                in -> new ChunkIndex(
-                        kind,
-                        lastSequence,
-                        in.readText(),
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.readVarint(),
-                        in.remaining() > 0 && in.readByte() != 0,
-                        in.remaining() > 0 ? in.readBytes() : Bytes.EMPTY,
-                        in.remaining() > 0 ? in.readList(in::readFixed64) : List.of()));
+        return ByteReader.parseRow(row, in -> {
+            String name = in.readText();
+            long log = in.readVarint();
+            long lastPosition = in.readVarint();
+            long count = in.readVarint();
+            long previous = in.readVarint();
+            long timeMillis = in.readVarint();
+            int flags = in.remaining() > 0 ? in.readByte() : 0;
+            return new ChunkIndex(
+                    kind,
+                    lastSequence,
+                    name,
+                    log,
+                    lastPosition,
+                    count,
+                    previous,
+                    timeMillis,
+                    (flags & 1) != 0,
+                    BOUNDS.get(flags >> 1),
+                    in.remaining() > 0 ? in.readBytes() : Bytes.EMPTY,
+                    in.remaining() > 0 ? in.readList(in::readFixed64) : List.of());
+        });
     }
 
     byte[] encode() {
         ByteWriter out = new ByteWriter().writeText(name).writeVarint(log).writeVarint(lastPosition);
         out.writeVarint(count).writeVarint(previous).writeVarint(timeMillis);
-        if (expiring || hasChunk() || !tags.isEmpty()) {
-            out.writeByte(expiring ? 1 : 0);
+        int flags = (expiring ? 1 : 0) | bounds.ordinal() << 1;
+        if (flags != 0 || hasChunk() || !tags.isEmpty()) {
+            out.writeByte(flags);
         }
         if (hasChunk() || !tags.isEmpty()) {
             out.writeBytes(chunk);

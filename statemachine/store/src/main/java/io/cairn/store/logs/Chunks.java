@@ -39,14 +39,14 @@ final class Chunks {
     }
 
     /** Appends the records and returns the log's new head, which the caller must save. */
-    LogHead append(LogHead before, Records records, long timeMillis) {
+    LogHead append(LogHead before, Records records, WriteBounds bounds, long timeMillis) {
         long sequence = Sequences.take(table, records.count());
         LogHead log = before.createdAt(sequence);
         Records rest = records;
         while (rest.count() > 0) {
             Records part = rest.first(Chunk.RECORDS_MAX, Chunk.BYTES_MAX);
             Chunk chunk = new Chunk(log.next(), sequence, log.lastSequence(), log.nextOffset(), timeMillis, part);
-            put(log, chunk, Map.of());
+            put(log, chunk, log.next() == before.next() ? bounds : bounds.next(), Map.of());
             log = log.after(chunk);
             sequence += part.count();
             rest = rest.after(part);
@@ -56,13 +56,19 @@ final class Chunks {
 
     /** Erases the content of the record at a position of this chunk. */
     void redact(LogHead log, Chunk chunk, long position) {
-        put(log, chunk.redacted(position), TagIndex.counts(chunk.records()));
+        replace(log, chunk, chunk.redacted(position));
+    }
+
+    private void replace(LogHead log, Chunk former, Chunk chunk) {
+        ChunkIndex index = ChunkIndex.load(table, former.lastSequence());
+        put(log, chunk, index == null ? WriteBounds.UNKNOWN : index.bounds(), TagIndex.counts(former.records()));
     }
 
     /** @param formerTags the tags of the chunk that this one replaces */
-    private void put(LogHead log, Chunk chunk, Map<Long, Integer> formerTags) {
+    private void put(LogHead log, Chunk chunk, WriteBounds bounds, Map<Long, Integer> formerTags) {
         Map<Long, Integer> tags = TagIndex.counts(chunk.records());
-        ChunkIndex index = ChunkIndex.of(table, log, chunk, tags.isEmpty() ? List.of() : List.copyOf(tags.keySet()));
+        ChunkIndex index =
+                ChunkIndex.of(table, log, chunk, bounds, tags.isEmpty() ? List.of() : List.copyOf(tags.keySet()));
         if (!tags.isEmpty() || !formerTags.isEmpty()) {
             TagIndex.update(rows, index, formerTags, tags);
         }
@@ -99,7 +105,7 @@ final class Chunks {
         if (before > chunk.first()) {
             // The chunk is rewritten, because its trimmed records would otherwise stay in the tables and in backups for
             // as long as the rest of the chunk.
-            put(log, kept, TagIndex.counts(chunk.records()));
+            replace(log, chunk, kept);
         }
         return new Cut(kept.offset(), kept.previous(), timeMillis);
     }

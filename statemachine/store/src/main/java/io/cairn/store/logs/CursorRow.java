@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <pre>
  * key = 'u' ('l' | 'p') logs 0 name (0 shard:byte)?          'p' for a prefix
- * row = id (0 owner flags:byte claim? deadLetters? tag?)? epoch:varint after:varint removal?
+ * row = id (0 owner flags:byte claim? deadLetters? tag? redacted?)? epoch:varint after:varint removal?
  * </pre>
  *
  * <p>An epoch is never 0, so a 0 after the ID shows that the optional owner fields follow.
@@ -33,6 +33,8 @@ import org.jspecify.annotations.Nullable;
  * @param after the sequence number of the last record that was consumed
  * @param missed the last trim or deletion that removed records before the cursor consumed them, or null if there is
  *     none
+ * @param redacted the sequence number of the first record that was redacted in this epoch, and that the consumer must
+ *     read again before it may pass it. See {@link #NOT_TRACKED} and {@link #NONE_REDACTED}.
  */
 record CursorRow(
         CursorId id,
@@ -42,7 +44,13 @@ record CursorRow(
         DeadLetterRanges deadLetters,
         long epoch,
         long after,
-        @Nullable LogRemoval missed) {
+        @Nullable LogRemoval missed,
+        long redacted) {
+    /** The cursor was acquired without a lease. Such an application reads and commits by rules of its own. */
+    static final long NOT_TRACKED = 0;
+
+    static final long NONE_REDACTED = Long.MAX_VALUE;
+
     /**
      * The owner of a cursor.
      *
@@ -64,6 +72,8 @@ record CursorRow(
     private static final int HAS_CLAIM = 2;
     private static final int HAS_DEAD_LETTERS = 4;
     private static final int HAS_TAG = 8;
+    private static final int HAS_EXACT_DEAD_LETTERS = 16;
+    private static final int HAS_REDACTED = 32;
     private static final Bytes OF_LOG = Bytes.utf8("l");
     private static final Bytes OF_PREFIX = Bytes.utf8("p");
 
@@ -142,9 +152,11 @@ record CursorRow(
             int flags = first == 0 ? in.readByte() : HOLDS_RETENTION;
             Owner owner = new Owner(user, (flags & HOLDS_RETENTION) != 0);
             CursorClaim claim = (flags & HAS_CLAIM) == 0 ? CursorClaim.NONE : CursorClaim.read(in);
-            DeadLetterRanges deadLetters =
-                    (flags & HAS_DEAD_LETTERS) == 0 ? DeadLetterRanges.NONE : DeadLetterRanges.read(in);
+            DeadLetterRanges deadLetters = (flags & HAS_DEAD_LETTERS) == 0
+                    ? DeadLetterRanges.NONE
+                    : DeadLetterRanges.read(in, (flags & HAS_EXACT_DEAD_LETTERS) != 0);
             String tag = (flags & HAS_TAG) == 0 ? "" : in.readText();
+            long redacted = (flags & HAS_REDACTED) == 0 ? NOT_TRACKED : in.readVarint();
             long epoch = first == 0 ? in.readVarint() : first;
             return new CursorRow(
                     id,
@@ -154,7 +166,8 @@ record CursorRow(
                     deadLetters,
                     epoch,
                     in.readVarint(),
-                    in.remaining() > 0 ? LogRemoval.read(in) : null);
+                    in.remaining() > 0 ? LogRemoval.read(in) : null,
+                    redacted);
         });
     }
 
@@ -162,13 +175,15 @@ record CursorRow(
         ByteWriter out = id.write(new ByteWriter());
         boolean hasClaim = !claim.equals(CursorClaim.NONE);
         boolean hasDeadLetters = !deadLetters.ranges().isEmpty();
-        if (hasClaim || hasDeadLetters || !tag.isEmpty() || !owner.equals(Owner.NONE)) {
+        if (hasClaim || hasDeadLetters || !tag.isEmpty() || redacted != NOT_TRACKED || !owner.equals(Owner.NONE)) {
             out.writeVarint(0)
                     .writeText(owner.user())
                     .writeByte((owner.holdsRetention() ? HOLDS_RETENTION : 0)
                             | (hasClaim ? HAS_CLAIM : 0)
                             | (hasDeadLetters ? HAS_DEAD_LETTERS : 0)
-                            | (tag.isEmpty() ? 0 : HAS_TAG));
+                            | (tag.isEmpty() ? 0 : HAS_TAG)
+                            | (deadLetters.hasExact() ? HAS_EXACT_DEAD_LETTERS : 0)
+                            | (redacted == NOT_TRACKED ? 0 : HAS_REDACTED));
         }
         if (hasClaim) {
             claim.write(out);
@@ -178,6 +193,9 @@ record CursorRow(
         }
         if (!tag.isEmpty()) {
             out.writeText(tag);
+        }
+        if (redacted != NOT_TRACKED) {
+            out.writeVarint(redacted);
         }
         out.writeVarint(epoch).writeVarint(after);
         return (missed == null ? out : missed.write(out)).toArray();
@@ -207,7 +225,8 @@ record CursorRow(
                 deadLetters,
                 epoch,
                 sequence,
-                missed != null && missed.stops(id.logs(), sequence) ? missed : null);
+                missed != null && missed.stops(id.logs(), sequence) ? missed : null,
+                redacted);
     }
 
     /**
@@ -224,16 +243,21 @@ record CursorRow(
                         - 1;
     }
 
+    /** Returns the sequence number of the log's last record up to {@code through} that has this cursor's tag. There must be one. */
+    long lastTagged(RowTable table, String log, long through) {
+        return TaggedReader.of(table, LogSelector.log(log), tag).beforeLast(1, through, () -> {}) + 1;
+    }
+
     /** @param passed the result of {@link #passed} before the removal */
     CursorRow missing(LogRemoval removal, long passed) {
         boolean counts = removal.stops(id.logs(), passed)
                 && (missed == null || !isOrphan() && (!id.logs().isPrefix() || removal.through() > missed.through()));
-        return counts ? new CursorRow(id, tag, owner, claim, deadLetters, epoch, after, removal) : this;
+        return counts ? new CursorRow(id, tag, owner, claim, deadLetters, epoch, after, removal, redacted) : this;
     }
 
     /** Returns the cursor of a queue at another sequence number. Only a reset or a skip clears {@link #missed}. */
     CursorRow at(long sequence) {
-        return new CursorRow(id, tag, owner, claim, deadLetters, epoch, sequence, missed);
+        return new CursorRow(id, tag, owner, claim, deadLetters, epoch, sequence, missed, redacted);
     }
 
     CursorRow missingJob(long sequence) {
@@ -246,19 +270,36 @@ record CursorRow(
                 epoch,
                 after,
                 new LogRemoval(
-                        sequence, new LogGap(LogGap.Kind.JOB_REMOVED, id.logs().text(), sequence), 0));
+                        sequence, new LogGap(LogGap.Kind.JOB_REMOVED, id.logs().text(), sequence), 0),
+                redacted);
     }
 
     CursorRow with(CursorClaim other) {
-        return new CursorRow(id, tag, owner, other, deadLetters, epoch, after, missed);
+        return new CursorRow(id, tag, owner, other, deadLetters, epoch, after, missed, redacted);
     }
 
     CursorRow with(DeadLetterRanges other) {
-        return new CursorRow(id, tag, owner, claim, other, epoch, after, missed);
+        return new CursorRow(id, tag, owner, claim, other, epoch, after, missed, redacted);
+    }
+
+    CursorRow withRedacted(long sequence) {
+        return new CursorRow(id, tag, owner, claim, deadLetters, epoch, after, missed, sequence);
+    }
+
+    /** Returns the sequence number of the first record that the consumer must read again, or {@link #NONE_REDACTED}. */
+    long firstRedacted() {
+        return redacted == NOT_TRACKED ? NONE_REDACTED : redacted;
+    }
+
+    /** Returns whether the cursor has yet to pass a record, and would deliver it. */
+    boolean awaits(LogView.LogRecord record) {
+        return record.sequence() > after
+                && id.logs().matches(record.log())
+                && (tag.isEmpty() || record.labels().tags().contains(tag));
     }
 
     /** See {@link Owner#acquiredBy}. */
     CursorRow acquiredBy(boolean isWriter) {
-        return new CursorRow(id, tag, owner.acquiredBy(isWriter), claim, deadLetters, epoch, after, missed);
+        return new CursorRow(id, tag, owner.acquiredBy(isWriter), claim, deadLetters, epoch, after, missed, redacted);
     }
 }

@@ -203,20 +203,30 @@ final class CursorRules {
     /** Saves a cursor with a new epoch, which fences its previous consumer. */
     private CursorRow start(
             CursorId id, String tag, Owner owner, CursorClaim claim, DeadLetterRanges deadLetters, long after) {
-        return save(new CursorRow(id, tag, owner, claim, deadLetters, Sequences.take(rows.table(), 1), after, null));
+        return save(new CursorRow(
+                id,
+                tag,
+                owner,
+                claim,
+                deadLetters,
+                Sequences.take(rows.table(), 1),
+                after,
+                null,
+                CursorRow.NOT_TRACKED));
     }
 
     private CursorRow resume(CursorRow cursor, long lease, boolean isWriter) {
         requireNoGap(cursor.gap());
         long successor =
                 cursor.claim().successor() == lease ? 0 : cursor.claim().successor();
-        return start(
+        CursorRow started = start(
                 cursor.id(),
                 cursor.tag(),
                 cursor.owner().acquiredBy(isWriter),
                 cursor.claim().withLeases(lease, successor),
                 cursor.deadLetters(),
                 cursor.after());
+        return lease != 0 && versions.get().hasV21() ? save(started.withRedacted(CursorRow.NONE_REDACTED)) : started;
     }
 
     /** Returns null if the step has no effect, because the cursor is missing or another consumer has it. */
@@ -363,6 +373,9 @@ final class CursorRules {
         if (move.after() <= cursor.after()) {
             throw AbortException.rejecting("the cursor has already passed sequence number " + move.after());
         }
+        if (move.after() >= cursor.firstRedacted()) {
+            throw new AbortException(Outcome.Fenced::new);
+        }
         CursorRow moved = cursor.movedTo(move.after(), move.deadLetter());
         return save(
                 move.deadLetter() && versions.get().hasV20()
@@ -370,15 +383,33 @@ final class CursorRules {
                         : moved);
     }
 
-    /**
-     * Returns the sequence numbers from a record to the end of its write, because a writer knows only the last of them.
-     * The store does not record where a write ends, but all of its records have the same time.
-     */
     DeadLetterRanges.Range restOfWrite(long sequence) {
-        long last = ChunkIndex.first(rows.table(), sequence - 1)
-                .map(row -> ChunkIndex.before(rows.table(), row.timeMillis() + 1))
-                .orElse(sequence);
-        return new DeadLetterRanges.Range(sequence, last);
+        return ChunkIndex.restOfWrite(rows.table(), sequence, versions.get());
+    }
+
+    /** Returns the cursors that have yet to pass a record. */
+    List<CursorRow> awaiting(LogView.LogRecord record) {
+        return on(record.log()).stream().filter(cursor -> cursor.awaits(record)).toList();
+    }
+
+    /**
+     * Keeps a consumer from committing what it has derived from a record that is about to be redacted. A new epoch would
+     * do that too, but frequent redactions would then keep a slow handler from committing anything.
+     */
+    void redacting(CursorRow cursor, long sequence) {
+        if (cursor.redacted() != CursorRow.NOT_TRACKED || cursor.claim().holder() != 0) {
+            CursorRow marked = cursor.withRedacted(Math.min(cursor.firstRedacted(), sequence));
+            save(hasFailedOn(cursor, sequence) ? marked.with(marked.claim().moved(false)) : marked);
+        }
+    }
+
+    /** The record loses its tag, so no commit would keep its failures from counting against the next record. */
+    private boolean hasFailedOn(CursorRow cursor, long sequence) {
+        return cursor.claim().failures() > 0
+                && !cursor.tag().isEmpty()
+                && TaggedReader.of(rows.table(), cursor.id().logs(), cursor.tag())
+                        .first(cursor.after(), sequence - 1, () -> rows.budget().accept(READ_BYTES))
+                        .isEmpty();
     }
 
     private static void requireNoGap(@Nullable LogGap gap) {
@@ -392,18 +423,38 @@ final class CursorRules {
         return charged(CursorRow.on(rows.table(), log, FEW + 1)).size() > FEW;
     }
 
-    /** A cursor on a log, with the result of {@link CursorRow#passed}. */
-    record Progress(CursorRow cursor, long passed) {}
+    /**
+     * A cursor on a log.
+     *
+     * @param passed the result of {@link CursorRow#passed}
+     * @param needed the sequence number of the last record that the cursor would miss, if it is before the end of the removal
+     */
+    record Progress(CursorRow cursor, long passed, long needed) {}
 
     /**
      * Returns how far the cursors on a log have come. Call before records are removed, and pass the result to {@link #removed}.
      * A queue notices the removal of a job's record only if it needs that record again.
      */
     List<Progress> progress(String log, LongSupplier through) {
-        return progress(log, through, cursor -> {
-            JobQueue queue = JobQueue.load(rows.table(), cursor.id());
-            return queue == null ? cursor : cursor.at(queue.taken());
-        });
+        return progress(
+                        log,
+                        through,
+                        cursor -> cursor.at(
+                                JobQueue.taken(rows.table(), cursor.id()).orElse(cursor.after())))
+                .stream()
+                .map(each -> narrowed(each, log, through))
+                .toList();
+    }
+
+    /** The consumer of a tag may have received its records before their removal. It must not be held to the records after them. */
+    private Progress narrowed(Progress progress, String log, LongSupplier through) {
+        CursorRow cursor = progress.cursor();
+        return versions.get().hasV21()
+                        && !cursor.tag().isEmpty()
+                        && cursor.id().logs().matches(log)
+                        && progress.passed() < through.getAsLong()
+                ? new Progress(cursor, progress.passed(), cursor.lastTagged(rows.table(), log, through.getAsLong()))
+                : progress;
     }
 
     private List<Progress> progress(String log, LongSupplier through, UnaryOperator<CursorRow> reached) {
@@ -412,7 +463,8 @@ final class CursorRules {
                         cursor,
                         cursor.tag().isEmpty() || !cursor.id().logs().matches(log)
                                 ? reached.apply(cursor).after()
-                                : reached.apply(cursor).passed(rows.table(), log, through.getAsLong())))
+                                : reached.apply(cursor).passed(rows.table(), log, through.getAsLong()),
+                        Long.MAX_VALUE))
                 .toList();
     }
 
@@ -430,7 +482,7 @@ final class CursorRules {
     /** Records the removal in each cursor that had not consumed the removed records. */
     void removed(LogRemoval removal, List<Progress> cursors) {
         for (Progress each : charged(cursors)) {
-            CursorRow marked = each.cursor().missing(removal, each.passed());
+            CursorRow marked = each.cursor().missing(removal.upTo(each.needed()), each.passed());
             if (!marked.equals(each.cursor())) {
                 save(marked);
             }

@@ -6,12 +6,14 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CursorId;
+import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -21,10 +23,11 @@ import org.jspecify.annotations.Nullable;
  * are deleted at this rate would be slow. An instance serves one command.
  *
  * <pre>
- * 'Q' cursor                                        id taken waiting nextDue oldestWaiting count job*
- * 'J' id:fixed64 'd' due:fixed64 sequence:fixed64   attempts:varint
+ * 'Q' cursor                                        id taken waiting nextDue oldestWaiting count job* (clock offset newFirst)?
+ * 'J' id:fixed64 'd' due:fixed64 sequence:fixed64   attempts:varint loss:byte?
  * 'J' id:fixed64 's' sequence:fixed64               (empty)
- * job = sequenceDelta:varint attempt:varint (0 | 1 receipt:varint lease:fixed64 deadline:varint)     0: as the previous job
+ * job = sequenceDelta:varint attempt:varint flags:byte (receipt:varint lease:fixed64 deadline:varint)?
+ * flags = (the hold differs from that of the previous job) | blocked &lt;&lt; 1 | loss &lt;&lt; 2
  * </pre>
  */
 final class JobQueue {
@@ -36,6 +39,10 @@ final class JobQueue {
 
     private static final long WAITING_JOB_BYTES = 80;
     private static final long NONE = Long.MAX_VALUE;
+    private static final int HAS_HOLD = 1;
+    private static final int BLOCKED = 2;
+    private static final int LOSS_SHIFT = 2;
+    private static final List<JobLoss> LOSSES = List.of(JobLoss.values());
     private static final Bytes BY_DUE = Bytes.utf8("d");
     private static final Bytes BY_SEQUENCE = Bytes.utf8("s");
 
@@ -47,10 +54,11 @@ final class JobQueue {
      */
     record Hold(long receipt, long lease, long deadlineMillis) {}
 
-    record Running(long attempt, Hold hold) {}
+    /** @param isBlocked whether the worker has the job's result, and cannot commit it */
+    record Running(long attempt, JobLoss loss, Hold hold, boolean isBlocked) {}
 
     /** @param attempts the number of attempts that have failed */
-    record Waiting(long sequence, long attempts, long dueMillis) {}
+    record Waiting(long sequence, long attempts, JobLoss loss, long dueMillis) {}
 
     private final CursorId cursor;
 
@@ -63,6 +71,11 @@ final class JobQueue {
     private long nextDueMillis = NONE;
     private long oldestWaiting = NONE;
 
+    /** Null before the first command at cluster version 10. */
+    private @Nullable QueueClock clock;
+
+    private long newFirst;
+
     JobQueue(CursorId cursor, long id, long taken) {
         this.cursor = cursor;
         this.id = id;
@@ -71,6 +84,17 @@ final class JobQueue {
 
     static boolean exists(RowTable table, CursorId cursor) {
         return table.row(key(cursor)) != null;
+    }
+
+    /** Returns {@link #taken()} without reading the jobs, or empty if the cursor is not a queue. */
+    static OptionalLong taken(RowTable table, CursorId cursor) {
+        byte[] row = table.row(key(cursor));
+        return row == null
+                ? OptionalLong.empty()
+                : OptionalLong.of(ByteReader.parseRow(row, in -> {
+                    in.readVarint();
+                    return in.readVarint();
+                }));
     }
 
     static @Nullable JobQueue load(RowTable table, CursorId cursor) {
@@ -88,8 +112,14 @@ final class JobQueue {
         for (int left = in.readCount(); left > 0; left--) {
             sequence += in.readVarint();
             long attempt = in.readVarint();
-            hold = in.readByte() == 0 ? hold : new Hold(in.readVarint(), in.readFixed64(), in.readVarint());
-            queue.running.put(sequence, new Running(attempt, hold));
+            int flags = in.readByte();
+            hold = (flags & HAS_HOLD) == 0 ? hold : new Hold(in.readVarint(), in.readFixed64(), in.readVarint());
+            queue.running.put(
+                    sequence, new Running(attempt, LOSSES.get(flags >> LOSS_SHIFT), hold, (flags & BLOCKED) != 0));
+        }
+        if (in.remaining() > 0) {
+            queue.clock = new QueueClock(in.readVarint(), in.readVarint());
+            queue.newFirst = in.readVarint();
         }
         return queue;
     }
@@ -103,12 +133,17 @@ final class JobQueue {
             Hold hold = job.getValue().hold();
             out.writeVarint(job.getKey() - sequence)
                     .writeVarint(job.getValue().attempt())
-                    .writeFlag(!hold.equals(previous));
+                    .writeByte((hold.equals(previous) ? 0 : HAS_HOLD)
+                            | (job.getValue().isBlocked() ? BLOCKED : 0)
+                            | job.getValue().loss().ordinal() << LOSS_SHIFT);
             if (!hold.equals(previous)) {
                 out.writeVarint(hold.receipt()).writeFixed64(hold.lease()).writeVarint(hold.deadlineMillis());
             }
             sequence = job.getKey();
             previous = hold;
+        }
+        if (clock != null) {
+            out.writeVarint(clock.millis()).writeVarint(clock.offsetMillis()).writeVarint(newFirst);
         }
         rows.put(key(cursor), out.toArray());
     }
@@ -144,6 +179,30 @@ final class JobQueue {
         taken = through;
     }
 
+    @Nullable
+    QueueClock clock() {
+        return clock;
+    }
+
+    /**
+     * Advances the queue's clock to an entry, and returns its time.
+     *
+     * @param clusterMillis the time at which a new clock starts, because earlier deadlines refer to it
+     */
+    long advanceClock(long clusterMillis, long clockMillis) {
+        clock = (clock == null ? new QueueClock(clusterMillis, 0) : clock).advancedTo(clockMillis);
+        return clock.millis();
+    }
+
+    /** Returns the number of new jobs that go before the next retry. */
+    long newFirst() {
+        return newFirst;
+    }
+
+    void newFirst(long jobs) {
+        newFirst = jobs;
+    }
+
     long waiting() {
         return waiting;
     }
@@ -159,9 +218,10 @@ final class JobQueue {
     }
 
     void park(LogRows rows, Waiting job) {
+        ByteWriter row = new ByteWriter(Long.BYTES).writeVarint(job.attempts());
         rows.put(
                 dueKey(job.dueMillis(), job.sequence()),
-                new ByteWriter(Long.BYTES).writeVarint(job.attempts()).toArray());
+                (job.loss() == JobLoss.NONE ? row : row.writeByte(job.loss().ordinal())).toArray());
         rows.put(sequenceKey(job.sequence()), new byte[0]);
         waiting++;
         nextDueMillis = Math.min(nextDueMillis, job.dueMillis());
@@ -176,10 +236,15 @@ final class JobQueue {
     /** Scans begin at the first job, after the rows that were deleted. */
     private List<Waiting> byDue(RowTable table, long beforeMillis, int limit) {
         return table.first(new KeyRange(dueKey(nextDueMillis, 0), dueKey(beforeMillis, 0)), limit).stream()
-                .map(row -> new Waiting(
-                        LogRows.suffix(row.getKey()),
-                        ByteReader.parseRow(row.getValue(), ByteReader::readVarint),
-                        row.getKey().asReadOnlyBuffer().getLong(row.getKey().length() - 2 * Long.BYTES)))
+                .map(row -> ByteReader.parseRow(
+                        row.getValue(),
+                        in -> new Waiting(
+                                LogRows.suffix(row.getKey()),
+                                in.readVarint(),
+                                LOSSES.get(in.remaining() > 0 ? in.readByte() : 0),
+                                row.getKey()
+                                        .asReadOnlyBuffer()
+                                        .getLong(row.getKey().length() - 2 * Long.BYTES))))
                 .toList();
     }
 

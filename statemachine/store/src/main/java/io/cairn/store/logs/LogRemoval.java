@@ -23,6 +23,11 @@ record LogRemoval(long through, LogGap gap, long timeMillis) {
         return timeMillis == 0 ? out : out.writeVarint(timeMillis);
     }
 
+    /** Returns this removal without the records after a sequence number. */
+    LogRemoval upTo(long sequence) {
+        return new LogRemoval(Math.min(through, sequence), gap, timeMillis);
+    }
+
     /**
      * Returns whether this removal prevents a reader of these logs from continuing. Deleting a log stops a reader of
      * that single log even if it has read every record, because a new log with the same name reuses the positions.

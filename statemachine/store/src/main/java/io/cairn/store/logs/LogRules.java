@@ -65,10 +65,16 @@ public final class LogRules {
     /**
      * Creates the rules for one entry.
      *
+     * @param clockMillis the entry's own timestamp, which is behind {@code nowMillis} while the clocks are set back
      * @param budget a callback that is charged with the heap bytes that a row is about to use. It may throw to abort.
      */
     public LogRules(
-            RowOverlay state, LongSupplier revision, long nowMillis, Supplier<Versions> versions, LongConsumer budget) {
+            RowOverlay state,
+            LongSupplier revision,
+            long nowMillis,
+            long clockMillis,
+            Supplier<Versions> versions,
+            LongConsumer budget) {
         this.versions = versions;
         this.revision = revision;
         this.table = state.userData();
@@ -80,7 +86,7 @@ public final class LogRules {
         this.expiries = new Timers(table, UserDataRows.LOG_EXPIRY, budget);
         this.nowMillis = nowMillis;
         this.prefixes = new PrefixRetention(rows);
-        this.queues = new QueueRules(rows, cursors, new Leases(state.leases()), nowMillis);
+        this.queues = new QueueRules(rows, cursors, new Leases(state.leases()), nowMillis, clockMillis, versions);
         this.delayed = new DelayedAppends(rows);
     }
 
@@ -151,7 +157,7 @@ public final class LogRules {
 
     public void appendDue(Bytes timer) {
         LogView.Delayed due = Objects.requireNonNull(delayed.remove(timer));
-        append(head(due.log()), due.records());
+        append(head(due.log()), due.records(), WriteBounds.BEGINS);
     }
 
     private LogHead head(String name) {
@@ -227,9 +233,24 @@ public final class LogRules {
         if (redact.position() >= log.first()) {
             Chunk chunk = Chunk.at(table, log, redact.position());
             require(redact.sequence() == 0 || redact.sequence() == chunk.sequenceOf(redact.position()), log);
+            if (versions.get().hasV21()) {
+                LogReader.offer(log.name(), chunk, redact.position(), this::redacting);
+            }
             chunks.redact(log, chunk, redact.position());
         }
         return log.info();
+    }
+
+    /** Withdraws a record from the consumers and workers that may have read it. Returns false, to end the read. */
+    private boolean redacting(LogView.LogRecord record) {
+        for (CursorRow cursor : record.labels().isRedacted() ? List.<CursorRow>of() : cursors.awaiting(record)) {
+            if (JobQueue.exists(table, cursor.id())) {
+                queues.withdraw(cursor, record.sequence());
+            } else {
+                cursors.redacting(cursor, record.sequence());
+            }
+        }
+        return false;
     }
 
     /**
@@ -313,9 +334,10 @@ public final class LogRules {
     /**
      * Appends a record on behalf of the state machine.
      *
+     * @param continues whether the same command has appended before
      * @throws Rejection if the record is larger than the byte limit of the log's retention
      */
-    public Outcome.Appended append(String name, Records record) {
+    public Outcome.Appended append(String name, Records record, boolean continues) {
         LogHead log = head(name);
         if (record.hasLabels()) {
             requireV20();
@@ -323,7 +345,7 @@ public final class LogRules {
         if (!fit(record, log)) {
             throw new Rejection(tooLarge(log));
         }
-        return append(log, record);
+        return append(log, record, continues ? WriteBounds.CONTINUES : WriteBounds.BEGINS);
     }
 
     Outcome.Appended append(Append append) {
@@ -334,7 +356,7 @@ public final class LogRules {
         if (!fit(append.records(), log)) {
             throw AbortException.rejecting(tooLarge(log));
         }
-        return append(log, append.records());
+        return append(log, append.records(), append.bounds());
     }
 
     private static boolean fit(Records records, LogHead log) {
@@ -355,11 +377,15 @@ public final class LogRules {
                 + " retains";
     }
 
-    private Outcome.Appended append(LogHead before, Records records) {
+    private Outcome.Appended append(LogHead before, Records records, WriteBounds bounds) {
         if (versions.get().hasV20()) {
             ChunkIndex.useOwnFamily(rows);
         }
-        LogHead log = chunks.append(versions.get().hasV20() ? before.withLifetime() : before, records, nowMillis);
+        LogHead log = chunks.append(
+                versions.get().hasV20() ? before.withLifetime() : before,
+                records,
+                versions.get().hasV21() ? bounds : WriteBounds.UNKNOWN,
+                nowMillis);
         if (before.isEmpty()) {
             scheduleExpiry(log);
         }

@@ -33,5 +33,8 @@ public final class LogTags {
     static final Tag DELAY_APPEND = ALL.add(102, DelayAppend::read);
     static final Tag CANCEL_APPEND = ALL.add(103, in -> new CancelAppend(in.readText(), in.readVarint()));
 
+    static final Tag APPEND_COMBINED = ALL.add(104, Append::readCombined);
+    static final Tag TAKE_OTHER_JOBS = ALL.add(105, TakeJobs::readWithRunning);
+
     private LogTags() {}
 }

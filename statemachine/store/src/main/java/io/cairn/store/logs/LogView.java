@@ -2,9 +2,11 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.DeadLetterRanges;
+import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.Labels;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogInfo;
@@ -18,6 +20,7 @@ import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.function.BiConsumer;
@@ -74,6 +77,7 @@ public final class LogView {
      * @param epoch the sequence number at which the cursor was last acquired or reset
      * @param gap the reason why the cursor cannot continue without missing records, or null if it can continue
      * @param holdsRetention whether this cursor delays the trimming of a log whose retention is set to wait for cursors
+     * @param redacted the sequence number of the first record that was redacted since a consumer acquired the cursor, or 0
      */
     public record Cursor(
             CursorId id,
@@ -83,7 +87,8 @@ public final class LogView {
             @Nullable LogGap gap,
             boolean holdsRetention,
             CursorClaim claim,
-            DeadLetterRanges deadLetters) {
+            DeadLetterRanges deadLetters,
+            long redacted) {
         private static Cursor of(CursorRow row) {
             return new Cursor(
                     row.id(),
@@ -93,7 +98,8 @@ public final class LogView {
                     row.gap(),
                     row.owner().holdsRetention(),
                     row.claim(),
-                    row.deadLetters());
+                    row.deadLetters(),
+                    row.firstRedacted() == CursorRow.NONE_REDACTED ? 0 : row.redacted());
         }
     }
 
@@ -104,26 +110,92 @@ public final class LogView {
      * The jobs of a work queue.
      *
      * @param taken the sequence number up to which all records have become jobs
+     * @param lost the number of jobs in flight whose worker has died or has let their deadline pass
+     * @param overdue the number of those whose worker is alive
+     * @param blocked the number of other jobs in flight whose result cannot be committed
      * @param waiting the number of jobs that wait for another attempt
-     * @param hasReturned whether one of those is due, or a worker has lost a job
+     * @param nextDue a value that changes when the first of those is taken
+     * @param hasReturned whether a take may return one of those, or a lost job
      */
-    public record Queue(long taken, int inFlight, long waiting, boolean hasReturned) {}
+    public record Queue(
+            long taken,
+            int inFlight,
+            int lost,
+            int overdue,
+            int blocked,
+            long waiting,
+            long nextDue,
+            boolean hasReturned) {}
 
-    /** Returns the jobs of a cursor at the given time, or null if it is not a work queue. */
-    public @Nullable Queue queue(CursorId cursor, long nowMillis, LongPredicate isAlive) {
+    /**
+     * Returns the jobs of a cursor, or null if it is not a work queue.
+     *
+     * @param clusterMillis the time of the last entry
+     * @param clockMillis the current time of this peer, or 0 to assume that no time has passed
+     */
+    public @Nullable Queue queue(CursorId cursor, long clusterMillis, long clockMillis, LongPredicate isAlive) {
         RowTable rows = table.get();
         JobQueue queue = JobQueue.load(rows, cursor);
-        return queue == null
-                ? null
-                : new Queue(
-                        queue.taken(),
-                        queue.running().size(),
-                        queue.waiting(),
-                        queue.nextDueMillis() <= nowMillis
-                                || queue.running().values().stream()
-                                        .map(JobQueue.Running::hold)
-                                        .distinct()
-                                        .anyMatch(hold -> QueueRules.isLost(hold, rows, isAlive, nowMillis)));
+        if (queue == null) {
+            return null;
+        }
+        QueueClock clock = queue.clock();
+        long nowMillis = clock == null
+                ? Math.max(clusterMillis, clockMillis)
+                : clock.advancedTo(clockMillis).millis();
+        Map<JobQueue.Hold, Boolean> isLost = new HashMap<>();
+        List<JobQueue.Running> lost = queue.running().values().stream()
+                .filter(job ->
+                        isLost.computeIfAbsent(job.hold(), hold -> QueueRules.isLost(hold, rows, isAlive, nowMillis)))
+                .toList();
+        boolean standsStill =
+                clock != null && clockMillis != 0 && clock.isAheadOf(clockMillis) && queue.completed() < queue.taken();
+        return new Queue(
+                queue.taken(),
+                queue.running().size(),
+                lost.size(),
+                (int) lost.stream()
+                        .filter(job -> job.hold().lease() != 0
+                                && isAlive.test(job.hold().lease()))
+                        .count(),
+                (int) queue.running().values().stream()
+                        .filter(job -> job.isBlocked() && !isLost.getOrDefault(job.hold(), false))
+                        .count(),
+                queue.waiting(),
+                queue.nextDueMillis(),
+                standsStill || queue.nextDueMillis() <= nowMillis || !lost.isEmpty());
+    }
+
+    /** Returns whether a cursor is a work queue. Costs one lookup. */
+    public boolean isQueue(CursorId cursor) {
+        return JobQueue.exists(table.get(), cursor);
+    }
+
+    /** Returns how the previous attempts of a queue's jobs in flight were lost, by their sequence numbers. */
+    public Map<Long, JobLoss> losses(CursorId cursor) {
+        JobQueue queue = JobQueue.load(table.get(), cursor);
+        Map<Long, JobLoss> losses = new HashMap<>();
+        if (queue != null) {
+            queue.running().forEach((sequence, job) -> losses.put(sequence, job.loss()));
+        }
+        return losses;
+    }
+
+    /**
+     * Returns the bookmark from which the consumer of a cursor on a tag continues. It accepts the removal of records without
+     * the tag, which only the cursor can tell apart.
+     *
+     * @throws GapException if a record with the tag was removed after the bookmark
+     */
+    public Bookmark pastOtherRemovals(CursorId cursor, long epoch, Bookmark from) {
+        CursorRow row = CursorRow.load(table.get(), cursor);
+        if (row == null || row.epoch() != epoch || row.tag().isEmpty()) {
+            return from;
+        }
+        if (row.missed() != null && row.missed().stops(cursor.logs(), from.after())) {
+            throw new GapException(row.missed().gap());
+        }
+        return new Bookmark(from.after(), lastSequence());
     }
 
     /** Visits the delayed appends of these logs that follow the given one, by log and ID, until the visitor returns false. */

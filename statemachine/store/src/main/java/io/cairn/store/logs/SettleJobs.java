@@ -3,6 +3,7 @@ package io.cairn.store.logs;
 import static io.cairn.store.command.CommandText.shown;
 import static io.cairn.store.command.OnCorruption.STOPS;
 import static io.cairn.store.model.ClusterVersion.V2_0;
+import static io.cairn.store.model.ClusterVersion.V2_1;
 
 import io.cairn.store.command.CommandReader;
 import io.cairn.store.command.CommandWriter;
@@ -24,7 +25,9 @@ public record SettleJobs(CursorId cursor, List<Settlement> settlements) implemen
         DEAD_LETTER,
         RETRY,
         RELEASE,
-        EXTEND
+        EXTEND,
+        /** Like {@link #EXTEND}, for a job whose result the worker cannot commit. */
+        BLOCKED
     }
 
     /** @param millis the delay of a retry or a release, or the new timeout of an extension */
@@ -58,7 +61,9 @@ public record SettleJobs(CursorId cursor, List<Settlement> settlements) implemen
     public Terms terms() {
         boolean ends = settlements.stream()
                 .anyMatch(job -> job.verdict() == Verdict.COMPLETE || job.verdict() == Verdict.DEAD_LETTER);
-        return new Terms(V2_0, new RequiredPermission.Execute(this), 0, STOPS).withIf(ends, Trait.MOVES_CURSOR);
+        boolean blocks = settlements.stream().anyMatch(job -> job.verdict() == Verdict.BLOCKED);
+        return new Terms(blocks ? V2_1 : V2_0, new RequiredPermission.Execute(this), 0, STOPS)
+                .withIf(ends, Trait.MOVES_CURSOR);
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.cairn.store.logs;
 import static io.cairn.store.command.CommandText.shown;
 import static io.cairn.store.command.OnCorruption.STOPS;
 import static io.cairn.store.model.ClusterVersion.V2_0;
+import static io.cairn.store.model.ClusterVersion.V2_1;
 
 import io.cairn.store.command.CommandReader;
 import io.cairn.store.command.CommandWriter;
@@ -12,10 +13,11 @@ import io.cairn.store.command.Terms;
 import io.cairn.store.command.UnknownCommandException;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.Outcome;
+import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Gives a worker the next jobs of a work queue: first those that are due for another attempt, and then new records.
+ * Gives a worker the next jobs of a work queue: those that are due for another attempt, and new records.
  *
  * @param tag see {@link AcquireCursor}
  * @param createAfter the sequence number after which a missing queue begins. If it is empty, the outcome for a missing queue is {@link Outcome.Fenced}.
@@ -23,6 +25,7 @@ import java.util.OptionalLong;
  * @param timeoutMillis how long the worker holds the jobs
  * @param lease a lease whose end returns the jobs earlier, or 0
  * @param lastReceipt the last receipt that the holder of the lease has received. Its jobs with later receipts return, because their response was lost.
+ * @param running the jobs that the worker still has after their deadline, and must not get again
  */
 public record TakeJobs(
         CursorId cursor,
@@ -31,10 +34,39 @@ public record TakeJobs(
         int count,
         long timeoutMillis,
         long lease,
-        long lastReceipt)
+        long lastReceipt,
+        List<Long> running)
         implements CursorWrite {
     /** A session can remember the outcome for this many jobs. */
     public static final int COUNT_MAX = 256;
+
+    public TakeJobs {
+        running = List.copyOf(running);
+    }
+
+    public TakeJobs(
+            CursorId cursor,
+            String tag,
+            OptionalLong createAfter,
+            int count,
+            long timeoutMillis,
+            long lease,
+            long lastReceipt) {
+        this(cursor, tag, createAfter, count, timeoutMillis, lease, lastReceipt, List.of());
+    }
+
+    static TakeJobs readWithRunning(CommandReader in) throws UnknownCommandException {
+        TakeJobs take = read(in);
+        return new TakeJobs(
+                take.cursor,
+                take.tag,
+                take.createAfter,
+                take.count,
+                take.timeoutMillis,
+                take.lease,
+                take.lastReceipt,
+                in.readList(in::readVarint));
+    }
 
     static TakeJobs read(CommandReader in) throws UnknownCommandException {
         return new TakeJobs(
@@ -49,14 +81,20 @@ public record TakeJobs(
 
     @Override
     public void write(CommandWriter out) {
-        cursor.write(out.tag(LogTags.TAKE_JOBS)).writeText(tag).writeFlag(createAfter.isPresent());
+        cursor.write(out.tag(running.isEmpty() ? LogTags.TAKE_JOBS : LogTags.TAKE_OTHER_JOBS))
+                .writeText(tag)
+                .writeFlag(createAfter.isPresent());
         createAfter.ifPresent(out::writeVarint);
         out.writeVarint(count).writeVarint(timeoutMillis).writeFixed64(lease).writeVarint(lastReceipt);
+        if (!running.isEmpty()) {
+            out.writeVarint(running.size());
+            running.forEach(out::writeVarint);
+        }
     }
 
     @Override
     public Terms terms() {
-        return new Terms(V2_0, new RequiredPermission.Execute(this), 0, STOPS);
+        return new Terms(running.isEmpty() ? V2_0 : V2_1, new RequiredPermission.Execute(this), 0, STOPS);
     }
 
     @Override
@@ -67,8 +105,8 @@ public record TakeJobs(
     @Override
     public Outcome apply(Scope scope) {
         LogRules logs = scope.get(LogRules.class);
-        QueueRules.Take take = logs.queues().new Take(this);
-        logs.change(cursor, cursors -> take.run(scope.sender()));
+        JobTake take = logs.queues().take(this, scope.sender());
+        logs.change(cursor, cursors -> take.run());
         return take.outcome(scope.revision());
     }
 

@@ -141,7 +141,7 @@ public final class CommandTransaction implements Transaction {
 
     private long append(String log, Records record) {
         LogInfo.checkName(log);
-        Outcome.Appended appended = call.get(() -> entry.logs().append(log, record));
+        Outcome.Appended appended = call.get(() -> entry.logs().append(log, record, lastSequence != 0));
         logs.add(log);
         lastSequence = appended.sequence();
         return appended.first();

@@ -14,6 +14,7 @@ public final class ClusterVersion {
     public static final int V1_1 = 7;
     public static final int V1_2 = 8;
     public static final int V2_0 = 9;
+    public static final int V2_1 = 10;
 
     private static final int LATEST = StoredFormat.latest().version();
 

@@ -16,8 +16,12 @@ public record DeadLetterRanges(List<Range> ranges) {
     /** The list is stored with each commit of its cursor, so it must stay small. */
     private static final int RANGES_MAX = 16;
 
-    /** The sequence numbers from {@code first} to {@code last}, both included. */
-    public record Range(long first, long last) {}
+    /**
+     * The sequence numbers from {@code first} to {@code last}, both included. The first is always that of a dead letter.
+     *
+     * @param isExact false if the range may include writes without a dead letter
+     */
+    public record Range(long first, long last, boolean isExact) {}
 
     public DeadLetterRanges {
         ranges = List.copyOf(ranges);
@@ -42,23 +46,37 @@ public record DeadLetterRanges(List<Range> ranges) {
 
     private static void merge(List<Range> all, int index) {
         Range next = all.remove(index + 1);
-        all.set(index, new Range(all.get(index).first(), Math.max(all.get(index).last(), next.last())));
+        Range own = all.get(index);
+        boolean isExact = own.isExact() && next.isExact() && next.first() <= own.last();
+        all.set(index, new Range(own.first(), Math.max(own.last(), next.last()), isExact));
     }
 
     /** Returns the ranges that remain if the records after this sequence number are processed again. */
     public DeadLetterRanges upTo(long sequence) {
         return new DeadLetterRanges(ranges.stream()
                 .filter(range -> range.first() <= sequence)
-                .map(range -> new Range(range.first(), Math.min(range.last(), sequence)))
+                .map(range -> new Range(range.first(), Math.min(range.last(), sequence), range.isExact()))
                 .toList());
     }
 
-    public static DeadLetterRanges read(ByteReader in) {
-        return new DeadLetterRanges(in.readList(() -> new Range(in.readVarint(), in.readVarint())));
+    /** Returns whether {@link #write} stores which ranges are exact. None is before cluster version 10. */
+    public boolean hasExact() {
+        return ranges.stream().anyMatch(Range::isExact);
+    }
+
+    public static DeadLetterRanges read(ByteReader in, boolean hasExact) {
+        return new DeadLetterRanges(
+                in.readList(() -> new Range(in.readVarint(), in.readVarint(), hasExact && in.readByte() != 0)));
     }
 
     public void write(ByteWriter out) {
+        boolean hasExact = hasExact();
         out.writeVarint(ranges.size());
-        ranges.forEach(range -> out.writeVarint(range.first()).writeVarint(range.last()));
+        for (Range range : ranges) {
+            out.writeVarint(range.first()).writeVarint(range.last());
+            if (hasExact) {
+                out.writeFlag(range.isExact());
+            }
+        }
     }
 }

@@ -67,7 +67,26 @@ public enum StoredFormat {
             new Change(
                     "A full check has parts, and the membership row can end with its progress.",
                     "CheckStatus",
-                    "ClusterMetadataCodec"));
+                    "ClusterMetadataCodec")),
+    V2_1(
+            ClusterVersion.V2_1,
+            "2.1",
+            new Change(
+                    "A queue alternates between retries and new jobs, has a clock that never stalls, and remembers how a job was lost.",
+                    "JobQueue",
+                    "QueueRules",
+                    "JobTake"),
+            new Change(
+                    "A redaction keeps consumers and workers from committing the record.",
+                    "CursorRow",
+                    "CursorRules",
+                    "LogRules"),
+            new Change("The cursor of a tag misses only records with that tag.", "CursorRules"),
+            new Change(
+                    "Index rows mark where writes begin, so that a dead letter blames only its own write.",
+                    "ChunkIndex",
+                    "CursorRow",
+                    "LogRules"));
 
     /**
      * One change of the rows or of a command's effect.

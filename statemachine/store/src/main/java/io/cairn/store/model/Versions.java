@@ -63,6 +63,11 @@ public record Versions(int cluster, @Nullable Machine machine) {
         return cluster >= ClusterVersion.V2_0;
     }
 
+    /** Returns whether the rules of {@link ClusterVersion#V2_1} apply. */
+    public boolean hasV21() {
+        return cluster >= ClusterVersion.V2_1;
+    }
+
     /** See {@code Transaction.version}. */
     public int machineVersion() {
         return machine == null ? 1 : machine.version();

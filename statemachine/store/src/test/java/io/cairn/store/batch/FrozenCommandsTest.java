@@ -31,11 +31,11 @@ class FrozenCommandsTest {
     /** Range reads occur only in transactions. */
     private static final int RANGE = 3;
 
-    /** The tags that version 1.2.0 reads. */
+    /** The tags that version 2.0.0 reads. */
     private static final Set<Integer> RELEASED_TAGS = Set.of(
             1, 2, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 20, 21, 22, 23, 24, 25, 26, 27, 28, 30, 31, 32, 33, 34, 35, 37,
-            38, 40, 41, 50, 51, 52, 60, 61, 62, 63, 64, 65, 66, 67, 68, 69, 70, 71, 72, 73, 74, 75, 76, 80, 81, 82, 83,
-            84, 85, 86, 87, 90, 91, 92);
+            38, 40, 41, 50, 51, 52, 53, 60, 61, 62, 63, 64, 65, 66, 67, 68, 69, 70, 71, 72, 73, 74, 75, 76, 80, 81, 82,
+            83, 84, 85, 86, 87, 90, 91, 92, 93, 94, 95, 96, 97, 98, 99, 100, 101, 102, 103);
 
     private static final Map<RequiredPermission, String> PERMISSIONS = Map.of(
             RequiredPermission.USER,
@@ -80,7 +80,7 @@ class FrozenCommandsTest {
                 .commands()
                 .get(0);
 
-        assertTrue(RELEASED_TAGS.contains(frozen.bytes()[0] & 0xFF) || sent.clusterVersion() > ClusterVersion.V1_2);
+        assertTrue(RELEASED_TAGS.contains(frozen.bytes()[0] & 0xFF) || sent.clusterVersion() > ClusterVersion.V2_0);
     }
 
     private static String rules(Envelope sent) {

@@ -17,7 +17,7 @@ class DeadLetterRangesTest {
         DeadLetterRanges ranges = DeadLetterRanges.NONE;
         List<Range> added = new ArrayList<>();
         for (long first = 1; first < 1000; first += 1 + random.nextInt(9)) {
-            added.add(new Range(first, first + random.nextInt(4)));
+            added.add(new Range(first, first + random.nextInt(4), true));
             ranges = ranges.plus(added.get(added.size() - 1));
             assertTrue(ranges.ranges().size() <= 16);
             for (Range one : added) {
@@ -29,7 +29,8 @@ class DeadLetterRangesTest {
 
     @Test
     void shouldForgetTheRecordsThatAreProcessedAgain() {
-        DeadLetterRanges ranges = DeadLetterRanges.NONE.plus(new Range(2, 5)).plus(new Range(8, 8));
-        assertEquals(List.of(new Range(2, 4)), ranges.upTo(4).ranges());
+        DeadLetterRanges ranges =
+                DeadLetterRanges.NONE.plus(new Range(2, 5, true)).plus(new Range(8, 8, true));
+        assertEquals(List.of(new Range(2, 4, true)), ranges.upTo(4).ranges());
     }
 }

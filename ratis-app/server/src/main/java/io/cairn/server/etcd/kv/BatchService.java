@@ -87,7 +87,7 @@ public final class BatchService implements BatchGrpc.AsyncService, BindableServi
             case TXN -> transaction(request.getTxn());
             case APPEND ->
                 AppendRequests.check(request.getAppend()) == null
-                        ? AppendRequests.operation(request.getAppend())
+                        ? AppendRequests.operation(request.getAppend(), context.reads()::versions)
                         : null;
             case SUBMIT ->
                 MachineService.check(List.of(request.getSubmit())) == null
@@ -103,7 +103,7 @@ public final class BatchService implements BatchGrpc.AsyncService, BindableServi
                 || TxnValidation.check(request, context.limits().txnOps()) != null) {
             return null;
         }
-        Txn txn = KvRequests.txn(request);
+        Txn txn = KvRequests.txn(request, context.reads()::versions);
         return txn.terms().has(Trait.AUDITED) ? null : txn;
     }
 

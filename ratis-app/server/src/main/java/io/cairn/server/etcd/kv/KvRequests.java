@@ -19,8 +19,10 @@ import io.cairn.store.keys.DeleteRange;
 import io.cairn.store.keys.Put;
 import io.cairn.store.keys.Range;
 import io.cairn.store.keys.Txn;
+import io.cairn.store.model.Versions;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.Supplier;
 
 /** Converts validated KV requests to commands and operations. */
 final class KvRequests {
@@ -56,33 +58,35 @@ final class KvRequests {
                 request.getMaxCreateRevision());
     }
 
-    static Txn txn(TxnRequest request) {
+    /** @param versions the cluster's versions, which decide whether it can store the hints of an operation */
+    static Txn txn(TxnRequest request, Supplier<Versions> versions) {
         List<Compare> compares = new ArrayList<>(request.getCompareCount());
         for (io.cairn.api.etcd.Compare compare : request.getCompareList()) {
             compares.add(compare(compare));
         }
-        return new Txn(compares, branch(request.getSuccessList()), branch(request.getFailureList()));
+        return new Txn(
+                compares, branch(request.getSuccessList(), versions), branch(request.getFailureList(), versions));
     }
 
-    private static List<Operation> branch(List<RequestOp> ops) {
+    private static List<Operation> branch(List<RequestOp> ops, Supplier<Versions> versions) {
         List<Operation> operations = new ArrayList<>(ops.size());
         for (RequestOp op : ops) {
-            operations.add(operation(op));
+            operations.add(operation(op, versions));
         }
         return operations;
     }
 
-    private static Operation operation(RequestOp op) {
+    private static Operation operation(RequestOp op, Supplier<Versions> versions) {
         return switch (op.getRequestCase()) {
             case REQUEST_RANGE -> range(op.getRequestRange());
             case REQUEST_PUT -> put(op.getRequestPut());
             case REQUEST_DELETE_RANGE -> deleteRange(op.getRequestDeleteRange());
-            case REQUEST_TXN -> txn(op.getRequestTxn());
-            case REQUEST_APPEND -> AppendRequests.operation(op.getRequestAppend());
+            case REQUEST_TXN -> txn(op.getRequestTxn(), versions);
+            case REQUEST_APPEND -> AppendRequests.operation(op.getRequestAppend(), versions);
             case REQUEST_TRIM -> LogRequests.operation(op.getRequestTrim());
             case REQUEST_RETAIN -> LogRequests.operation(op.getRequestRetain());
             case REQUEST_REDACT -> LogRequests.operation(op.getRequestRedact());
-            case REQUEST_SETTLE_JOBS -> QueueRequests.operation(op.getRequestSettleJobs());
+            case REQUEST_SETTLE_JOBS -> QueueRequests.operation(op.getRequestSettleJobs(), versions);
             case REQUEST_CANCEL_APPEND -> QueueRequests.operation(op.getRequestCancelAppend());
             case REQUEST_DELETE_LOG -> LogRequests.operation(op.getRequestDeleteLog());
             case REQUEST_MOVE_CURSOR -> LogRequests.operation(op.getRequestMoveCursor());

@@ -14,7 +14,6 @@ import io.cairn.api.etcd.RangeStreamResponse;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
 import io.cairn.consensus.UnavailableException;
-import io.cairn.server.logs.AppendRequests;
 import io.cairn.server.logs.LiteralRetention;
 import io.cairn.server.logs.LogAudit;
 import io.cairn.server.metrics.KvCounts;
@@ -157,7 +156,7 @@ public final class KvService extends KVGrpc.KVImplBase {
             call.onError(error.exception());
             return;
         }
-        Txn txn = KvRequests.txn(AppendRequests.storable(request, context.reads()));
+        Txn txn = KvRequests.txn(request, context.reads()::versions);
         if (readOnly) {
             read(request, txn, call);
         } else {

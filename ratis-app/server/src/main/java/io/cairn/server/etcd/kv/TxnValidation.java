@@ -110,7 +110,7 @@ final class TxnValidation {
                 return error;
             }
         }
-        return null;
+        return QueueRequests.checkDeadLetters(branch);
     }
 
     private static boolean onlyRanges(List<RequestOp> branch) {

@@ -15,6 +15,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.keys.Compare;
 import io.cairn.store.keys.Compare.Result;
 import io.cairn.store.keys.Compare.Target;
+import io.cairn.store.model.Versions;
 import org.junit.jupiter.api.Test;
 
 class KvRequestsTest {
@@ -74,7 +75,7 @@ class KvRequestsTest {
     }
 
     private static Compare compare(io.cairn.api.etcd.Compare.Builder compare) {
-        return KvRequests.txn(TxnRequest.newBuilder().addCompare(compare).build())
+        return KvRequests.txn(TxnRequest.newBuilder().addCompare(compare).build(), () -> Versions.INITIAL)
                 .compares()
                 .get(0);
     }

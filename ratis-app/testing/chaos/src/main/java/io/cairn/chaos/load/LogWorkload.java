@@ -112,6 +112,7 @@ public final class LogWorkload {
         actors.add(new TaggedSeats(anywhere(), seats, wrongTaggedReads, numbers()));
         actors.add(new QueueWorker(anywhere(), cluster, jobs, numbers()));
         actors.add(new QueueWorker(anywhere(), cluster, jobs, numbers()));
+        actors.add(new BadJobs(anywhere(), "bad-" + jobs));
         actors.add(new BurstWriter(anywhere(), List.of(kept, trimmed), journal));
         workload.add(actors, readers);
     }
@@ -161,6 +162,7 @@ public final class LogWorkload {
             ShardedConsumer.start(caller.client(), prefix, shardedCopies, outage);
             TrimmedShards.start(caller.client(), trimmedPrefix);
             QueueWorker.start(caller.client(), jobs);
+            BadJobs.start(caller.client(), "bad-" + jobs);
             return Await.value(
                             "the prefix and its copies are read",
                             () -> checkPrefix(caller.client()),
@@ -189,7 +191,10 @@ public final class LogWorkload {
             violations.addAll(TaggedSeats.check(client, seats));
             Optional<List<String>> ofQueue = QueueWorker.check(client, jobs);
             ofQueue.ifPresent(violations::addAll);
-            return ofQueue.flatMap(done -> TrimmedShards.check(client, trimmedPrefix))
+            Optional<List<String>> ofBadJobs = BadJobs.check(client, "bad-" + jobs);
+            ofBadJobs.ifPresent(violations::addAll);
+            return ofQueue.flatMap(_ -> ofBadJobs)
+                    .flatMap(done -> TrimmedShards.check(client, trimmedPrefix))
                     .map(more ->
                             Stream.concat(violations.stream(), more.stream()).toList());
         } catch (CairnException e) {

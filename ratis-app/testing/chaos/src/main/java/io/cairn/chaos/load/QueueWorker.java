@@ -63,8 +63,8 @@ final class QueueWorker implements Actor {
                 throw job.retryAfter(PACE);
             }
             if (kind == 1) {
-                // The commit now races with the next holder of the job.
-                job.extend(Duration.ZERO);
+                // The deadline now races with the end of the handler.
+                job.extend(PACE);
                 TimeUnit.MILLISECONDS.sleep(PACE.toMillis());
             }
             return ShardedConsumer.copy(List.of(job.record()), "copies-of-" + log);

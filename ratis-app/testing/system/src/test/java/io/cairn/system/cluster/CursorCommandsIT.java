@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.cairn.cli.CliInProcess;
 import io.cairn.client.CairnClient;
 import io.cairn.client.ConsumerOptions;
+import io.cairn.client.Cursor;
 import io.cairn.client.CursorConsumer;
 import io.cairn.client.Log;
 import io.cairn.testkit.Await;
@@ -84,9 +85,12 @@ class CursorCommandsIT {
                     jobs.consume("worker", ConsumerOptions.DEFAULTS.maxBackoff(Duration.ofMillis(50)), job -> {
                         throw new IOException("the database is down");
                     })) {
-                Await.until("it is blocked", () -> !blocked.problems().isEmpty());
+                Await.until("it is blocked", () -> jobs.cursors().get(0).state() == Cursor.State.BLOCKED);
+                assertThat(blocked.problems()).isNotEmpty();
+                assertThat(cairn(0, "log cursor list")).contains("blocked: a record has failed");
                 assertThat(cairn(12, "log read jobs --cursor=worker")).contains("a running consumer holds the cursor");
-                assertThat(cairn(1, "doctor")).contains("the cursor worker of jobs has been stuck before a record");
+                assertThat(cairn(1, "doctor"))
+                        .contains("the cursor worker of jobs is blocked, because a record has failed");
             }
             assertThat(records(cairnProcess(0, "log read jobs --cursor=worker -- cat")))
                     .containsExactly("c", "d");

@@ -10,7 +10,9 @@ import { badge } from "./values.js";
 const PAGE_CURSORS = 100;
 const NAMED_IN_SUMMARY = 3;
 
-const urgency = (summary) => (summary.error ? 2 : summary.lag > 0 || summary.lag_incomplete ? 1 : 0);
+const TROUBLES = { NEEDS_RESET: "needs a reset", BLOCKED: "blocked", NO_WORKERS: "without workers" };
+
+const urgency = ({ state }) => (state in TROUBLES ? 2 : state === "BEHIND" ? 1 : 0);
 
 /** Returns the cursors that read from the logs, those that need attention first. */
 export async function listCursors(logs, signal) {
@@ -83,12 +85,10 @@ function cells(summary) {
   ];
 }
 
-function progress({ lag = 0, lag_incomplete: incomplete, oldest_time_ms: oldest, failures, error }) {
-  if (error) {
-    return `stopped, because ${error.slice(error.indexOf("; ") + 2)}`;
-  }
-  if (Number(lag) === 0 && !incomplete) {
+function progress({ state, state_cause: cause, lag = 0, lag_incomplete: incomplete, oldest_time_ms: oldest, failures }) {
+  if (state === "CAUGHT_UP") {
     return "caught up";
   }
-  return `${incomplete ? "at least " : ""}${plural(lag, "record")} behind${oldest ? `, for ${span(Date.now() - oldest)}` : ""}${failures ? `, ${plural(failures, "failed attempt")}` : ""}`;
+  const backlog = `${incomplete ? "at least " : ""}${plural(lag, "record")} behind${oldest ? `, for ${span(Date.now() - oldest)}` : ""}`;
+  return state in TROUBLES ? `${TROUBLES[state]}, because ${cause}; ${backlog}` : `${backlog}${failures ? `, ${plural(failures, "failed attempt")}` : ""}`;
 }

@@ -1,4 +1,4 @@
-package io.cairn.client;
+package io.cairn.client.internal.engine;
 
 import io.cairn.api.log.CursorShard;
 import java.util.ArrayList;

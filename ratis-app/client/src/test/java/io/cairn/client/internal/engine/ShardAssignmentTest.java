@@ -1,4 +1,4 @@
-package io.cairn.client;
+package io.cairn.client.internal.engine;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertTrue;

@@ -1,0 +1,79 @@
+package io.cairn.server.logs;
+
+import com.google.protobuf.ByteString;
+import io.cairn.api.error.ApiError;
+import io.cairn.api.log.ClaimCursorRequest;
+import io.cairn.api.log.CursorName;
+import io.cairn.api.log.CursorResponse;
+import io.cairn.api.log.CursorSummary;
+import io.cairn.api.log.DescribeCursorResponse;
+import io.cairn.api.log.StoredRecord;
+import io.cairn.api.log.TakeJobsRequest;
+import io.cairn.api.log.TakeJobsResponse;
+import io.cairn.store.View;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.logs.ClaimCursor;
+import io.cairn.store.logs.LogView;
+import io.cairn.store.logs.TakeJobs;
+import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
+import java.util.List;
+
+/** The server's own conversions between the messages of {@code log.proto} and the store. */
+public final class LogWire {
+    private LogWire() {}
+
+    public static void require(ApiError invalid) {
+        if (invalid != null) {
+            throw invalid.exception();
+        }
+    }
+
+    public static CursorId cursor(CursorName name) {
+        return LogRequests.cursor(name);
+    }
+
+    public static ClaimCursor claim(ClaimCursorRequest request) {
+        require(LogRequests.check(request));
+        return LogRequests.operation(request);
+    }
+
+    public static TakeJobs take(TakeJobsRequest request, Versions versions) {
+        require(QueueRequests.check(request));
+        return QueueRequests.operation(request, () -> versions);
+    }
+
+    public static TakeJobsResponse taken(View view, TakeJobs command, Outcome.Taken taken) {
+        TakeJobsResponse.Builder response = TakeJobsResponse.newBuilder();
+        QueueCalls.addJobs(view.logs(), command, taken, response);
+        return response.build();
+    }
+
+    public static DescribeCursorResponse describe(View view, CursorId cursor) {
+        return LogResponses.shards(view, cursor);
+    }
+
+    public static List<CursorSummary> list(View view, CursorLags lags) {
+        return lags.of(view, _ -> true).stream().map(LogResponses::summary).toList();
+    }
+
+    public static RequiredPermission toRead(LogSelector logs) {
+        return LogRequests.toRead(logs);
+    }
+
+    public static StoredRecord record(LogView.LogRecord record) {
+        return RecordPage.labels(record.labels()).toBuilder()
+                .setLog(record.log())
+                .setPosition(record.position())
+                .setSequence(record.sequence())
+                .setTimeMs(record.timeMillis())
+                .setValue(ByteString.copyFrom(record.bytes().duplicate()))
+                .build();
+    }
+
+    public static CursorResponse cursor(Outcome outcome) {
+        return LogResponses.cursor(outcome);
+    }
+}
