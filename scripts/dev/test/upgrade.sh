@@ -8,7 +8,7 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
-readonly FROM=8 TO=9
+readonly FROM=9 TO=10
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
 readonly MEMBERS=n1=http://127.0.1.1:2380,n2=http://127.0.1.2:2380,n3=http://127.0.1.3:2380
 readonly START_SECONDS=180

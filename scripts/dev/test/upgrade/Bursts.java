@@ -1,4 +1,5 @@
 import io.cairn.client.CairnClient;
+import io.cairn.client.ConsumerOptions;
 import io.cairn.client.Op;
 import io.cairn.common.Bytes;
 import java.nio.file.Files;
@@ -21,7 +22,8 @@ public final class Bursts {
         try (CairnClient client = CairnClient.builder(List.of(args[0].split(",")))
                 .requestTimeout(TIMEOUT)
                 .build()) {
-            client.logs("burst/").consume("gatherer", record -> List.of(Op.append("gathered", record.value())));
+            client.logs("burst/")
+                    .consume("gatherer", ConsumerOptions.DEFAULTS.shards(4), record -> List.of(Op.append("gathered", record.value())));
             while (!Files.exists(Path.of(args[1]))) {
                 burst(client, ++bursts);
                 Thread.sleep(200);

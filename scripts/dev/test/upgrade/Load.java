@@ -1,4 +1,5 @@
 import io.cairn.client.CairnClient;
+import io.cairn.client.ConsumerOptions;
 import io.cairn.client.KeyValue;
 import io.cairn.client.Op;
 import io.cairn.client.Start;
@@ -38,6 +39,9 @@ public final class Load {
                 client.log("bulk").append(bulk);
             }
             client.log("events").consume("copier", event -> List.of(Op.append("copies", event.value())));
+            // The client of this build shares this cursor; see Bursts.java.
+            client.logs("burst/")
+                    .consume("gatherer", ConsumerOptions.DEFAULTS.shards(4), record -> List.of(Op.append("gathered", record.value())));
             System.out.println("filled the log");
             long last = 0;
             while (!Files.exists(Path.of(args[1]))) {

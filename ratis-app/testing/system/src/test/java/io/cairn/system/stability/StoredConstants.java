@@ -1,5 +1,8 @@
 package io.cairn.system.stability;
 
+import io.cairn.store.logs.WriteBounds;
+import io.cairn.store.logs.SettleJobs;
+import io.cairn.store.model.JobLoss;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.store.keys.Compare;
 import io.cairn.store.keys.Range;
@@ -28,7 +31,10 @@ final class StoredConstants {
     private static final List<Class<? extends Enum<?>>> STORED_BY_ORDINAL = List.of(
             Alarm.Type.class,
             Family.class,
+            JobLoss.class,
             LogGap.Kind.class,
+            SettleJobs.Verdict.class,
+            WriteBounds.class,
             MachineState.Source.class,
             Compare.Result.class,
             Compare.Target.class,
