@@ -11,7 +11,7 @@
 # The parts of the long tier, which need root:
 #   peers         the slow tests with peer processes: partitions, membership, clocks, leases, TLS
 #   storage       the slow storage tests with peer processes: crashes, full disks, corruption, snapshots, restores
-#   simulation    the simulation with 100,000 seeds, and with each safety check disabled in turn
+#   simulation    the simulations with 100,000 seeds, and with each safety check disabled in turn
 #   libraries     the slow tests of the other modules
 #   conformance   comparisons with etcd, and etcd's clients against both systems
 #   scripts       the scripts, TLS, a full disk, Maven projects that use Cairn, the examples in the docs, and the
@@ -45,8 +45,8 @@ readonly DEV=$CAIRN_HOME/scripts/dev
 readonly PARTS=(peers storage simulation libraries conformance scripts recovery migration packages kubernetes races scenarios chaos disasters coverage lint outdated)
 # No new scenario or chaos run starts after this many minutes, so that each part completes within 25 minutes.
 readonly CAMPAIGN_MINUTES=20
-# Replaces HANG_MINUTES for the slow simulations, which need about half an hour of CPU time.
-readonly SIMULATION_HANG_MINUTES=180
+# Replaces HANG_MINUTES for the slow simulations, which need about three hours of CPU time.
+readonly SIMULATION_HANG_MINUTES=360
 # The modules that take about half of the time of the unit and integration tests.
 readonly FIRST_GROUP=ratis-app/consensus,ratis-app/client,ratis-app/embedded,ratis-app/testing/system,ratis-app/testing/explorer
 
@@ -156,7 +156,7 @@ part_conformance() { maven_tests verify -DskipPackages --projects ratis-app/test
 
 # Other test JVMs disable the optimizing compiler, without which the simulations take several times as long.
 part_simulation() {
-  slow_tests ratis-app/consensus simulation -Dtest.jvm.small='-Xmx1g -XX:+UseParallelGC' \
+  slow_tests ratis-app/consensus,ratis-app/testing/simulation simulation -Dtest.jvm.small='-Xmx1g -XX:+UseParallelGC' \
     -Dsurefire.timeout=$((60 * SIMULATION_HANG_MINUTES))
 }
 

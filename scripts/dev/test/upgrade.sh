@@ -197,11 +197,11 @@ expect "a second finalize" '^Nothing to finalize' cairn upgrade finalize
 
 step "the release is refused: after a crash, on its own data, and as a new member"
 signal=KILL stop n1
-refused n1 "was written by a newer build"
+refused n1 "was written by a newer build|has format $TO"
 start current n1
 serving n1
 stop n1
-refused n1 "was written by a newer build"
+refused n1 "was written by a newer build|has format $TO"
 rm -r "$root/n1"
 refused n1 "cannot join: the cluster is at version $TO"
 start current n1

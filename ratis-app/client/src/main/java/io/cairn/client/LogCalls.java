@@ -12,6 +12,8 @@ import io.cairn.api.log.CursorShard;
 import io.cairn.api.log.DeleteCursorRequest;
 import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.DescribeCursorResponse;
+import io.cairn.api.log.EraseRequest;
+import io.cairn.api.log.EraseResponse;
 import io.cairn.api.log.InfoRequest;
 import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.ListDelayedRequest;
@@ -106,6 +108,10 @@ final class LogCalls implements AutoCloseable {
     ListDelayedResponse delayed(ListDelayedRequest request) {
         BeforeCalls.run();
         return Calls.await(keys.read(LogGrpc.getListDelayedMethod(), request));
+    }
+
+    EraseResponse erase(EraseRequest request) {
+        return Calls.await(calls.startWrite(() -> keys.write(LogGrpc.getEraseMethod(), request), Function.identity()));
     }
 
     CursorResponse claim(ClaimCursorRequest.Builder request) {

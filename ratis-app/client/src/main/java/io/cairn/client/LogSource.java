@@ -312,6 +312,16 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     }
 
     /**
+     * Prepares a new cursor or queue for a user who may only read these logs. Without that, creating it fails with REJECTED if their
+     * retention {@linkplain Log.Retention#waitingForCursors() waits for cursors}. If the caller may write the logs, retention waits for
+     * the cursor from now on. Otherwise the caller accepts that it does not. Does nothing if the cursor exists. Needs cluster version 10.
+     */
+    @Preview
+    public final void reserveCursor(String cursor) {
+        new StoredCursor(this, cursor).reserve();
+    }
+
+    /**
      * Reads the records that a cursor has not passed, like {@link #read(Start)}. The cursor and its consumer are not
      * affected.
      *

@@ -17,6 +17,7 @@ import io.cairn.common.Preview;
 import io.cairn.common.Request;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
@@ -144,6 +145,16 @@ public final class Op {
     @Preview
     public static Op redact(String log, long position) {
         return redact(RedactRequest.newBuilder().setLog(log).setPosition(position));
+    }
+
+    /**
+     * Like {@link #redact(String, long)}, but the record keeps those of its tags that are given. Needs cluster version 10 unless there
+     * are none.
+     */
+    @Preview
+    public static Op redact(String log, long position, Set<String> keptTags) {
+        return redact(
+                RedactRequest.newBuilder().setLog(log).setPosition(position).addAllKeepTags(keptTags));
     }
 
     private static Op redact(RedactRequest.Builder request) {

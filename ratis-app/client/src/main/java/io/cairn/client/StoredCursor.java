@@ -39,6 +39,10 @@ record StoredCursor(LogSource source, String name) {
         claim(ClaimCursorRequest.newBuilder().setProtect(true));
     }
 
+    void reserve() {
+        claim(ClaimCursorRequest.newBuilder().setReserve(true));
+    }
+
     private void claim(ClaimCursorRequest.Builder step) {
         if (source.calls.claim(step.setCursor(source.cursorName(name))).getEpoch() == 0) {
             throw failure(Kind.NOT_FOUND, missing());

@@ -44,6 +44,9 @@ public record NewRecord(Bytes value, Map<String, String> headers, Set<String> ta
     /** The header with the time at which an imported record was first appended, in the format of RFC 3339. */
     public static final String ORIGINAL_TIME = "cairn-time";
 
+    /** The header with which a dead letter names the log of its original. Erasing a tag in that log also erases the copy. */
+    public static final String ORIGIN_LOG = "cairn-origin-log";
+
     private static final int NAME_BYTES_MAX = 255;
 
     /**

@@ -75,6 +75,13 @@ final class MachineCalls {
     }
 
     private static CairnException refused(Outcome outcome) {
+        if (outcome instanceof Outcome.AlreadyApplied) {
+            return new CairnException(
+                    CairnException.Kind.RESPONSE_LOST,
+                    CairnException.Applied.YES,
+                    "the command was applied, and its result is no longer stored",
+                    null);
+        }
         if (outcome instanceof Outcome.Failed failed) {
             Throwable thrown = failed.cause();
             return thrown instanceof Rejection rejection

@@ -356,7 +356,12 @@ class ConsumerSafetyIT {
                 Log.Retention waiting = Log.Retention.NONE.records(1).waitingForCursors();
                 assertEquals(1, orders.retain(waiting).first());
 
-                app.log("orders").resetCursor("billing-later", Start.OLDEST);
+                Runnable create = () -> app.log("orders").resetCursor("billing-later", Start.OLDEST);
+                assertTrue(assertThrows(CairnException.class, create::run)
+                        .getMessage()
+                        .contains("cursor reserve"));
+                app.log("orders").reserveCursor("billing-later");
+                create.run();
                 assertThrows(CairnException.class, () -> app.log("orders").protectCursor("billing-later"));
                 orders.retain(waiting);
                 assertEquals(

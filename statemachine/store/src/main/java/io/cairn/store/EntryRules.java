@@ -39,7 +39,7 @@ record EntryRules(
                 metadata.timeMillis(),
                 entry.clockMillis(),
                 machineRules::versions,
-                budget::take);
+                budget);
         MachineTimers timers = new MachineTimers(userData, budget::take);
         CommandTransaction.Context transactions = new CommandTransaction.Context(
                 state.keys(), userData, logs, timers, metadata.timeMillis(), budget::take);

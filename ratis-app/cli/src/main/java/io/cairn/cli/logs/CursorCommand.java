@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
             CursorCommand.ListCursors.class,
             CursorCommand.Reset.class,
             CursorCommand.Protect.class,
+            CursorCommand.Reserve.class,
             CursorCommand.Delete.class
         })
 final class CursorCommand extends CommandGroup {
@@ -102,6 +103,28 @@ final class CursorCommand extends CommandGroup {
         @Override
         protected int run(CairnClient client) {
             source.in(client).protectCursor(name);
+            return ExitCode.OK;
+        }
+    }
+
+    @Command(
+            name = "reserve",
+            description = {
+                "Prepares a new cursor or queue for a user who may only read its logs",
+                "",
+                "Without this, that user cannot create it on logs whose retention waits for cursors. If you may write the logs,"
+                        + " retention waits for it from now on. Otherwise you accept that it can miss records."
+            })
+    static final class Reserve extends ClientCommand {
+        @Mixin
+        private final SourceOptions source = new SourceOptions();
+
+        @Parameters(index = "1", paramLabel = "CURSOR", description = "name of the cursor")
+        private String name = "";
+
+        @Override
+        protected int run(CairnClient client) {
+            source.in(client).reserveCursor(name);
             return ExitCode.OK;
         }
     }

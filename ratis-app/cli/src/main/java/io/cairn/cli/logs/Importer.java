@@ -50,6 +50,7 @@ final class Importer implements AutoCloseable {
     private long bytes;
     private long imported;
     private long present;
+    private final AtomicLong redacted = new AtomicLong();
     private final AtomicLong trimmed = new AtomicLong();
 
     Importer(CairnClient client, boolean skipsTrimmed) {
@@ -111,9 +112,7 @@ final class Importer implements AutoCloseable {
                         run.get(0).log(),
                         Append.of(run.stream().map(RecordLine::record).toList())
                                 .at(run.get(0).position())));
-                run.stream()
-                        .filter(RecordLine::isRedacted)
-                        .forEach(line -> operations.add(Op.redact(line.log(), line.position())));
+                run.stream().filter(RecordLine::isRedacted).forEach(line -> operations.add(line.redaction()));
                 start = end;
             }
         }
@@ -159,6 +158,12 @@ final class Importer implements AutoCloseable {
                                     + "; " + NEW_POSITIONS);
                 }
             }
+            for (int i = 0; i < stored.size(); i++) {
+                if (lines.get(i).erases(stored.get(i))) {
+                    client.kv().commit(Txn.when().then(lines.get(i).redaction()));
+                    redacted.incrementAndGet();
+                }
+            }
             return first.position() + stored.size();
         } catch (CairnException e) {
             if (e.kind() == Kind.WRONG_POSITION) {
@@ -196,6 +201,11 @@ final class Importer implements AutoCloseable {
     /** Returns the number of records that were skipped because their log was trimmed beyond their position. */
     long trimmed() {
         return trimmed.get();
+    }
+
+    /** Returns the number of stored records that were redacted, because their lines are. */
+    long redacted() {
+        return redacted.get();
     }
 
     @Override

@@ -94,6 +94,7 @@ final class LogImportCommand extends ClientCommand {
                             .put("imported", importer.imported())
                             .put("present", importer.present())
                             .put("trimmed", importer.trimmed())
+                            .put("redacted", importer.redacted())
                             .put("logs", next.size()),
                     summary(importer));
         }
@@ -133,6 +134,7 @@ final class LogImportCommand extends ClientCommand {
     private String summary(Importer importer) {
         return "imported " + Counts.records(importer.imported()) + " of " + Counts.logs(next.size())
                 + (importer.present() > 0 ? ", skipped " + importer.present() + " that were already stored" : "")
+                + (importer.redacted() > 0 ? ", redacted " + importer.redacted() + " of those" : "")
                 + (importer.trimmed() > 0 ? ", skipped " + importer.trimmed() + " at positions that are trimmed" : "");
     }
 }

@@ -34,6 +34,9 @@ final class PurgeCommand extends ClientCommand {
     /** The default timeout for one peer, in which a disk can rewrite several terabytes. */
     private static final Duration TIMEOUT = Duration.ofHours(24);
 
+    /** The cluster does not remember its former members. */
+    private static final String UNCHECKED = "the data directories of removed members, and the peers' log files";
+
     @Option(
             names = "--backups",
             paramLabel = "TARGET",
@@ -66,7 +69,11 @@ final class PurgeCommand extends ClientCommand {
     private Snapshots.Purge purge(CairnClient client, Peers.Peer peer) throws InterruptedException {
         if (peer.endpoint().isEmpty()) {
             return new Snapshots.Purge(
-                    0, peer.started() ? List.of("it has no client port; " + Peers.CLIENT_PORT_ADVICE) : List.of());
+                    0,
+                    List.of(
+                            peer.started()
+                                    ? "it has no client port; " + Peers.CLIENT_PORT_ADVICE
+                                    : "it was not checked, and may have a part of a snapshot; start it, or remove it and delete its data directory"));
         }
         CompletableFuture<Peers.Response<Snapshots.Purge>> call = Peers.start(
                 peer.endpoint(),
@@ -102,18 +109,25 @@ final class PurgeCommand extends ClientCommand {
     }
 
     private void report(List<Json> peers, List<String> backups, List<String> schedules) {
-        output(() -> new Json().put("peers", peers).put("backups", backups).put("schedules", schedules), () -> {
-            backups.forEach(backup -> console()
-                    .line("may still have the data: the backup " + backup
-                            + ", and the entries that were archived after it"));
-            if (targets.isEmpty()) {
-                console()
-                        .line(
-                                "Every backup that was saved before now may still have the data. To list them, add --backups=TARGET");
-                schedules.forEach(schedule -> console().line("backup schedule: " + schedule));
-            } else if (backups.isEmpty()) {
-                console().line("No backup in " + String.join(" or ", targets) + " is older than the purge");
-            }
-        });
+        output(
+                () -> new Json()
+                        .put("peers", peers)
+                        .put("backups", backups)
+                        .put("schedules", schedules)
+                        .put("unchecked", UNCHECKED),
+                () -> {
+                    console().line("Not checked: " + UNCHECKED);
+                    backups.forEach(backup -> console()
+                            .line("may still have the data: the backup " + backup
+                                    + ", and the entries that were archived after it"));
+                    if (targets.isEmpty()) {
+                        console()
+                                .line(
+                                        "Every backup that was saved before now may still have the data. To list them, add --backups=TARGET");
+                        schedules.forEach(schedule -> console().line("backup schedule: " + schedule));
+                    } else if (backups.isEmpty()) {
+                        console().line("No backup in " + String.join(" or ", targets) + " is older than the purge");
+                    }
+                });
     }
 }

@@ -9,6 +9,7 @@ import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
 import io.cairn.cli.text.Json;
 import io.cairn.client.LogRecord;
+import io.cairn.client.Op;
 import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
 import java.time.OffsetDateTime;
@@ -60,7 +61,9 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
         return new RecordLine(
                 text(json.get("log"), "log"),
                 position(json),
-                isRedacted ? NewRecord.of(Bytes.EMPTY) : new NewRecord(value(json), headers(json), tags(json)),
+                isRedacted
+                        ? new NewRecord(Bytes.EMPTY, Map.of(), tags(json))
+                        : new NewRecord(value(json), headers(json), tags(json)),
                 isRedacted);
     }
 
@@ -159,6 +162,15 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
         return stored.isRedacted()
                 || isRedacted
                 || record.equals(new NewRecord(stored.value(), headers, stored.tags()));
+    }
+
+    /** Returns whether this line is redacted, and a stored record still has more than it. */
+    boolean erases(LogRecord stored) {
+        return isRedacted && !(stored.isRedacted() && record.tags().containsAll(stored.tags()));
+    }
+
+    Op redaction() {
+        return Op.redact(log, position, record.tags());
     }
 
     long bytes() {

@@ -11,6 +11,7 @@ import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -56,6 +57,9 @@ final class RetainCommand extends LogCommand.Summary {
     @Option(names = "--inherit", description = "remove these limits, so that those of a shorter prefix apply")
     private boolean inherits;
 
+    @Mixin
+    private final Confirmation confirmation = new Confirmation();
+
     private Log.Retention retention = Log.Retention.NONE;
 
     @Override
@@ -99,6 +103,11 @@ final class RetainCommand extends LogCommand.Summary {
     }
 
     private int retain(Logs logs) {
+        // An unset shell variable also gives the empty prefix.
+        if (name.isEmpty() && (deletesEmpty || !retention.equals(Log.Retention.NONE))) {
+            confirmation.require(
+                    console(), "the prefix is empty, so these limits trim every log that has none of its own");
+        }
         if (inherits) {
             logs.inheritRetention();
         } else {

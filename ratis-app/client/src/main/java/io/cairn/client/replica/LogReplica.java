@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Replicas store snapshots in the logs {@code NAME/snapshot-0} and {@code NAME/snapshot-1} and trim the commands
  * that the snapshots cover. No other client may write to the snapshot logs, trim the log of commands, or set a
- * retention on any of these logs.
+ * retention on any of these logs. Replicas exempt them from the retention of a prefix.
  *
  * <pre>{@code
  * try (LogReplica<Seats> seats = LogReplica.open(client, "seats", Seats::new)) {
@@ -64,10 +64,14 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     private final PendingResults<S> results;
     private volatile boolean closed;
 
+    /** Whether the log of commands is known to inherit no retention. A deletion or a restore can undo that. */
+    private volatile boolean isExempt;
+
     private LogReplica(CairnClient client, String name, Supplier<S> empty, SnapshotRule rule) {
         this.name = name;
         this.commands = client.log(name);
         this.snapshots = new SnapshotPair<>(client, name, empty);
+        snapshots.exemptExisting();
         this.local = new ReplicaState<>(name, snapshots.restore());
         this.writer = new SnapshotWriter<>(name, commands, local, snapshots, rule);
         this.results = new PendingResults<>(name, local);
@@ -141,6 +145,10 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
             throw new IllegalArgumentException(
                     "the command has the format that is reserved for recording the state's name and version");
         }
+        if (!isExempt) {
+            local.beforeCommand(() -> SnapshotPair.exempt(commands));
+            isExempt = true;
+        }
         local.announce(commands::append);
     }
 
@@ -209,6 +217,7 @@ public final class LogReplica<S extends MemoryState> implements AutoCloseable {
     private void startOver() throws InterruptedException {
         while (true) {
             try {
+                isExempt = false;
                 local.replace(snapshots.restore());
                 return;
             } catch (CairnException e) {

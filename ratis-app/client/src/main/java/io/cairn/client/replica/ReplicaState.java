@@ -102,12 +102,17 @@ final class ReplicaState<S extends MemoryState> {
         StateAt<S> now = current;
         StateId own = StateId.of(now.state());
         if (!own.equals(now.active())) {
-            try {
-                resultOf(() -> append.applyAsLong(own.encode()));
-            } catch (CairnException e) {
-                // Regardless of the outcome of this append, the caller's command has not been sent.
-                throw new CairnException(e.kind(), Applied.NO, String.valueOf(e.getMessage()), e);
-            }
+            beforeCommand(() -> resultOf(() -> append.applyAsLong(own.encode())));
+        }
+    }
+
+    /** Runs a write that must precede the caller's command. Regardless of its outcome, that command has not been sent. */
+    void beforeCommand(Runnable write) {
+        checkCaller();
+        try {
+            write.run();
+        } catch (CairnException e) {
+            throw new CairnException(e.kind(), Applied.NO, String.valueOf(e.getMessage()), e);
         }
     }
 

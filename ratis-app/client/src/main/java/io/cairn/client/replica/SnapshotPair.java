@@ -31,6 +31,8 @@ final class SnapshotPair<S extends MemoryState> {
      */
     private static final int RESTORE_ATTEMPTS_MAX = 5;
 
+    private static final List<String> SUFFIXES = List.of("/snapshot-1", "/snapshot-0");
+
     private final CairnClient client;
     private final String name;
     private final Log commands;
@@ -45,10 +47,32 @@ final class SnapshotPair<S extends MemoryState> {
 
     /** Returns the current state of both snapshot logs, starting with the log that has the newer snapshot. */
     List<SnapshotLog> survey() {
-        return Stream.of("/snapshot-1", "/snapshot-0")
+        return SUFFIXES.stream()
                 .map(suffix -> SnapshotLog.survey(client, name + suffix))
                 .sorted(Comparator.comparingLong(SnapshotLog::position).reversed())
                 .toList();
+    }
+
+    /** Keeps the retention of a prefix from trimming those of the three logs that exist. */
+    void exemptExisting() {
+        Stream.concat(Stream.of(""), SUFFIXES.stream())
+                .map(suffix -> client.log(name + suffix))
+                .filter(log -> log.info().next() > 1)
+                .forEach(SnapshotPair::exempt);
+    }
+
+    /** Leaves it to other replicas if this user may only read. A retention that was set for the log itself stays. */
+    static void exempt(Log log) {
+        try {
+            Log.Info info = log.info();
+            if (info.inheritsRetention() || info.retention().equals(Log.Retention.NONE)) {
+                log.retain(Log.Retention.NONE);
+            }
+        } catch (CairnException e) {
+            if (e.kind() != Kind.PERMISSION_DENIED) {
+                throw e;
+            }
+        }
     }
 
     /** Returns the state of the newest loadable snapshot, or else the initial state if no command has been trimmed. */
@@ -121,6 +145,7 @@ final class SnapshotPair<S extends MemoryState> {
         Optional<SnapshotLog> kept =
                 logs.stream().filter(log -> intact(log).isPresent()).findFirst();
         SnapshotLog target = logs.get(kept.equals(Optional.of(logs.get(1))) ? 0 : 1);
+        exempt(client.log(target.name()));
         target.overwrite(saved, Op.trim(name, kept.map(SnapshotLog::position).orElse(1L)));
     }
 }

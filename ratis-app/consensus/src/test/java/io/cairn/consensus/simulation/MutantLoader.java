@@ -2,6 +2,7 @@ package io.cairn.consensus.simulation;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
 
+import io.cairn.testkit.Checkout;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
@@ -11,13 +12,15 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 
 /** Reloads Cairn's classes, and compiles one of them from a modified copy of its source. */
 public final class MutantLoader extends ClassLoader {
-    /** Relative to this module, in which its tests run. */
-    private static final List<Path> SOURCES =
-            List.of(Path.of("src/main/java"), Path.of("../../statemachine/store/src/main/java"));
+    private static final List<Path> SOURCES = Stream.of(
+                    "ratis-app/consensus", "ratis-app/server", "ratis-app/client", "statemachine/store")
+            .map(module -> Checkout.ROOT.resolve(module + "/src/main/java"))
+            .toList();
 
     private final Path classes;
 
@@ -32,7 +35,7 @@ public final class MutantLoader extends ClassLoader {
      * @param type the name of the class, relative to io.cairn
      * @param piece the fragment, which must occur exactly once when line breaks are ignored
      */
-    static String[] split(String type, String piece) throws IOException {
+    public static String[] split(String type, String piece) throws IOException {
         String name = "io/cairn/" + type.replace('.', '/') + ".java";
         Path source = SOURCES.stream()
                 .map(root -> root.resolve(name))

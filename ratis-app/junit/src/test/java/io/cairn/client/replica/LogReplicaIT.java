@@ -579,4 +579,19 @@ class LogReplicaIT {
                             .text());
         }
     }
+
+    @Test
+    void shouldInheritNoRetention() {
+        client.logs(name).retain(Log.Retention.NONE.records(1), true);
+        try (LogReplica<Seats> seats = LogReplica.open(client, name, Seats::new)) {
+            List.of("12A ana", "12B bo").forEach(seats::submit);
+        }
+        assertEquals(1, log.info().first());
+
+        client.logs(name).retain(Log.Retention.NONE.records(100));
+        log.inheritRetention();
+        LogReplica.open(client, name, Seats::new).close();
+        assertEquals(Log.Retention.NONE, log.info().retention());
+        client.logs(name).inheritRetention();
+    }
 }

@@ -6,12 +6,14 @@ import io.cairn.consensus.SnapshotControl;
 import io.cairn.consensus.SnapshotControl.SnapshotMetadata;
 import io.cairn.consensus.SnapshotControl.SnapshotResult;
 import io.cairn.consensus.directory.DataDirectory;
+import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.space.Defragmentation;
 import io.cairn.store.Residue;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.cluster.Tick;
+import io.cairn.store.sessions.ForgetResults;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -44,12 +46,23 @@ public record DiskPurge(
         return context.reads()
                 .linearizable()
                 .thenAccept(View::close)
+                .thenCompose(_ -> forgetResults(response))
                 .thenCompose(current ->
                         await(this::isSwept, response, "a large trim or deletion is still in progress; try again"))
                 .thenCompose(swept -> rewrite(new Residue(store), response))
                 .thenCompose(rewritten -> truncate.get())
                 .thenCompose(
                         taken -> snapshots.retireAllButNewest().thenApply(kept -> describe(taken, kept, response)));
+    }
+
+    private CompletableFuture<?> forgetResults(PurgeResponse.Builder response) {
+        if (context.reads().versions().hasV21()) {
+            return context.proposals()
+                    .propose(new ForgetResults(), Requester.CLUSTER)
+                    .thenApply(Replies::accepted);
+        }
+        response.addRemains("the results that are kept for retries; run `cairn upgrade finalize`, and try again");
+        return CompletableFuture.completedFuture(null);
     }
 
     private boolean isSwept() {

@@ -8,6 +8,7 @@ import io.cairn.store.logs.LogReader.Backlog;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
+import io.cairn.store.model.LogGap;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -16,11 +17,12 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Counts the records after each cursor, which its consumer has yet to process. For a cursor on a prefix of log names,
- * this requires a scan. As long as the cursor does not move, each scan continues where the previous one ended, so an
- * idle cursor is cheap however busy other logs are. Thread-safe.
+ * this requires a scan. Each scan continues where the previous one ended, so a cursor is cheap however far behind it is,
+ * and however busy other logs are. Thread-safe.
  */
 public final class CursorLags {
     /**
@@ -28,7 +30,7 @@ public final class CursorLags {
      */
     private static final int ROWS_MAX = 1 << 20;
 
-    private final Map<LogView.Cursor, Backlog> counted = new HashMap<>();
+    private final Map<Counted, BacklogCount> counted = new HashMap<>();
 
     private final Map<CursorId, Stall> stalls = new HashMap<>();
     private final Map<CursorId, Stall> unattended = new HashMap<>();
@@ -37,13 +39,26 @@ public final class CursorLags {
     /** The progress of a cursor that has work to do, and when it was first seen there. */
     private record Stall(List<Long> progress, long sinceNanos) {}
 
+    /** What a count depends on. Records after a cursor disappear only if it misses them, or if they lose its tag. */
+    private record Counted(
+            CursorId id, long epoch, @Nullable LogGap gap, long redactions) {
+        static Counted of(View view, LogView.Cursor cursor) {
+            return new Counted(
+                    cursor.id(),
+                    cursor.epoch(),
+                    cursor.gap(),
+                    cursor.tag().isEmpty() ? 0 : view.logs().redactions());
+        }
+    }
+
     public CursorLags(Clock clock) {
         this.clock = clock;
     }
 
     synchronized List<CursorLag> of(View view, Predicate<CursorId> wanted) {
         List<LogView.Cursor> all = view.logs().cursors();
-        counted.keySet().retainAll(Set.copyOf(all));
+        counted.keySet()
+                .retainAll(all.stream().map(cursor -> Counted.of(view, cursor)).collect(Collectors.toSet()));
         Set<CursorId> ids = all.stream().map(LogView.Cursor::id).collect(Collectors.toSet());
         stalls.keySet().retainAll(ids);
         unattended.keySet().retainAll(ids);
@@ -70,7 +85,7 @@ public final class CursorLags {
         }
         LogView.Cursor cursor = shards.getFirst();
         LogReader reader = view.logs().reader(id.logs(), cursor.tag());
-        Backlog backlog = backlog(reader, cursor, queue, rowsMax);
+        Backlog backlog = backlog(view, reader, cursor, queue, rowsMax);
         boolean isBlocked =
                 !CursorHealth.jobObstacle(queue, cursor.claim().failures()).isEmpty();
         boolean hasWork = queue.hasReturned() || backlog.records() > queue.inFlight() + queue.waiting();
@@ -92,7 +107,7 @@ public final class CursorLags {
     /** A cursor without a consumer is merely behind. A hung consumer releases its shard, but first counts a failure. */
     private CursorLag.OfShard ofShard(View view, LogView.Cursor cursor, int rowsMax) {
         LogReader reader = view.logs().reader(cursor.id().logs(), cursor.tag());
-        Backlog backlog = backlog(reader, cursor, rowsMax);
+        Backlog backlog = count(view, reader, cursor, cursor.after(), rowsMax);
         CursorClaim claim = cursor.claim().among(lease -> view.lease(lease) != null);
         boolean isWorking = backlog.records() > 0 && (claim.holder() != 0 || claim.failures() > 0);
         return new CursorLag.OfShard(
@@ -114,8 +129,8 @@ public final class CursorLags {
         return Duration.ofNanos(now - stall.sinceNanos());
     }
 
-    private static Backlog backlog(LogReader reader, LogView.Cursor cursor, LogView.Queue queue, int rowsMax) {
-        Backlog untaken = reader.backlog(queue.taken(), rowsMax);
+    private Backlog backlog(View view, LogReader reader, LogView.Cursor cursor, LogView.Queue queue, int rowsMax) {
+        Backlog untaken = count(view, reader, cursor, queue.taken(), rowsMax);
         long open = queue.inFlight() + queue.waiting();
         return open == 0
                 ? untaken
@@ -125,12 +140,10 @@ public final class CursorLags {
                         untaken.through());
     }
 
-    private Backlog backlog(LogReader reader, LogView.Cursor cursor, int rowsMax) {
-        Backlog known = cursor.id().logs().isPrefix() || !cursor.tag().isEmpty() ? counted.get(cursor) : null;
-        Backlog backlog = known == null
-                ? reader.backlog(cursor.after(), rowsMax)
-                : known.plus(reader.backlog(known.through(), rowsMax));
-        counted.put(cursor, backlog);
-        return backlog;
+    private Backlog count(View view, LogReader reader, LogView.Cursor cursor, long after, int rowsMax) {
+        return cursor.id().logs().isPrefix() || !cursor.tag().isEmpty()
+                ? counted.computeIfAbsent(Counted.of(view, cursor), _ -> new BacklogCount())
+                        .after(reader, after, rowsMax)
+                : reader.backlog(after, rowsMax);
     }
 }

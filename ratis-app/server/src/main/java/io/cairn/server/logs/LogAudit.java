@@ -28,8 +28,7 @@ public final class LogAudit {
     }
 
     private static void log(Audit audit, Action action, Outcome outcome) {
-        if (action.terms().has(Trait.AUDITED)
-                && (outcome instanceof Outcome.Trimmed || outcome instanceof Outcome.Cursor)) {
+        if (action.terms().has(Trait.AUDITED) && !(outcome instanceof Outcome.Failure)) {
             audit.changed(action);
         }
     }

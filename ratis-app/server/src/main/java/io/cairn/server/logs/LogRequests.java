@@ -5,6 +5,7 @@ import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.ClaimCursorRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.DeleteLogRequest;
+import io.cairn.api.log.EraseRequest;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.ListCursorsRequest;
 import io.cairn.api.log.LogRetention;
@@ -15,16 +16,19 @@ import io.cairn.api.log.RedactRequest;
 import io.cairn.api.log.RetainPrefixRequest;
 import io.cairn.api.log.RetainRequest;
 import io.cairn.api.log.TrimRequest;
+import io.cairn.common.NewRecord;
 import io.cairn.common.Shard;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.keys.Range;
 import io.cairn.store.logs.AcquireCursor;
 import io.cairn.store.logs.ClaimCursor;
-import io.cairn.store.logs.ClaimCursor.Step;
+import io.cairn.store.logs.CursorWrite;
 import io.cairn.store.logs.DeleteLog;
+import io.cairn.store.logs.Erase;
 import io.cairn.store.logs.MoveCursor;
 import io.cairn.store.logs.ReadStart;
 import io.cairn.store.logs.Redact;
+import io.cairn.store.logs.ReserveCursor;
 import io.cairn.store.logs.Retain;
 import io.cairn.store.logs.RetainPrefix;
 import io.cairn.store.logs.Trim;
@@ -33,6 +37,7 @@ import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Retention;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.stream.LongStream;
@@ -64,7 +69,23 @@ public final class LogRequests {
     }
 
     public static @Nullable ApiError check(RedactRequest request) {
-        return check(request.getLog(), request.getPosition(), request.getSequence());
+        return areTags(request.getKeepTagsList())
+                ? check(request.getLog(), request.getPosition(), request.getSequence())
+                : ApiError.HEADERS_OR_TAGS;
+    }
+
+    static @Nullable ApiError check(EraseRequest request) {
+        if (!LogInfo.isName(request.getTag()) || !areTags(request.getKeepTagsList())) {
+            return ApiError.HEADERS_OR_TAGS;
+        }
+        return LogSelector.isValid(request.hasPrefix() ? request.getPrefix() : request.getLog(), request.hasPrefix())
+                        && LogSelector.isValid(request.getAfterLog(), true)
+                ? nonNegative(request.getAfter(), request.getAfter() + 1)
+                : ApiError.LOG_NAME;
+    }
+
+    private static boolean areTags(List<String> tags) {
+        return tags.size() <= NewRecord.TAGS_MAX && tags.stream().allMatch(LogInfo::isName);
     }
 
     private static boolean isTagOrEmpty(String tag) {
@@ -176,7 +197,7 @@ public final class LogRequests {
     }
 
     public static Redact operation(RedactRequest request) {
-        return new Redact(request.getLog(), request.getPosition(), request.getSequence());
+        return new Redact(request.getLog(), request.getPosition(), request.getSequence(), request.getKeepTagsList());
     }
 
     public static DeleteLog operation(DeleteLogRequest request) {
@@ -188,27 +209,28 @@ public final class LogRequests {
                 cursor(request.getCursor()), request.getEpoch(), request.getAfter(), request.getDeadLetter());
     }
 
-    static ClaimCursor operation(ClaimCursorRequest request) {
+    static CursorWrite operation(ClaimCursorRequest request) {
         CursorId cursor = cursor(request.getCursor());
+        String tag = request.getCursor().getTag();
         return switch (request.getStepCase()) {
-            case CREATE_AFTER ->
-                new ClaimCursor(
-                        cursor,
-                        Step.CREATE,
-                        request.getCreateAfter(),
-                        request.getCursor().getTag());
-            case ACQUIRE ->
-                new ClaimCursor(
-                        cursor,
-                        Step.ACQUIRE,
-                        request.getAcquire(),
-                        request.getCursor().getTag());
-            case REQUEST -> new ClaimCursor(cursor, Step.REQUEST, request.getRequest());
-            case RELEASE -> new ClaimCursor(cursor, Step.RELEASE, request.getRelease());
-            case SKIP_REMOVED -> new ClaimCursor(cursor, Step.SKIP_REMOVED, request.getSkipRemoved());
-            case PROTECT -> new ClaimCursor(cursor, Step.PROTECT, 0);
-            case FAIL, STEP_NOT_SET -> new ClaimCursor(cursor, Step.FAIL, request.getFail());
+            case CREATE_AFTER -> new ClaimCursor.Create(cursor, request.getCreateAfter(), tag);
+            case ACQUIRE -> new ClaimCursor.Acquire(cursor, request.getAcquire(), tag);
+            case REQUEST -> new ClaimCursor.Request(cursor, request.getRequest());
+            case RELEASE -> new ClaimCursor.Release(cursor, request.getRelease());
+            case SKIP_REMOVED -> new ClaimCursor.SkipRemoved(cursor, request.getSkipRemoved());
+            case PROTECT -> new ClaimCursor.Protect(cursor);
+            case RESERVE -> new ReserveCursor(cursor.with(Shard.ALL));
+            case FAIL, STEP_NOT_SET -> new ClaimCursor.Fail(cursor, request.getFail());
         };
+    }
+
+    static Erase operation(EraseRequest request) {
+        return new Erase(
+                request.hasPrefix() ? LogSelector.prefix(request.getPrefix()) : LogSelector.log(request.getLog()),
+                request.getTag(),
+                request.getKeepTagsList(),
+                request.getAfterLog(),
+                request.getAfter());
     }
 
     static AcquireCursor operation(AcquireCursorRequest request) {

@@ -6,6 +6,7 @@ import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.CursorShard;
 import io.cairn.api.log.CursorSummary;
 import io.cairn.api.log.DescribeCursorResponse;
+import io.cairn.api.log.EraseResponse;
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogSummary;
 import io.cairn.store.View;
@@ -115,6 +116,18 @@ public final class LogResponses {
                 .setLagIncomplete(!lag.isComplete())
                 .setOldestTimeMs(lag.oldestMillis())
                 .setError(lag.gap().map(CursorHealth::describe).orElse(""))
+                .build();
+    }
+
+    static EraseResponse erased(Outcome outcome) {
+        Outcome.Erased step = (Outcome.Erased) outcome;
+        return EraseResponse.newBuilder()
+                .setRecords(step.records())
+                .setDeadLetters(step.deadLetters())
+                .setDelayed(step.delayed())
+                .setMore(step.more())
+                .setAfterLog(step.afterLog())
+                .setAfter(step.after())
                 .build();
     }
 }

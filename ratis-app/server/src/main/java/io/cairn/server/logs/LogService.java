@@ -10,6 +10,8 @@ import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.DeleteCursorRequest;
 import io.cairn.api.log.DeleteLogRequest;
 import io.cairn.api.log.DescribeCursorResponse;
+import io.cairn.api.log.EraseRequest;
+import io.cairn.api.log.EraseResponse;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
 import io.cairn.api.log.InfoRequest;
@@ -143,6 +145,13 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     public void redact(RedactRequest request, StreamObserver<LogSummary> call) {
         if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
             write(LogRequests.operation(request), call, LogResponses::trimmed);
+        }
+    }
+
+    @Override
+    public void erase(EraseRequest request, StreamObserver<EraseResponse> call) {
+        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+            write(LogRequests.operation(request), call, LogResponses::erased);
         }
     }
 

@@ -89,26 +89,23 @@ public final class Replies {
     }
 
     private static long returnedBytes(Outcome outcome) {
-        if (outcome instanceof Outcome.Put put) {
-            return put.previous() == null ? 0 : bytes(List.of(put.previous()));
-        }
-        if (outcome instanceof Outcome.Deleted deleted) {
-            return bytes(deleted.previous());
-        }
-        if (outcome instanceof Outcome.MachineResult applied) {
-            return applied.result().length();
-        }
-        if (outcome instanceof Outcome.Submitted submitted) {
-            return submitted.outcomes().stream()
-                    .mapToLong(Replies::returnedBytes)
-                    .sum();
-        }
-        if (outcome instanceof Outcome.Range range) {
-            return bytes(range.kvs());
-        }
-        return outcome instanceof Outcome.Txn txn
-                ? txn.outcomes().stream().mapToLong(Replies::returnedBytes).sum()
-                : 0;
+        return switch (outcome) {
+            case Outcome.Put put -> put.previous() == null ? 0 : bytes(List.of(put.previous()));
+            case Outcome.Deleted deleted -> bytes(deleted.previous());
+            case Outcome.Range range -> bytes(range.kvs());
+            case Outcome.MachineResult applied -> applied.result().length();
+            case Outcome.Submitted batch ->
+                batch.outcomes().stream().mapToLong(Replies::returnedBytes).sum();
+            case Outcome.Txn txn ->
+                txn.outcomes().stream().mapToLong(Replies::returnedBytes).sum();
+            case Outcome.Appended _,
+                    Outcome.Trimmed _,
+                    Outcome.Erased _,
+                    Outcome.Cursor _,
+                    Outcome.Taken _,
+                    Outcome.Failure _,
+                    Outcome.Control _ -> 0;
+        };
     }
 
     private static long bytes(List<KeyValue> kvs) {
@@ -222,28 +219,19 @@ public final class Replies {
 
     /** Returns the outcome, or throws the matching error if it is a rejection. */
     public static Outcome accepted(Outcome outcome) {
-        if (outcome instanceof Outcome.Rejected rejected) {
-            throw ApiErrors.of(rejected.reason()).exception();
+        if (!(outcome instanceof Outcome.Failure failure)) {
+            return outcome;
         }
-        if (outcome instanceof Outcome.AlreadyApplied) {
-            throw ApiError.ALREADY_APPLIED.exception();
-        }
-        if (outcome instanceof Outcome.WrongPosition wrong) {
-            throw LogErrors.wrongPosition(wrong.log(), wrong.next());
-        }
-        if (outcome instanceof Outcome.TagConflict conflict) {
-            throw LogErrors.conflict(conflict.tag(), conflict.sequence());
-        }
-        if (outcome instanceof Outcome.Gap gap) {
-            throw LogErrors.of(gap.gap());
-        }
-        if (outcome instanceof Outcome.Fenced) {
-            throw LogErrors.fenced();
-        }
-        if (outcome instanceof Outcome.Failed failed) {
-            throw Failures.ofMachine(failed.cause());
-        }
-        return outcome;
+        throw switch (failure) {
+            case Outcome.Rejected rejected -> ApiErrors.of(rejected.reason()).exception();
+            case Outcome.AlreadyApplied _ -> ApiError.ALREADY_APPLIED.exception();
+            case Outcome.SessionExpired _ -> ApiError.SESSION_EXPIRED.exception("");
+            case Outcome.WrongPosition wrong -> LogErrors.wrongPosition(wrong.log(), wrong.next());
+            case Outcome.TagConflict conflict -> LogErrors.conflict(conflict.tag(), conflict.sequence());
+            case Outcome.Gap gap -> LogErrors.of(gap.gap());
+            case Outcome.Fenced _ -> LogErrors.fenced();
+            case Outcome.Failed failed -> Failures.ofMachine(failed.cause());
+        };
     }
 
     /** Responds on the calling thread, and closes the view. */

@@ -353,7 +353,7 @@ class ErrorTablesTest {
         trial.run(30);
         Trial.assertProblem(instance, "cairn log cursor reset --skip-removed --prefix in/ c");
         assertEquals(CursorState.NEEDS_RESET, trial.summary().getState());
-        trial.peer.apply(new ClaimCursor(trial.cursor(), ClaimCursor.Step.SKIP_REMOVED, 0));
+        trial.peer.apply(new ClaimCursor.SkipRemoved(trial.cursor(), 0));
         trial.run(6);
         trial.assertDone(instance, "running", "kept");
     }

@@ -37,6 +37,8 @@ final class Instance {
         int batchSize = 1;
         int maxAttempts = Integer.MAX_VALUE;
         Duration handlerTimeout = Duration.ofMinutes(5);
+        Duration maxBackoff = Duration.ofSeconds(5);
+        long leaseSeconds = 10;
         boolean skipsRemoved;
 
         Settings settings() {
@@ -46,9 +48,9 @@ final class Instance {
                     shards,
                     concurrency,
                     batchSize,
-                    new RetryPolicy(maxAttempts, Duration.ofSeconds(5)),
+                    new RetryPolicy(maxAttempts, maxBackoff),
                     handlerTimeout,
-                    10,
+                    leaseSeconds,
                     "dead-letter/" + cursor.getName(),
                     skipsRemoved);
         }

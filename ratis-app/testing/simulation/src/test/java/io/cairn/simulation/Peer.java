@@ -16,17 +16,25 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.batch.BatchCodec;
 import io.cairn.store.batch.CommittedEntry;
 import io.cairn.store.batch.Entry;
 import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Batch;
 import io.cairn.store.command.BatchResult;
 import io.cairn.store.command.Command;
+import io.cairn.store.command.CommandWriter;
 import io.cairn.store.command.Envelope;
+import io.cairn.store.command.MalformedBatchException;
+import io.cairn.store.command.OnCorruption;
+import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.command.Scope;
+import io.cairn.store.command.Terms;
 import io.cairn.store.leases.LeaseGrant;
 import io.cairn.store.leases.LeaseRevoke;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Lease;
@@ -51,11 +59,13 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.slf4j.LoggerFactory;
@@ -77,7 +87,36 @@ final class Peer implements AutoCloseable {
 
     /** Sees everything that is applied. */
     interface Observer {
-        void applied(CommittedEntry entry, Envelope sent, Outcome outcome);
+        /** Is called inside the entry, after its timers. */
+        default void beforeCommand(Scope scope) {}
+
+        default void afterCommand(Scope scope) {}
+
+        default void applied(Envelope sent, Outcome outcome) {}
+    }
+
+    /** Looks at an entry from within, and changes nothing. A replay leaves it out. */
+    private record Probe(Consumer<Scope> look) implements Command {
+        @Override
+        public void write(CommandWriter out) {
+            throw new UnsupportedOperationException();
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(ClusterVersion.OLDEST, RequiredPermission.USER, 0, OnCorruption.RUNS);
+        }
+
+        @Override
+        public String describe() {
+            return "probe";
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            look.accept(scope);
+            return new Outcome.Published(0);
+        }
     }
 
     final SimulatedTime time;
@@ -86,9 +125,13 @@ final class Peer implements AutoCloseable {
     private final Path directory;
     private final StateMachine machine;
     private final Map<Long, Long> leaseDeadlines = new TreeMap<>();
-    private final CursorLags lags;
+    private CursorLags lags;
     Store store;
-    Observer observer = (_, _, _) -> {};
+    Observer observer = new Observer() {};
+    private Path location;
+
+    /** The Raft log since the last restore. */
+    private final List<CommittedEntry> entries = new ArrayList<>();
 
     /** Changes with each restore. */
     int history;
@@ -104,18 +147,7 @@ final class Peer implements AutoCloseable {
         this.scheduler = time.newScheduler();
         this.directory = directory;
         this.machine = machine;
-        this.lags = new CursorLags(new Clock() {
-            @Override
-            public long nanoTime() {
-                return time.nanoTime();
-            }
-
-            @Override
-            public long currentTimeMillis() {
-                return clockMillis();
-            }
-        });
-        store = open(newDirectory());
+        open(newDirectory());
         store.applyConfiguration(new EntryId(1, 1), CONFIGURATION);
         apply(new Upgrade(clusterVersion, machine == null ? null : Versions.Machine.of(machine)));
         scheduler.every(PERIOD, this::tick);
@@ -125,14 +157,75 @@ final class Peer implements AutoCloseable {
         return directory.resolve("d" + ++directories);
     }
 
-    Store open(Path location) {
+    private void open(Path next) {
         try {
-            Store opened = Store.open(location, OPTIONS);
-            opened.drive(MachineDriver.of(machine));
-            return opened;
+            location = next;
+            lags = new CursorLags(new Clock() {
+                @Override
+                public long nanoTime() {
+                    return time.nanoTime();
+                }
+
+                @Override
+                public long currentTimeMillis() {
+                    return clockMillis();
+                }
+            });
+            store = Store.open(location, OPTIONS);
+            store.drive(MachineDriver.of(machine));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+    }
+
+    private void kill() {
+        store.skipLastFlush();
+        store.close();
+    }
+
+    /** Loses what the store has not flushed, and replays the Raft log. */
+    void crash() {
+        kill();
+        open(location);
+        replay();
+    }
+
+    /** Replaces the store by an empty one, which installs a snapshot of this history and replays the later entries. */
+    void install(Path snapshot) {
+        kill();
+        open(newDirectory());
+        try {
+            assertTrue(store.install(snapshot));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        replay();
+    }
+
+    /** The entries pass through their encoding, and are applied together. */
+    private void replay() {
+        store.applyConfiguration(new EntryId(1, 1), CONFIGURATION);
+        List<CommittedEntry> decoded = new ArrayList<>();
+        try {
+            for (CommittedEntry entry : entries) {
+                Batch batch = BatchCodec.decode(
+                        BatchCodec.encode(entry.contents().batches().getFirst()));
+                decoded.add(new CommittedEntry(
+                        entry.id(), new Entry(entry.contents().timeMillis(), List.of(batch)), 0));
+            }
+        } catch (MalformedBatchException e) {
+            throw new AssertionError(e);
+        }
+        store.apply(decoded, (_, _) -> {});
+    }
+
+    /** Returns the time that the next entry gets. */
+    long nowMillis() {
+        return Math.max(clockMillis(), store.cluster().timeMillis());
+    }
+
+    boolean hasDueTimers() {
+        return store.nextDueMillis() <= nowMillis();
     }
 
     long clockMillis() {
@@ -152,14 +245,17 @@ final class Peer implements AutoCloseable {
         if (sent.clusterVersion() > versions().cluster()) {
             throw ApiError.NOT_FINALIZED.exception();
         }
-        Batch batch = new Batch(MEMBER, 1, 77, ++batches, List.of(sent));
-        CommittedEntry entry = new CommittedEntry(
-                new EntryId(1, store.lastEntry().index() + 1), new Entry(clockMillis(), List.of(batch)), 0);
-        Outcome outcome = ((BatchResult.Executed)
-                        store.apply(entry.id(), clockMillis(), List.of(batch)).getFirst())
-                .outcomes()
+        EntryId id = new EntryId(1, store.lastEntry().index() + 1);
+        entries.add(new CommittedEntry(
+                id, new Entry(clockMillis(), List.of(new Batch(MEMBER, 1, 77, ++batches, List.of(sent)))), 0));
+        List<Envelope> probed = List.of(
+                new Envelope(new Probe(observer::beforeCommand), ROOT, null),
+                sent,
+                new Envelope(new Probe(observer::afterCommand), ROOT, null));
+        BatchResult result = store.apply(id, clockMillis(), List.of(new Batch(MEMBER, 1, 77, batches, probed)))
                 .getFirst();
-        observer.applied(entry, sent, outcome);
+        Outcome outcome = ((BatchResult.Executed) result).outcomes().get(1);
+        observer.applied(sent, outcome);
         List.copyOf(subscriptions).forEach(Runnable::run);
         return outcome;
     }
@@ -202,10 +298,8 @@ final class Peer implements AutoCloseable {
 
     /** Applies entries until no timer is due. */
     void runTimers() {
-        for (int entries = 0;
-                store.nextDueMillis() <= Math.max(clockMillis(), store.cluster().timeMillis());
-                entries++) {
-            assertTrue(entries < 100_000, "the timers never come to an end");
+        for (int ticks = 0; hasDueTimers(); ticks++) {
+            Check.PROGRESS.require(ticks < 10_000, () -> "the timers never come to an end");
             apply(new Tick());
         }
     }
@@ -222,12 +316,12 @@ final class Peer implements AutoCloseable {
     }
 
     void restore(Path backup) {
-        Path location = newDirectory();
+        Path restored = newDirectory();
         try {
             long revision = read(View::revision);
-            StoreSeeder.link(backup, location);
+            StoreSeeder.link(backup, restored);
             StoreSeeder.initialize(
-                    location,
+                    restored,
                     new StoreSeeder.NewCluster(
                             List.of(new Member(MEMBER, "peer", List.of("http://peer:2380"), List.of(), false)),
                             CONFIGURATION,
@@ -236,8 +330,9 @@ final class Peer implements AutoCloseable {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        store.close();
-        store = open(location);
+        kill();
+        open(restored);
+        entries.clear();
         history++;
         leaseDeadlines.clear();
     }
@@ -266,7 +361,6 @@ final class Peer implements AutoCloseable {
     @Override
     public void close() {
         scheduler.close();
-        store.skipLastFlush();
-        store.close();
+        kill();
     }
 }

@@ -2,6 +2,7 @@ package io.cairn.tools.backup;
 
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
+import io.cairn.tools.storage.Archive;
 import io.cairn.tools.storage.BackupStore;
 import io.cairn.tools.storage.S3Address;
 import io.cairn.tools.storage.StoredBackup;
@@ -10,6 +11,7 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Set;
 
 /**
@@ -35,7 +37,28 @@ public record BackupDeletion(String location, ToolListener listener) {
                 chosen.add(BackupStore.named(all, name)
                         .orElseThrow(() -> new IOException("there is no backup " + name + " in " + location)));
             }
-            return delete(store, chosen, Set.of());
+            boolean deleted = delete(store, chosen, Set.of());
+            for (long cluster : chosen.stream()
+                    .flatMap(backup -> backup.clusterId().stream())
+                    .distinct()
+                    .toList()) {
+                deleteUnusableEntries(store, cluster);
+            }
+            return deleted;
+        }
+    }
+
+    /** No restore can use the entries before the oldest backup, and they may hold what was erased since. */
+    private void deleteUnusableEntries(BackupStore store, long cluster) throws IOException {
+        // A backup whose manifest is unreadable may belong to this cluster, and has the index 0.
+        OptionalLong oldest = store.list().stream()
+                .filter(backup -> backup.clusterId().orElse(cluster) == cluster)
+                .mapToLong(StoredBackup::index)
+                .min();
+        Archive archive = store.archive(cluster);
+        long files = oldest.isPresent() ? archive.deleteUpTo(oldest.getAsLong()) : archive.deleteAll();
+        if (files > 0) {
+            listener.info("deleted " + files + " files of the archive that no remaining backup needs");
         }
     }
 

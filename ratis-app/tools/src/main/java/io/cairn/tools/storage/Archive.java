@@ -233,6 +233,11 @@ public record Archive(long clusterId, BackupStore store) {
         return deleteUpTo(Long.MAX_VALUE - 1, () -> false);
     }
 
+    /** Deletes the files that end at or before the given index at once, and returns their number. */
+    public long deleteUpTo(long index) throws IOException {
+        return deleteUpTo(index, () -> false);
+    }
+
     private long deleteUpTo(long index, BooleanSupplier stop) throws IOException {
         AtomicLong count = new AtomicLong();
         scanUpTo(index, name -> {

@@ -1,6 +1,7 @@
 package io.cairn.store.entry;
 
 import io.cairn.common.Bytes;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.Outcome.Reason;
 import io.cairn.store.model.Tenant;
@@ -24,6 +25,9 @@ public final class EntryBudget {
      */
     private static final long EXAMINED_KEY_BYTES = 128;
 
+    /** The index rows that the tag conditions of one command may scan, which takes some tens of milliseconds. */
+    public static final InternalLimit SCANNED_ROWS_MAX = new InternalLimit("scanned rows", 32_768, 8);
+
     private final EntryLimit limit;
 
     /**
@@ -40,6 +44,9 @@ public final class EntryBudget {
     private long bytes;
     /** The bytes charged before the current command. */
     private long bytesBefore;
+
+    private long scannedRows;
+    private long scannedBefore;
 
     public EntryBudget(EntryLimit limit) {
         this.limit = limit;
@@ -58,6 +65,7 @@ public final class EntryBudget {
         tenant = of;
         userBytesBefore = byUser.getOrDefault(of, 0L);
         bytesBefore = bytes;
+        scannedBefore = scannedRows;
     }
 
     /** Refunds the bytes that the current command was charged. */
@@ -92,6 +100,16 @@ public final class EntryBudget {
      */
     public void examined() {
         chargeUser(EXAMINED_KEY_BYTES);
+    }
+
+    /**
+     * Counts an index row that a tag condition has scanned, and returns whether the command is still within its limit.
+     *
+     * @throws CommandRejectedException if the earlier commands of the entry have scanned as much as one command may
+     */
+    public boolean scan() {
+        CommandRejectedException.require(scannedBefore <= SCANNED_ROWS_MAX.get(), Reason.ENTRY_FULL);
+        return ++scannedRows - scannedBefore <= SCANNED_ROWS_MAX.get();
     }
 
     private void chargeUser(long more) {

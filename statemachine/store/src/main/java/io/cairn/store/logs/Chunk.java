@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.Records;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
@@ -31,10 +32,10 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
      * The maximum size of a chunk, unless it consists of a single larger record. Chunks are small because reading one
      * record reads its whole chunk, and trimming one record rewrites the chunk.
      */
-    static final int BYTES_MAX = 32 << 10;
+    static final InternalLimit BYTES_MAX = new InternalLimit("chunk bytes", 32 << 10, 1);
 
     /** The maximum number of records in a chunk, which bounds the heap needed to decode tiny records. */
-    static final int RECORDS_MAX = 1024;
+    static final InternalLimit RECORDS_MAX = new InternalLimit("chunk records", 1024, 1);
 
     private static final int HEADER_BYTES_MAX = 60;
 
@@ -171,8 +172,7 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
                 records.after(before));
     }
 
-    /** Returns this chunk without the content of the record at a position, which must be in this chunk. */
-    Chunk redacted(long position) {
-        return new Chunk(first, sequence, previous, offset, timeMillis, records.redacted((int) (position - first)));
+    Chunk with(Records other) {
+        return new Chunk(first, sequence, previous, offset, timeMillis, other);
     }
 }

@@ -4,6 +4,7 @@ import io.cairn.common.Bytes;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.DeadLetterRanges;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.Versions;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
@@ -47,8 +48,8 @@ record ChunkIndex(
     /** The row with the first sequence number whose index row is an {@link UserDataRows#ORDERED_INDEX} row. */
     private static final Bytes ORDERED_FROM = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("o"));
 
-    private static final int HELD_POSITIONS_MAX = 64;
-    private static final int HELD_BYTES_MAX = 768;
+    private static final InternalLimit HELD_POSITIONS_MAX = new InternalLimit("held positions", 64, 0);
+    private static final InternalLimit HELD_BYTES_MAX = new InternalLimit("held bytes", 768, 0);
 
     /** Bounds the search for the end of a write. */
     private static final int WRITE_CHUNKS_MAX = 128;
@@ -93,8 +94,8 @@ record ChunkIndex(
      * a block of its own. A long log keeps its chunks together, for its own readers.
      */
     private static boolean holds(Chunk chunk) {
-        return chunk.first() <= HELD_POSITIONS_MAX
-                && chunk.records().size() + chunk.records().packedLabels().remaining() <= HELD_BYTES_MAX;
+        return chunk.first() <= HELD_POSITIONS_MAX.get()
+                && chunk.records().size() + chunk.records().packedLabels().remaining() <= HELD_BYTES_MAX.get();
     }
 
     boolean hasChunk() {
@@ -105,6 +106,21 @@ record ChunkIndex(
     boolean isRemoved(RowTable table) {
         LogHead head = LogHead.load(table, name);
         return head.id() != log || head.first() > lastPosition;
+    }
+
+    Chunk read(RowTable table) {
+        byte[] stored = hasChunk() ? chunk.unsafeArray() : table.row(chunkKey());
+        if (stored == null) {
+            throw Chunk.missing(name, lastPosition);
+        }
+        return Chunk.decode(stored);
+    }
+
+    /** Returns whether any log has a record with this sequence number. */
+    static boolean hasRecord(RowTable table, long sequence) {
+        return first(table, sequence - 1)
+                .filter(row -> row.lastSequence - row.count < sequence && !row.isRemoved(table))
+                .isPresent();
     }
 
     Bytes chunkKey() {

@@ -1,6 +1,7 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.Records;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
@@ -14,7 +15,7 @@ final class Chunks {
      * The minimum size of a trim that is written as one range tombstone. Many range tombstones would slow down reads,
      * so smaller trims delete their few rows individually.
      */
-    private static final long DISCARD_BYTES_MIN = 1 << 20;
+    private static final InternalLimit DISCARD_BYTES_MIN = new InternalLimit("discard bytes", 1 << 20, 1);
 
     /**
      * The overhead that is added to each record's length when a trim's size is compared with
@@ -22,15 +23,10 @@ final class Chunks {
      */
     private static final long RECORD_OVERHEAD = 1024;
 
-    /**
-     * The maximum number of index rows that one step deletes, so that a trim of any size fits into the smallest entry
-     * budget.
-     */
-    private static final int SWEEP_ROWS_MAX = 512;
-
     private final LogRows rows;
     private final TableOverlay table;
     private final Timers sweeps;
+    private long shrinkage;
 
     Chunks(LogRows rows) {
         this.rows = rows;
@@ -44,22 +40,24 @@ final class Chunks {
         LogHead log = before.createdAt(sequence);
         Records rest = records;
         while (rest.count() > 0) {
-            Records part = rest.first(Chunk.RECORDS_MAX, Chunk.BYTES_MAX);
+            Records part = rest.first(Chunk.RECORDS_MAX.get(), Chunk.BYTES_MAX.get());
             Chunk chunk = new Chunk(log.next(), sequence, log.lastSequence(), log.nextOffset(), timeMillis, part);
             put(log, chunk, log.next() == before.next() ? bounds : bounds.next(), Map.of());
             log = log.after(chunk);
+            shrinkage--;
             sequence += part.count();
             rest = rest.after(part);
         }
         return log;
     }
 
-    /** Erases the content of the record at a position of this chunk. */
-    void redact(LogHead log, Chunk chunk, long position) {
-        replace(log, chunk, chunk.redacted(position));
+    /** Returns how many more chunks this entry has swept than appended. */
+    long shrinkage() {
+        return shrinkage;
     }
 
-    private void replace(LogHead log, Chunk former, Chunk chunk) {
+    /** Stores a chunk in place of one with the same last record. */
+    void replace(LogHead log, Chunk former, Chunk chunk) {
         ChunkIndex index = ChunkIndex.load(table, former.lastSequence());
         put(log, chunk, index == null ? WriteBounds.UNKNOWN : index.bounds(), TagIndex.counts(former.records()));
     }
@@ -118,7 +116,7 @@ final class Chunks {
 
     /** Deletes the whole chunks before a position. */
     private void drop(LogHead log, long before, long offset, long lastSequence) {
-        if (offset - log.firstOffset() + RECORD_OVERHEAD * (before - log.first()) >= DISCARD_BYTES_MIN) {
+        if (offset - log.firstOffset() + RECORD_OVERHEAD * (before - log.first()) >= DISCARD_BYTES_MIN.get()) {
             Chunk.ranges(log, log.first(), before).forEach(table::discard);
         } else {
             // The keys come from the index, so that a corrupt chunk can be deleted.
@@ -131,12 +129,7 @@ final class Chunks {
         sweep(lastSequence);
     }
 
-    /** Returns the timers that continue the deletion of index rows. */
-    Timers sweeps() {
-        return sweeps;
-    }
-
-    /** Runs a timer of {@link #sweeps}. */
+    /** Runs a timer that continues the deletion of index rows. */
     void sweep(Bytes timer) {
         sweep(LogRows.suffix(timer));
     }
@@ -147,8 +140,9 @@ final class Chunks {
      */
     private void sweep(long lastSequence) {
         ChunkIndex row = ChunkIndex.load(table, lastSequence);
-        for (int left = SWEEP_ROWS_MAX; row != null && left > 0; left--) {
+        for (int left = InternalLimit.STEP_ROWS.get(); row != null && left > 0; left--) {
             rows.delete(row.key());
+            shrinkage++;
             TagIndex.delete(rows, row);
             left -= row.tags().size();
             row = ChunkIndex.load(table, row.previous());

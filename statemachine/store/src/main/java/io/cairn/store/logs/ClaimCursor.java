@@ -16,70 +16,180 @@ import io.cairn.store.model.CursorId;
 import io.cairn.store.model.Outcome;
 import java.util.Locale;
 
-/**
- * A step of the consumers that share a cursor, or one of its shards, by means of leases.
- *
- * @param number the sequence number for {@link Step#CREATE} and {@link Step#SKIP_REMOVED}, the epoch for
- *     {@link Step#FAIL}, 0 for {@link Step#PROTECT}, and otherwise the consumer's lease
- * @param tag the cursor's tag for {@link Step#CREATE} and {@link Step#ACQUIRE}, or empty if it has none
- */
-public record ClaimCursor(CursorId cursor, Step step, long number, String tag) implements CursorWrite {
-    public ClaimCursor(CursorId cursor, Step step, long number) {
-        this(cursor, step, number, "");
-    }
-
-    /** The steps, as described in {@code log.proto}. They are stored by their ordinals. */
-    public enum Step {
+/** A step of the consumers that share a cursor by means of leases, or of an operator. {@code log.proto} describes each. */
+public sealed interface ClaimCursor extends CursorWrite {
+    /** The steps share one encoding, in which they differ by these ordinals. */
+    enum Step {
         CREATE,
         ACQUIRE,
         REQUEST,
         RELEASE,
         FAIL,
         SKIP_REMOVED,
-        PROTECT;
+        PROTECT
+    }
 
-        /** Returns whether the step changes the rules of a cursor, rather than which consumer holds it. */
-        public boolean isMaintenance() {
-            return this == SKIP_REMOVED || this == PROTECT;
+    /** Creates all shards after a sequence number, or splits them. */
+    record Create(CursorId cursor, long after, String tag) implements ClaimCursor {
+        @Override
+        public void write(CommandWriter out) {
+            ClaimCursor.write(out, cursor, Step.CREATE, after, tag);
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(tag.isEmpty() ? V1_2 : V2_0, new RequiredPermission.Execute(this), 0, STOPS);
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            return scope.get(LogRules.class).change(cursor, cursors -> cursors.create(this, scope.sender()));
         }
     }
 
-    static ClaimCursor read(CommandReader in) throws UnknownCommandException {
-        return new ClaimCursor(CursorId.read(in), in.readConstant(Step.values()), in.readFixed64());
+    /** Takes a shard that no other lease holds or has requested. */
+    record Acquire(CursorId cursor, long lease, String tag) implements ClaimCursor {
+        @Override
+        public void write(CommandWriter out) {
+            ClaimCursor.write(out, cursor, Step.ACQUIRE, lease, tag);
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(tag.isEmpty() ? V1_2 : V2_0, new RequiredPermission.Execute(this), 0, STOPS);
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            return scope.get(LogRules.class).change(cursor, cursors -> cursors.acquire(this, scope.sender()));
+        }
     }
 
-    static ClaimCursor readTagged(CommandReader in) throws UnknownCommandException {
-        ClaimCursor claim = read(in);
-        return new ClaimCursor(claim.cursor, claim.step, claim.number, in.readText());
+    /** Makes a lease the successor. */
+    record Request(CursorId cursor, long lease) implements ClaimCursor {
+        @Override
+        public void write(CommandWriter out) {
+            ClaimCursor.write(out, cursor, Step.REQUEST, lease, "");
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(V1_2, new RequiredPermission.Execute(this), 0, STOPS);
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            return scope.get(LogRules.class).change(cursor, cursors -> cursors.request(this));
+        }
+    }
+
+    /** Frees a shard. */
+    record Release(CursorId cursor, long lease) implements ClaimCursor {
+        @Override
+        public void write(CommandWriter out) {
+            ClaimCursor.write(out, cursor, Step.RELEASE, lease, "");
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(V1_2, new RequiredPermission.Execute(this), 0, STOPS);
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            return scope.get(LogRules.class).change(cursor, cursors -> cursors.release(this));
+        }
+    }
+
+    /** Counts a failed attempt. */
+    record Fail(CursorId cursor, long epoch) implements ClaimCursor {
+        @Override
+        public void write(CommandWriter out) {
+            ClaimCursor.write(out, cursor, Step.FAIL, epoch, "");
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(V1_2, new RequiredPermission.Execute(this), 0, STOPS);
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            return scope.get(LogRules.class).change(cursor, cursors -> cursors.fail(this));
+        }
+    }
+
+    /** Accepts all removals so far, and moves the shards that are before a sequence number. */
+    record SkipRemoved(CursorId cursor, long after) implements ClaimCursor {
+        @Override
+        public void write(CommandWriter out) {
+            ClaimCursor.write(out, cursor, Step.SKIP_REMOVED, after, "");
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(V2_0, new RequiredPermission.Execute(this), 0, STOPS, Trait.AUDITED);
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            LogRules logs = scope.get(LogRules.class);
+            return logs.change(cursor, cursors -> logs.queues().skipRemoved(cursors.skipRemoved(this)));
+        }
+    }
+
+    /** Makes retention wait for the cursor. The padding fills the place of the other steps' number. */
+    record Protect(CursorId cursor, long padding) implements ClaimCursor {
+        public Protect(CursorId cursor) {
+            this(cursor, 0);
+        }
+
+        @Override
+        public void write(CommandWriter out) {
+            ClaimCursor.write(out, cursor, Step.PROTECT, padding, "");
+        }
+
+        @Override
+        public Terms terms() {
+            return new Terms(V2_0, new RequiredPermission.Execute(this), 0, STOPS, Trait.AUDITED);
+        }
+
+        @Override
+        public Outcome apply(Scope scope) {
+            return scope.get(LogRules.class).change(cursor, cursors -> cursors.protect(this, scope.sender()));
+        }
     }
 
     @Override
-    public void write(CommandWriter out) {
+    default String describe() {
+        String step = this instanceof SkipRemoved
+                ? "skip_removed"
+                : getClass().getSimpleName().toLowerCase(Locale.ROOT);
+        return "claim-cursor " + shown(cursor()) + " " + step;
+    }
+
+    static ClaimCursor read(CommandReader in, boolean isTagged) throws UnknownCommandException {
+        CursorId cursor = CursorId.read(in);
+        Step step = in.readConstant(Step.values());
+        long number = in.readFixed64();
+        String tag = isTagged ? in.readText() : "";
+        return switch (step) {
+            case CREATE -> new Create(cursor, number, tag);
+            case ACQUIRE -> new Acquire(cursor, number, tag);
+            case REQUEST -> new Request(cursor, number);
+            case RELEASE -> new Release(cursor, number);
+            case FAIL -> new Fail(cursor, number);
+            case SKIP_REMOVED -> new SkipRemoved(cursor, number);
+            case PROTECT -> new Protect(cursor, number);
+        };
+    }
+
+    private static void write(CommandWriter out, CursorId cursor, Step step, long number, String tag) {
         cursor.write(out.tag(tag.isEmpty() ? LogTags.CLAIM_CURSOR : LogTags.CLAIM_TAGGED_CURSOR))
                 .writeByte(step.ordinal())
                 .writeFixed64(number);
         if (!tag.isEmpty()) {
             out.writeText(tag);
         }
-    }
-
-    @Override
-    public Terms terms() {
-        return new Terms(
-                        step.isMaintenance() || !tag.isEmpty() ? V2_0 : V1_2,
-                        new RequiredPermission.Execute(this),
-                        0,
-                        STOPS)
-                .withIf(step.isMaintenance(), Trait.AUDITED);
-    }
-
-    @Override
-    public String describe() {
-        return "claim-cursor " + shown(cursor) + " " + step.name().toLowerCase(Locale.ROOT);
-    }
-
-    @Override
-    public Outcome apply(Scope scope) {
-        return scope.get(LogRules.class).change(cursor, cursors -> cursors.claim(this, scope.sender()));
     }
 }

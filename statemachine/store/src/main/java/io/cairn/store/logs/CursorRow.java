@@ -58,13 +58,14 @@ record CursorRow(
      *     version 7.
      * @param holdsRetention whether the cursor protects the records that it has not consumed. It then blocks the
      *     deletion of the log, and delays trimming if the log's retention is set to wait for cursors
+     * @param isReservation whether the row only stands for a cursor that its consumer has yet to create; see {@link ReserveCursor}
      */
-    record Owner(String user, boolean holdsRetention) {
-        static final Owner NONE = new Owner("", true);
+    record Owner(String user, boolean holdsRetention, boolean isReservation) {
+        static final Owner NONE = new Owner("", true, false);
 
         /** A cursor can delay the retention of its logs only with the consent of a user who may write those logs. */
         Owner acquiredBy(boolean isWriter) {
-            return new Owner(user, holdsRetention || isWriter);
+            return new Owner(user, holdsRetention || isWriter, isReservation);
         }
     }
 
@@ -74,6 +75,7 @@ record CursorRow(
     private static final int HAS_TAG = 8;
     private static final int HAS_EXACT_DEAD_LETTERS = 16;
     private static final int HAS_REDACTED = 32;
+    private static final int IS_RESERVATION = 64;
     private static final Bytes OF_LOG = Bytes.utf8("l");
     private static final Bytes OF_PREFIX = Bytes.utf8("p");
 
@@ -150,7 +152,7 @@ record CursorRow(
             long first = in.readVarint();
             String user = first == 0 ? in.readText() : "";
             int flags = first == 0 ? in.readByte() : HOLDS_RETENTION;
-            Owner owner = new Owner(user, (flags & HOLDS_RETENTION) != 0);
+            Owner owner = new Owner(user, (flags & HOLDS_RETENTION) != 0, (flags & IS_RESERVATION) != 0);
             CursorClaim claim = (flags & HAS_CLAIM) == 0 ? CursorClaim.NONE : CursorClaim.read(in);
             DeadLetterRanges deadLetters = (flags & HAS_DEAD_LETTERS) == 0
                     ? DeadLetterRanges.NONE
@@ -179,6 +181,7 @@ record CursorRow(
             out.writeVarint(0)
                     .writeText(owner.user())
                     .writeByte((owner.holdsRetention() ? HOLDS_RETENTION : 0)
+                            | (owner.isReservation() ? IS_RESERVATION : 0)
                             | (hasClaim ? HAS_CLAIM : 0)
                             | (hasDeadLetters ? HAS_DEAD_LETTERS : 0)
                             | (tag.isEmpty() ? 0 : HAS_TAG)

@@ -4,16 +4,17 @@ import io.cairn.common.Shard;
 import io.cairn.store.command.Sender;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.leases.Leases;
-import io.cairn.store.logs.ClaimCursor.Step;
 import io.cairn.store.logs.CursorRow.Owner;
 import io.cairn.store.model.CursorClaim;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.DeadLetterRanges;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Tenant;
 import io.cairn.store.model.Versions;
+import io.cairn.store.row.UserDataRows;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,7 @@ final class CursorRules {
      * A log with more than this many cursors is trimmed by a timer instead of during each append, because a trim reads
      * every cursor on the log and may rewrite each of them.
      */
-    private static final int FEW = 8;
+    private static final InternalLimit FEW = new InternalLimit("few cursors", 8, 0);
 
     /**
      * The bytes charged to the budget for reading a cursor. The charge bounds the time that an entry spends on cursors.
@@ -72,6 +73,7 @@ final class CursorRules {
     /** Returns the cursor of a queue from which jobs may be taken, and creates it if the command allows that. */
     CursorRow queue(TakeJobs take, Sender sender) {
         boolean isWriter = isWriter(sender, take.cursor());
+        Consent consent = consume(take.cursor(), isWriter);
         CursorRow cursor = CursorRow.load(rows.table(), take.cursor());
         if (cursor != null && JobQueue.exists(rows.table(), take.cursor())) {
             requireTag(cursor, take.tag());
@@ -86,7 +88,7 @@ final class CursorRules {
         return startQueue(start(
                 take.cursor(),
                 take.tag(),
-                newOwner(sender.tenant(), isWriter, 1),
+                newOwner(take.cursor(), sender.tenant(), consent),
                 CursorClaim.NONE,
                 DeadLetterRanges.NONE,
                 after));
@@ -122,9 +124,46 @@ final class CursorRules {
         return sender.mayWrite(cursor.logs());
     }
 
-    private Owner newOwner(Tenant tenant, boolean isWriter, int added) {
-        requireShare(tenant, added);
-        return new Owner(tenant.user(), isWriter);
+    /** Whether retention waits for a new cursor, and whether anybody has agreed to that. */
+    private enum Consent {
+        PROTECTED,
+        UNPROTECTED,
+        MISSING
+    }
+
+    /** Removes the cursor's reservation, if it has one. Call before a step that creates a missing cursor. */
+    private Consent consume(CursorId id, boolean isWriter) {
+        CursorRow row = versions.get().hasV21() ? CursorRow.load(rows.table(), id.with(Shard.ALL)) : null;
+        if (row == null || !row.owner().isReservation()) {
+            return isWriter ? Consent.PROTECTED : Consent.MISSING;
+        }
+        delete(List.of(row));
+        return isWriter || row.owner().holdsRetention() ? Consent.PROTECTED : Consent.UNPROTECTED;
+    }
+
+    private Owner newOwner(CursorId id, Tenant tenant, Consent consent) {
+        if (consent == Consent.MISSING
+                && versions.get().hasV21()
+                && PrefixRetention.waitsForCursors(rows.table(), id.logs())) {
+            throw AbortException.rejecting(
+                    "retention waits for cursors, but would not wait for the new cursor " + id.name()
+                            + " of a user who may only read the logs; run `cairn log cursor reserve` as a user who may write them,"
+                            + " or as this user to accept that it can miss records");
+        }
+        requireShare(tenant, id.logs().shard().count());
+        return new Owner(tenant.user(), consent == Consent.PROTECTED, false);
+    }
+
+    CursorRow reserve(CursorId id, Sender sender) {
+        List<CursorRow> shards = shards(id);
+        boolean isWriter = isWriter(sender, id);
+        if (!shards.isEmpty()) {
+            CursorRow first = shards.getFirst();
+            return first.owner().isReservation() ? save(first.acquiredBy(isWriter)) : first;
+        }
+        requireShare(sender.tenant(), 1);
+        return start(
+                id, "", new Owner(sender.tenant().user(), isWriter, true), CursorClaim.NONE, DeadLetterRanges.NONE, 0);
     }
 
     private void requireShare(Tenant tenant, int added) {
@@ -144,9 +183,10 @@ final class CursorRules {
 
     CursorRow acquire(AcquireCursor acquire, Sender sender) {
         boolean isWriter = isWriter(sender, acquire.cursor());
+        Consent consent = consume(acquire.cursor(), isWriter);
         List<CursorRow> shards = shards(acquire.cursor());
         if (shards.isEmpty()) {
-            Owner owner = newOwner(sender.tenant(), isWriter, 1);
+            Owner owner = newOwner(acquire.cursor().with(Shard.ALL), sender.tenant(), consent);
             return start(
                     acquire.cursor(),
                     acquire.tag(),
@@ -229,52 +269,61 @@ final class CursorRules {
         return lease != 0 && versions.get().hasV21() ? save(started.withRedacted(CursorRow.NONE_REDACTED)) : started;
     }
 
-    /** Returns null if the step has no effect, because the cursor is missing or another consumer has it. */
+    /** Like the next two methods, this returns null if it has no effect, because the cursor is missing or another consumer has it. */
     @Nullable
-    CursorRow claim(ClaimCursor step, Sender sender) {
-        boolean isWriter = isWriter(sender, step.cursor());
-        if (!step.step().isMaintenance()) {
-            requireNoQueue(step.cursor());
-        }
-        if (step.step() == Step.CREATE) {
-            return create(step.cursor(), step.tag(), step.number(), sender.tenant(), isWriter);
-        }
-        if (step.step() == Step.SKIP_REMOVED) {
-            return skipRemoved(step.cursor(), valid(step.number()));
-        }
-        if (step.step() == Step.PROTECT) {
-            return protect(step.cursor(), isWriter);
-        }
-        if (step.step() == Step.FAIL) {
-            CursorRow cursor = current(step.cursor(), step.number());
-            return save(cursor.with(cursor.claim().failed()));
-        }
-        CursorRow cursor = CursorRow.load(rows.table(), step.cursor());
-        long lease = step.number();
-        if (cursor == null || !isAlive(lease)) {
+    CursorRow acquire(ClaimCursor.Acquire step, Sender sender) {
+        long lease = step.lease();
+        CursorRow cursor = claimable(step.cursor(), lease);
+        if (cursor == null) {
             return null;
         }
-        if (step.step() == Step.ACQUIRE) {
-            requireTag(cursor, step.tag());
-        }
-        CursorClaim claim = cursor.claim().among(this::isAlive);
-        boolean holds = claim.holder() == lease;
-        return switch (step.step()) {
-            case ACQUIRE ->
-                holds || claim.holder() == 0 && (claim.successor() == 0 || claim.successor() == lease)
-                        ? resume(cursor.with(claim), lease, isWriter)
-                        : null;
-            case REQUEST ->
-                !holds && claim.successor() == 0 ? save(cursor.with(claim.withLeases(claim.holder(), lease))) : null;
-            default -> holds ? save(cursor.with(claim.withLeases(0, claim.successor()))) : null;
-        };
+        requireTag(cursor, step.tag());
+        CursorClaim claim = cursor.claim();
+        boolean isFree = claim.holder() == 0 && (claim.successor() == 0 || claim.successor() == lease);
+        return isFree || claim.holder() == lease ? resume(cursor, lease, isWriter(sender, step.cursor())) : null;
+    }
+
+    @Nullable
+    CursorRow request(ClaimCursor.Request step) {
+        CursorRow cursor = claimable(step.cursor(), step.lease());
+        return cursor != null
+                        && cursor.claim().holder() != step.lease()
+                        && cursor.claim().successor() == 0
+                ? save(cursor.with(cursor.claim().withLeases(cursor.claim().holder(), step.lease())))
+                : null;
+    }
+
+    @Nullable
+    CursorRow release(ClaimCursor.Release step) {
+        CursorRow cursor = claimable(step.cursor(), step.lease());
+        return cursor != null && cursor.claim().holder() == step.lease()
+                ? save(cursor.with(cursor.claim().withLeases(0, cursor.claim().successor())))
+                : null;
+    }
+
+    /** Returns a shard without the leases that have ended, or null if it or the given lease does not exist. */
+    private @Nullable CursorRow claimable(CursorId id, long lease) {
+        requireNoQueue(id);
+        CursorRow cursor = CursorRow.load(rows.table(), id);
+        return cursor == null || cursor.owner().isReservation() || !isAlive(lease)
+                ? null
+                : cursor.with(cursor.claim().among(this::isAlive));
+    }
+
+    CursorRow fail(ClaimCursor.Fail step) {
+        requireNoQueue(step.cursor());
+        CursorRow cursor = current(step.cursor(), step.epoch());
+        return save(cursor.with(cursor.claim().failed()));
     }
 
     /**
      * Accepts the removals that one shard, or each shard of a cursor, has missed. A shard only moves forward, and only
      * if it is before {@code after}. A shard that needs no change keeps its consumer.
      */
-    private @Nullable CursorRow skipRemoved(CursorId id, long after) {
+    @Nullable
+    CursorRow skipRemoved(ClaimCursor.SkipRemoved step) {
+        CursorId id = step.cursor();
+        long after = valid(step.after());
         if (after > 0) {
             requireNoQueue(id);
         }
@@ -295,8 +344,10 @@ final class CursorRules {
         return last;
     }
 
-    private @Nullable CursorRow protect(CursorId id, boolean isWriter) {
-        if (!isWriter) {
+    @Nullable
+    CursorRow protect(ClaimCursor.Protect step, Sender sender) {
+        CursorId id = step.cursor();
+        if (!isWriter(sender, id)) {
             throw AbortException.rejecting("only a user who may write all logs of the cursor " + id.name()
                     + " can make their retention wait for it");
         }
@@ -327,14 +378,22 @@ final class CursorRules {
      * Creates all shards of a cursor, or splits the existing shards if the new count is a multiple of theirs. A log's new
      * shard is then a part of its old shard, so it can continue from the same position.
      */
-    private @Nullable CursorRow create(CursorId id, String tag, long after, Tenant tenant, boolean isWriter) {
+    @Nullable
+    CursorRow create(ClaimCursor.Create step, Sender sender) {
+        CursorId id = step.cursor();
+        String tag = step.tag();
+        requireNoQueue(id);
+        Consent consent = consume(id, isWriter(sender, id));
         int count = id.logs().shard().count();
         List<CursorRow> old = shards(id);
         old.forEach(shard -> requireTag(shard, tag));
         if (!old.isEmpty() && (count == old.size() || count % old.size() != 0)) {
             return null;
         }
-        Owner owner = newOwner(tenant, isWriter, count - old.size());
+        if (!old.isEmpty()) {
+            requireShare(sender.tenant(), count - old.size());
+        }
+        Owner owner = old.isEmpty() ? newOwner(id, sender.tenant(), consent) : Owner.NONE;
         old.forEach(shard -> requireNoGap(shard.gap()));
         delete(old);
         CursorRow created = null;
@@ -349,7 +408,7 @@ final class CursorRules {
                     parent == null ? owner : parent.owner(),
                     claim,
                     parent == null ? DeadLetterRanges.NONE : parent.deadLetters(),
-                    parent == null ? valid(after) : parent.after());
+                    parent == null ? valid(step.after()) : parent.after());
         }
         return created;
     }
@@ -387,11 +446,6 @@ final class CursorRules {
         return ChunkIndex.restOfWrite(rows.table(), sequence, versions.get());
     }
 
-    /** Returns the cursors that have yet to pass a record. */
-    List<CursorRow> awaiting(LogView.LogRecord record) {
-        return on(record.log()).stream().filter(cursor -> cursor.awaits(record)).toList();
-    }
-
     /**
      * Keeps a consumer from committing what it has derived from a record that is about to be redacted. A new epoch would
      * do that too, but frequent redactions would then keep a slow handler from committing anything.
@@ -420,7 +474,7 @@ final class CursorRules {
 
     /** Returns whether the log has so many cursors that it must not be trimmed with each write. */
     boolean areMany(String log) {
-        return charged(CursorRow.on(rows.table(), log, FEW + 1)).size() > FEW;
+        return charged(CursorRow.on(rows.table(), log, FEW.get() + 1)).size() > FEW.get();
     }
 
     /**
@@ -486,6 +540,13 @@ final class CursorRules {
             if (!marked.equals(each.cursor())) {
                 save(marked);
             }
+            // An earlier request to skip does not cover this removal, so the queue reports the jobs that it has not
+            // dropped yet.
+            if (versions.get().hasV21()
+                    && removal.stops(each.cursor().id().logs(), each.cursor().after())) {
+                rows.timers(UserDataRows.QUEUE_SWEEP)
+                        .cancel(JobQueue.name(each.cursor().id()));
+            }
         }
     }
 
@@ -495,7 +556,7 @@ final class CursorRules {
                 .anyMatch(cursor -> !cursor.id().logs().isPrefix());
     }
 
-    private List<CursorRow> on(String log) {
+    List<CursorRow> on(String log) {
         return charged(CursorRow.on(rows.table(), log, COUNT_MAX));
     }
 

@@ -11,7 +11,7 @@ import java.util.function.Predicate;
 
 /** Changes a named cursor. Requires permission to read its logs, and to write the key with the cursor's name. */
 public sealed interface CursorWrite extends Command, Operation
-        permits AcquireCursor, MoveCursor, ClaimCursor, DeleteCursor, TakeJobs, SettleJobs {
+        permits AcquireCursor, MoveCursor, ClaimCursor, DeleteCursor, ReserveCursor, TakeJobs, SettleJobs {
     CursorId cursor();
 
     @Override

@@ -39,10 +39,6 @@ final class DelayedAppends {
         this.timers = new Timers(rows.table(), UserDataRows.DELAY_TIMER, rows.budget());
     }
 
-    Timers timers() {
-        return timers;
-    }
-
     static long count(RowTable table) {
         byte[] row = table.row(COUNT);
         return row == null ? 0 : ByteReader.parseRow(row, ByteReader::readVarint);
@@ -62,13 +58,18 @@ final class DelayedAppends {
     /** Returns the ID. */
     long add(String log, Records records, long dueMillis) {
         long id = Sequences.take(rows.table(), 1);
-        ByteWriter out = new ByteWriter().writeVarint(dueMillis).writeVarint(records.count());
-        rows.put(
-                UserDataRows.DELAYED_APPEND.key(name(log, id)),
-                out.writeRaw(records.packed()).writeRaw(records.packedLabels()).toArray());
+        save(new LogView.Delayed(log, id, dueMillis, records));
         timers.schedule(name(log, id), dueMillis);
         changeCount(1);
         return id;
+    }
+
+    void save(LogView.Delayed append) {
+        Records records = append.records();
+        ByteWriter out = new ByteWriter().writeVarint(append.dueMillis()).writeVarint(records.count());
+        rows.put(
+                UserDataRows.DELAYED_APPEND.key(name(append.log(), append.id())),
+                out.writeRaw(records.packed()).writeRaw(records.packedLabels()).toArray());
     }
 
     /** Removes a delayed append, and returns it, or null if there is none. The name is the ID of its timer. */

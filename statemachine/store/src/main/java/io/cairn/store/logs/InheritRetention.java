@@ -35,6 +35,7 @@ public record InheritRetention(String log) implements LogWrite {
 
     @Override
     public Outcome apply(Scope scope) {
-        return new Outcome.Trimmed(scope.revision(), scope.get(LogRules.class).inherit(log));
+        return new Outcome.Trimmed(
+                scope.revision(), scope.get(LogRules.class).retention().inherit(log));
     }
 }

@@ -6,14 +6,17 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CursorId;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
@@ -23,11 +26,11 @@ import org.jspecify.annotations.Nullable;
  * are deleted at this rate would be slow. An instance serves one command.
  *
  * <pre>
- * 'Q' cursor                                        id taken waiting nextDue oldestWaiting count job* (clock offset newFirst)?
+ * 'Q' cursor                                        id taken waiting nextDue oldestWaiting count job* (clock offset newFirst (sweepDue sweepSequence)?)?
  * 'J' id:fixed64 'd' due:fixed64 sequence:fixed64   attempts:varint loss:byte?
  * 'J' id:fixed64 's' sequence:fixed64               (empty)
  * job = sequenceDelta:varint attempt:varint flags:byte (receipt:varint lease:fixed64 deadline:varint)?
- * flags = (the hold differs from that of the previous job) | blocked &lt;&lt; 1 | loss &lt;&lt; 2
+ * flags = (the hold differs from that of the previous job) | blocked &lt;&lt; 1 | loss &lt;&lt; 2 | skipped &lt;&lt; 4
  * </pre>
  */
 final class JobQueue {
@@ -42,6 +45,7 @@ final class JobQueue {
     private static final int HAS_HOLD = 1;
     private static final int BLOCKED = 2;
     private static final int LOSS_SHIFT = 2;
+    private static final int SKIPPED = 16;
     private static final List<JobLoss> LOSSES = List.of(JobLoss.values());
     private static final Bytes BY_DUE = Bytes.utf8("d");
     private static final Bytes BY_SEQUENCE = Bytes.utf8("s");
@@ -75,6 +79,12 @@ final class JobQueue {
     private @Nullable QueueClock clock;
 
     private long newFirst;
+
+    /** The jobs in flight whose records were removed before a request to skip. They get no further attempt. */
+    private final Set<Long> skipped = new HashSet<>();
+
+    /** The waiting job from which {@link #sweep} continues. */
+    private @Nullable Waiting sweepFrom;
 
     JobQueue(CursorId cursor, long id, long taken) {
         this.cursor = cursor;
@@ -115,11 +125,19 @@ final class JobQueue {
             int flags = in.readByte();
             hold = (flags & HAS_HOLD) == 0 ? hold : new Hold(in.readVarint(), in.readFixed64(), in.readVarint());
             queue.running.put(
-                    sequence, new Running(attempt, LOSSES.get(flags >> LOSS_SHIFT), hold, (flags & BLOCKED) != 0));
+                    sequence,
+                    new Running(attempt, LOSSES.get((flags & ~SKIPPED) >> LOSS_SHIFT), hold, (flags & BLOCKED) != 0));
+            if ((flags & SKIPPED) != 0) {
+                queue.skipped.add(sequence);
+            }
         }
         if (in.remaining() > 0) {
             queue.clock = new QueueClock(in.readVarint(), in.readVarint());
             queue.newFirst = in.readVarint();
+        }
+        if (in.remaining() > 0) {
+            long dueMillis = in.readVarint();
+            queue.sweepFrom = new Waiting(in.readVarint(), 0, JobLoss.NONE, dueMillis);
         }
         return queue;
     }
@@ -135,6 +153,7 @@ final class JobQueue {
                     .writeVarint(job.getValue().attempt())
                     .writeByte((hold.equals(previous) ? 0 : HAS_HOLD)
                             | (job.getValue().isBlocked() ? BLOCKED : 0)
+                            | (skipped.contains(job.getKey()) ? SKIPPED : 0)
                             | job.getValue().loss().ordinal() << LOSS_SHIFT);
             if (!hold.equals(previous)) {
                 out.writeVarint(hold.receipt()).writeFixed64(hold.lease()).writeVarint(hold.deadlineMillis());
@@ -144,6 +163,9 @@ final class JobQueue {
         }
         if (clock != null) {
             out.writeVarint(clock.millis()).writeVarint(clock.offsetMillis()).writeVarint(newFirst);
+        }
+        if (sweepFrom != null) {
+            out.writeVarint(sweepFrom.dueMillis()).writeVarint(sweepFrom.sequence());
         }
         rows.put(key(cursor), out.toArray());
     }
@@ -217,7 +239,34 @@ final class JobQueue {
         return nextDueMillis;
     }
 
+    /** Begins to drop the jobs whose records are removed. Call {@link #sweep} until it has no more to do. */
+    void skipRemoved(RowTable table) {
+        running.keySet().stream()
+                .filter(sequence -> !ChunkIndex.hasRecord(table, sequence))
+                .forEach(skipped::add);
+        sweepFrom = waiting == 0 ? null : new Waiting(0, 0, JobLoss.NONE, nextDueMillis);
+    }
+
+    /** Examines the next waiting jobs, and returns whether there are more. */
+    boolean sweep(LogRows rows) {
+        int limit = InternalLimit.STEP_ROWS.get();
+        List<Waiting> next = sweepFrom == null
+                ? List.of()
+                : byDue(rows.table(), dueKey(sweepFrom.dueMillis(), sweepFrom.sequence()), NONE, limit + 1);
+        sweepFrom = next.size() > limit ? next.getLast() : null;
+        unpark(
+                rows,
+                next.stream()
+                        .limit(limit)
+                        .filter(job -> !ChunkIndex.hasRecord(rows.table(), job.sequence()))
+                        .toList());
+        return sweepFrom != null;
+    }
+
     void park(LogRows rows, Waiting job) {
+        if (skipped.remove(job.sequence())) {
+            return;
+        }
         ByteWriter row = new ByteWriter(Long.BYTES).writeVarint(job.attempts());
         rows.put(
                 dueKey(job.dueMillis(), job.sequence()),
@@ -235,7 +284,11 @@ final class JobQueue {
 
     /** Scans begin at the first job, after the rows that were deleted. */
     private List<Waiting> byDue(RowTable table, long beforeMillis, int limit) {
-        return table.first(new KeyRange(dueKey(nextDueMillis, 0), dueKey(beforeMillis, 0)), limit).stream()
+        return byDue(table, dueKey(nextDueMillis, 0), beforeMillis, limit);
+    }
+
+    private List<Waiting> byDue(RowTable table, Bytes from, long beforeMillis, int limit) {
+        return table.first(new KeyRange(from, dueKey(beforeMillis, 0)), limit).stream()
                 .map(row -> ByteReader.parseRow(
                         row.getValue(),
                         in -> new Waiting(
@@ -277,7 +330,11 @@ final class JobQueue {
     }
 
     private static Bytes key(CursorId cursor) {
-        return UserDataRows.QUEUE.key(
-                Bytes.unsafeWrap(cursor.with(Shard.ALL).write(new ByteWriter()).toArray()));
+        return UserDataRows.QUEUE.key(name(cursor));
+    }
+
+    /** Returns the ID of the timer that continues the {@link #sweep}. */
+    static Bytes name(CursorId cursor) {
+        return Bytes.unsafeWrap(cursor.with(Shard.ALL).write(new ByteWriter()).toArray());
     }
 }

@@ -3,6 +3,7 @@ package io.cairn.store.logs;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.CursorClaim;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.timer.Timers;
@@ -21,7 +22,7 @@ import java.util.Set;
  */
 final class JobTake {
     /** A take ends once its records have this size, so that they fit into one response. */
-    private static final int BYTES_MAX = 1 << 20;
+    private static final InternalLimit BYTES_MAX = new InternalLimit("bytes of a take", 1 << 20, 1);
 
     /** The most new jobs that go before a retry that is due, as a power of two. */
     private static final int NEW_FIRST_DOUBLINGS = 8;
@@ -147,12 +148,14 @@ final class JobTake {
 
     private void takeDue(List<JobQueue.Waiting> due, int room) {
         int count = 0;
-        for (; count < due.size() && jobs.size() < room && bytes < BYTES_MAX; count++) {
+        for (; count < due.size() && jobs.size() < room && bytes < BYTES_MAX.get(); count++) {
             JobQueue.Waiting job = due.get(count);
             List<LogRecord> found = new ArrayList<>(1);
-            reader("").readEach(List.of(job.sequence()), found::add);
+            if (ChunkIndex.hasRecord(rows.table(), job.sequence())) {
+                reader("").readEach(List.of(job.sequence()), found::add);
+            }
             found.forEach(record -> add(record, job.attempts() + 1));
-            cursor = found.isEmpty() ? cursor.missingJob(job.sequence()) : cursor;
+            cursor = found.isEmpty() && !rules.isSkipping(cursor.id()) ? cursor.missingJob(job.sequence()) : cursor;
         }
         retried.addAll(due.subList(0, count));
         queue.unpark(rows, due.subList(0, count));
@@ -162,7 +165,9 @@ final class JobTake {
         long countMax = Math.min(room, JobQueue.OPEN_MAX - queue.running().size() - queue.waiting());
         if (jobs.size() < countMax) {
             queue.take(reader(cursor.tag())
-                    .visit(queue.taken(), record -> jobs.size() < countMax && bytes < BYTES_MAX && add(record, 1)));
+                    .visit(
+                            queue.taken(),
+                            record -> jobs.size() < countMax && bytes < BYTES_MAX.get() && add(record, 1)));
         }
     }
 

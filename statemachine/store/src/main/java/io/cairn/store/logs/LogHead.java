@@ -36,7 +36,11 @@ public record LogHead(
         boolean exempt) {
     static LogHead load(RowTable table, String name) {
         byte[] row = table.row(key(name));
-        return row == null ? new LogHead(name, 0, 1, 1, 0, 0, 0, 0, Retention.NONE, 0, false) : decode(name, row);
+        return row == null ? missing(name) : decode(name, row);
+    }
+
+    static LogHead missing(String name) {
+        return new LogHead(name, 0, 1, 1, 0, 0, 0, 0, Retention.NONE, 0, false);
     }
 
     public static LogHead decode(String name, byte[] row) {

@@ -2,6 +2,7 @@ package io.cairn.store.logs;
 
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Records;
@@ -16,10 +17,10 @@ import java.util.function.Predicate;
 /** Reads the records of one log or of all logs with a name prefix, in the order of their commits. */
 public abstract sealed class LogReader permits SingleLogReader, PrefixReader, TaggedReader {
     /** The most records that a backward read fetches together. It discards those that the visitor declines. */
-    private static final int BACKWARD_RECORDS_MAX = 128;
+    private static final InternalLimit BACKWARD_RECORDS_MAX = new InternalLimit("backward records", 128, 1);
 
     /** The most bytes of those records that it holds, beyond the newest record. */
-    private static final int BACKWARD_BYTES_MAX = 1 << 20;
+    private static final InternalLimit BACKWARD_BYTES_MAX = new InternalLimit("backward bytes", 1 << 20, 1);
 
     final RowTable table;
     private final long end;
@@ -109,7 +110,7 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader, Ta
     public final long readBackwards(long through, Runnable examined, Predicate<LogRecord> visitor) {
         requireOwn(through);
         long high = through;
-        for (int count = 1; high > 0; count = Math.min(BACKWARD_RECORDS_MAX, 2 * count)) {
+        for (int count = 1; high > 0; count = Math.min(BACKWARD_RECORDS_MAX.get(), 2 * count)) {
             long low = beforeLast(count, high, examined);
             if (low >= high) {
                 break;
@@ -157,7 +158,7 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader, Ta
         public boolean test(LogRecord record) {
             newestFirst.addFirst(record);
             bytes += record.bytes().remaining();
-            while (bytes > BACKWARD_BYTES_MAX && newestFirst.size() > 1) {
+            while (bytes > BACKWARD_BYTES_MAX.get() && newestFirst.size() > 1) {
                 LogRecord oldest = newestFirst.removeLast();
                 bytes -= oldest.bytes().remaining();
                 after = oldest.sequence();
@@ -181,7 +182,12 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader, Ta
     }
 
     /** Counts the records after a sequence number. Examines at most about {@code rowsMax} rows. */
-    public abstract Backlog backlog(long after, int rowsMax);
+    public final Backlog backlog(long after, int rowsMax) {
+        return backlog(after, end, rowsMax);
+    }
+
+    /** Like {@link #backlog(long, int)}, up to the {@link Backlog#through} of an earlier count. */
+    public abstract Backlog backlog(long after, long last, int rowsMax);
 
     /** Returns the sequence number after which a read must begin to start at the given position. */
     abstract long beforePosition(long position);

@@ -12,14 +12,26 @@ import io.cairn.store.model.LogSelector;
  * @param gap the error to report to a reader that missed the removed records
  * @param timeMillis the time of the last removed record, or 0 if there is none or it was removed before cluster version
  *     7
+ * @param trimmedAt for the deletion of an empty log from cluster version 10 on, the sequence number of its last trim, and otherwise 0
  */
-record LogRemoval(long through, LogGap gap, long timeMillis) {
+record LogRemoval(long through, LogGap gap, long timeMillis, long trimmedAt) {
+    LogRemoval(long through, LogGap gap, long timeMillis) {
+        this(through, gap, timeMillis, 0);
+    }
+
     static LogRemoval read(ByteReader in) {
-        return new LogRemoval(in.readVarint(), LogGap.read(in), in.remaining() > 0 ? in.readVarint() : 0);
+        return new LogRemoval(
+                in.readVarint(),
+                LogGap.read(in),
+                in.remaining() > 0 ? in.readVarint() : 0,
+                in.remaining() > 0 ? in.readVarint() : 0);
     }
 
     ByteWriter write(ByteWriter out) {
         gap.write(out.writeVarint(through));
+        if (trimmedAt != 0) {
+            return out.writeVarint(timeMillis).writeVarint(trimmedAt);
+        }
         return timeMillis == 0 ? out : out.writeVarint(timeMillis);
     }
 

@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
 
@@ -18,6 +19,20 @@ record LogRows(TableOverlay table, LongConsumer budget) {
     void delete(Bytes key) {
         budget.accept(EntryBudget.changeOf(key));
         table.delete(key);
+    }
+
+    /** Returns a log's head with the retention that applies to it. */
+    LogHead head(String name) {
+        return PrefixRetention.resolve(table, LogHead.load(table, name));
+    }
+
+    LogHead save(LogHead log) {
+        put(LogHead.key(log.name()), log.encode());
+        return log;
+    }
+
+    Timers timers(UserDataRows kind) {
+        return new Timers(table, kind, budget);
     }
 
     /** Returns the number at the end of a row's key. */

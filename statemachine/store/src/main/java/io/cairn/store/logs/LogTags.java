@@ -18,12 +18,12 @@ public final class LogTags {
             ALL.add(82, in -> new AcquireCursor(CursorId.read(in), OptionalLong.of(in.readVarint())));
     static final Tag MOVE_CURSOR = ALL.add(83, in -> MoveCursor.read(in, false));
     static final Tag DELETE_CURSOR = ALL.add(84, DeleteCursor::read);
-    static final Tag CLAIM_CURSOR = ALL.add(85, ClaimCursor::read);
+    static final Tag CLAIM_CURSOR = ALL.add(85, in -> ClaimCursor.read(in, false));
     static final Tag MOVE_CURSOR_PAST_DEAD_LETTER = ALL.add(86, in -> MoveCursor.read(in, true));
 
     static final Tag APPEND_LABELLED = ALL.add(94, Append::readLabelled);
     static final Tag ACQUIRE_TAGGED_CURSOR = ALL.add(95, AcquireCursor::readTagged);
-    static final Tag CLAIM_TAGGED_CURSOR = ALL.add(96, ClaimCursor::readTagged);
+    static final Tag CLAIM_TAGGED_CURSOR = ALL.add(96, in -> ClaimCursor.read(in, true));
     static final Tag REDACT = ALL.add(97, Redact::read);
     static final Tag RETAIN_PREFIX = ALL.add(98, RetainPrefix::read);
     static final Tag INHERIT_RETENTION = ALL.add(99, in -> new InheritRetention(in.readText()));
@@ -35,6 +35,9 @@ public final class LogTags {
 
     static final Tag APPEND_COMBINED = ALL.add(104, Append::readCombined);
     static final Tag TAKE_OTHER_JOBS = ALL.add(105, TakeJobs::readWithRunning);
+    static final Tag REDACT_KEEPING_TAGS = ALL.add(106, Redact::readWithKeptTags);
+    static final Tag ERASE = ALL.add(107, Erase::read);
+    static final Tag RESERVE_CURSOR = ALL.add(108, in -> new ReserveCursor(CursorId.read(in)));
 
     private LogTags() {}
 }

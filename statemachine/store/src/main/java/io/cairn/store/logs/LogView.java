@@ -235,6 +235,11 @@ public final class LogView {
         return Sequences.last(table.get());
     }
 
+    /** Returns a number that changes with each redaction, from cluster version 10 on. Costs one lookup. */
+    public long redactions() {
+        return Sequences.redactions(table.get());
+    }
+
     /** Visits the logs whose names are in the range, in order, until the visitor returns false. */
     public void list(KeyRange names, Predicate<LogInfo> visitor) {
         table.get()
@@ -251,19 +256,23 @@ public final class LogView {
         PrefixRetention.visit(table.get(), visitor);
     }
 
-    /** Returns whether index rows of trimmed or deleted records, which can hold small records, have yet to be deleted. */
+    /** Returns whether index rows of removed records, which can hold small records, or forgotten results have yet to be deleted. */
     public boolean isSweeping() {
-        return Timers.nextDue(table.get(), UserDataRows.LOG_SWEEP) != Timers.NEVER;
+        return Timers.nextDue(table.get(), UserDataRows.LOG_SWEEP) != Timers.NEVER
+                || Timers.nextDue(table.get(), UserDataRows.RESULT_SWEEP) != Timers.NEVER;
     }
 
-    /** Returns all cursors. Their number is bounded. */
+    /** Returns all cursors, including those that are only reserved. Their number is bounded. */
     public List<Cursor> cursors() {
         return CursorRow.all(table.get()).stream().map(Cursor::of).toList();
     }
 
     /** Returns the shards of a cursor in order, or an empty list if it does not exist. */
     public List<Cursor> shards(CursorId cursor) {
-        return CursorRow.shards(table.get(), cursor).stream().map(Cursor::of).toList();
+        return CursorRow.shards(table.get(), cursor).stream()
+                .filter(row -> !row.owner().isReservation())
+                .map(Cursor::of)
+                .toList();
     }
 
     /**
@@ -286,8 +295,8 @@ public final class LogView {
     }
 
     /**
-     * Returns the records and timers that are overdue at the given time, and that a restore therefore pauses. Reads a
-     * few chunks of each overdue log.
+     * Returns the records and timers that are overdue at the given time, and that a restore therefore pauses. Reads the
+     * head of each log, and a few chunks if its records expire.
      */
     public Overdue overdue(long nowMillis) {
         return Overdue.at(table.get(), nowMillis, Long.MAX_VALUE);

@@ -1,12 +1,15 @@
 package io.cairn.store.logs;
 
+import io.cairn.statemachine.KeyRange;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.RestorePause;
 import io.cairn.store.timer.Timers;
-import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
@@ -35,20 +38,31 @@ public record Overdue(long logs, long records, long timers, List<String> names) 
         AtomicLong logs = new AtomicLong();
         AtomicLong records = new AtomicLong();
         AtomicLong timers = new AtomicLong();
-        List<String> names = new ArrayList<>();
-        Timers.visitDue(table, UserDataRows.LOG_EXPIRY, nowMillis, timer -> {
+        SortedSet<Map.Entry<Long, String>> longest =
+                new TreeSet<>(Map.Entry.<Long, String>comparingByKey().thenComparing(Map.Entry.comparingByValue()));
+        // The timers of the logs do not tell, because a log that waits for a cursor has none.
+        table.scan(UserDataRows.LOG_HEAD.range(KeyRange.all()), (key, row) -> {
             LogHead log = PrefixRetention.resolve(
-                    table, LogHead.load(table, timer.id().text()));
-            long expired = RetentionCheck.of(log, nowMillis, true).expired(table);
-            if (expired > 0 && names.size() < NAMES_MAX) {
-                names.add(log.name());
+                    table, LogHead.decode(UserDataRows.name(key).text(), row));
+            long age = log.retention().ageMillis();
+            long expired =
+                    age == 0 ? 0 : RetentionCheck.of(log, nowMillis, true).expired(table);
+            if (expired > 0) {
+                longest.add(Map.entry(Chunk.at(table, log, log.first()).timeMillis() + age, log.name()));
+            }
+            if (longest.size() > NAMES_MAX) {
+                longest.removeLast();
             }
             records.addAndGet(expired);
             return logs.addAndGet(Long.signum(expired)) < limit;
         });
         Timers.visitDue(table, UserDataRows.MACHINE_TIMER, nowMillis, timer -> timers.incrementAndGet() < limit);
         Timers.visitDue(table, UserDataRows.DELAY_TIMER, nowMillis, timer -> timers.incrementAndGet() < limit);
-        return new Overdue(logs.get(), records.get(), timers.get(), names);
+        return new Overdue(
+                logs.get(),
+                records.get(),
+                timers.get(),
+                longest.stream().map(Map.Entry::getValue).toList());
     }
 
     /**

@@ -5,42 +5,54 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.logs.LogReader.Backlog;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
 import java.util.List;
 import java.util.Map;
 import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Predicate;
 import java.util.function.ToLongFunction;
+import org.jspecify.annotations.Nullable;
 
 /** Reads the logs with a prefix through the {@link ChunkIndex}. The cost does not depend on the number of logs. */
 final class PrefixReader extends LogReader {
     /** The maximum number of index rows that one read examines, which takes a few milliseconds. */
-    private static final int ROWS_PER_READ_MAX = 8192;
+    private static final InternalLimit ROWS_PER_READ_MAX = new InternalLimit("prefix rows per read", 8192, 1);
 
     /**
      * If at most this many logs have the prefix, {@link #skip} looks up the next record of each log. For this many
      * logs, the lookups take about as long as one read.
      */
-    private static final int FEW_LOGS = 128;
+    private static final InternalLimit FEW_LOGS = new InternalLimit("few logs", 128, 1);
 
     /** Finding a record of one log costs about as much as scanning this many index rows. */
     private static final int LOOKUP_ROWS = 16;
 
     /** From this many shards on, looking up a shard's own index rows is cheaper than scanning all of them. */
-    private static final int MANY_SHARDS = 8;
+    private static final InternalLimit MANY_SHARDS = new InternalLimit("many shards", 8, 2);
 
     private static final int STEP_GROWTH = 8;
 
     private final LogSelector prefix;
     private final ShardIndex shardIndex;
+    private @Nullable Boolean isSweeping;
 
     PrefixReader(RowTable table, LogSelector prefix, ShardIndex shardIndex) {
         super(table);
         this.shardIndex = shardIndex;
         this.prefix = prefix;
+    }
+
+    /** Index rows outlive their records while a large trim is swept. */
+    private boolean isRemoved(ChunkIndex row) {
+        if (isSweeping == null) {
+            isSweeping = Timers.nextDue(table, UserDataRows.LOG_SWEEP) != Timers.NEVER;
+        }
+        return isSweeping && row.isRemoved(table);
     }
 
     @Override
@@ -65,7 +77,7 @@ final class PrefixReader extends LogReader {
             missing -= found;
             high = low;
             OptionalLong previous =
-                    found == 0 && width >= FEW_LOGS ? lastUpTo(high, width, examined) : OptionalLong.empty();
+                    found == 0 && width >= FEW_LOGS.get() ? lastUpTo(high, width, examined) : OptionalLong.empty();
             if (previous.isPresent()) {
                 high = previous.getAsLong();
                 width = 1;
@@ -108,7 +120,7 @@ final class PrefixReader extends LogReader {
         Window scan(Runnable examined) {
             ChunkIndex.scan(table, low, row -> {
                 examined.run();
-                return (!prefix.matches(row.name()) || add(row)) && row.lastSequence() < high;
+                return (!prefix.matches(row.name()) || isRemoved(row) || add(row)) && row.lastSequence() < high;
             });
             return this;
         }
@@ -139,27 +151,33 @@ final class PrefixReader extends LogReader {
      * that a long backlog pays for few skips.
      */
     @Override
-    public Backlog backlog(long after, int rowsMax) {
+    public Backlog backlog(long after, long last, int rowsMax) {
         Backlog backlog = new Backlog(0, 0, after);
         long rowsLeft = rowsMax;
-        long step = FEW_LOGS;
+        long step = FEW_LOGS.get();
         do {
-            backlog = backlog.plus(count(backlog.through(), (int) Math.min(step, rowsLeft)));
+            backlog = backlog.plus(count(backlog.through(), last, (int) Math.min(step, rowsLeft)));
             rowsLeft -= step;
             step *= STEP_GROWTH;
-        } while (rowsLeft > 0 && backlog.through() < end());
+        } while (rowsLeft > 0 && backlog.through() < last);
         return backlog;
     }
 
-    private Backlog count(long after, int rowsMax) {
+    private Backlog count(long after, long last, int rowsMax) {
         AtomicLong records = new AtomicLong();
         AtomicLong oldestMillis = new AtomicLong();
         long through = scan(after, rowsMax, row -> {
+            if (row.lastSequence() > last) {
+                return last;
+            }
+            if (isRemoved(row)) {
+                return row.lastSequence();
+            }
             oldestMillis.compareAndSet(0, row.timeMillis());
             records.addAndGet(row.countAfter(after));
             return row.lastSequence();
         });
-        return new Backlog(records.get(), oldestMillis.get(), through);
+        return new Backlog(records.get(), oldestMillis.get(), Math.min(through, last));
     }
 
     @Override
@@ -167,7 +185,8 @@ final class PrefixReader extends LogReader {
         ChunkFetcher chunks = new ChunkFetcher(
                 table,
                 (row, chunk) -> chunk.sequenceOf(offer(row.name(), chunk, chunk.positionAfter(after), visitor)) - 1);
-        long scanned = scan(after, ROWS_PER_READ_MAX, row -> chunks.add(row).orElse(row.lastSequence()));
+        long scanned =
+                scan(after, ROWS_PER_READ_MAX.get(), row -> chunks.add(row).orElse(row.lastSequence()));
         return chunks.flush().orElse(scanned);
     }
 
@@ -178,7 +197,7 @@ final class PrefixReader extends LogReader {
      *     that row
      */
     private long scan(long after, int rowsMax, ToLongFunction<ChunkIndex> visitor) {
-        if (prefix.shard().count() >= MANY_SHARDS) {
+        if (prefix.shard().count() >= MANY_SHARDS.get()) {
             return scanShard(after, rowsMax, visitor);
         }
         AtomicLong through = new AtomicLong(end());
@@ -196,7 +215,7 @@ final class PrefixReader extends LogReader {
     private long scanShard(long after, int rowsMax, ToLongFunction<ChunkIndex> visitor) {
         long through = after;
         long lastRow = after;
-        for (long rows = 0; through < end() && rows < rowsMax; ) {
+        for (long rows = 0; through < end() && (rows < rowsMax || lastRow == after); ) {
             ShardIndex.Part part = shardIndex.after(table, through, end());
             for (int i = part.rowsUpTo(through); i < part.hashes().length; i++) {
                 boolean isOwn = Integer.remainderUnsigned(
@@ -210,7 +229,7 @@ final class PrefixReader extends LogReader {
                 }
                 lastRow = reached;
             }
-            rows += (part.hashes().length + MANY_SHARDS - 1) / MANY_SHARDS;
+            rows += (part.hashes().length + MANY_SHARDS.get() - 1) / MANY_SHARDS.get();
             through = part.through();
         }
         // A part may end inside a chunk, whose row is in the next part.
@@ -219,8 +238,13 @@ final class PrefixReader extends LogReader {
 
     @Override
     long skip(long after) {
-        List<Map.Entry<Bytes, byte[]>> heads = table.first(KeyRange.prefix(LogHead.key(prefix.text())), FEW_LOGS + 1);
-        if (heads.size() > FEW_LOGS) {
+        return skip(after, FEW_LOGS.get());
+    }
+
+    /** Skips nothing if more than {@code logsMax} logs have the prefix. */
+    long skip(long after, int logsMax) {
+        List<Map.Entry<Bytes, byte[]>> heads = table.first(KeyRange.prefix(LogHead.key(prefix.text())), logsMax + 1);
+        if (heads.size() > logsMax) {
             return after;
         }
         return heads.stream()

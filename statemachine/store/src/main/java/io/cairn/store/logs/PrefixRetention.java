@@ -6,6 +6,7 @@ import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Retention;
 import io.cairn.store.row.RowTable;
@@ -34,9 +35,6 @@ import org.jspecify.annotations.Nullable;
 final class PrefixRetention {
     /** The maximum number of prefixes with a retention, which one response can list. */
     static final int COUNT_MAX = 10_000;
-
-    /** The maximum number of logs that one timer visits, which fits into the smallest entry budget. */
-    private static final int LOGS_PER_TIMER_MAX = 512;
 
     private static final Bytes RULE = Bytes.utf8("p");
     private static final Bytes LENGTHS = UserDataRows.PREFIX_RETENTION.key(Bytes.utf8("l"));
@@ -75,6 +73,21 @@ final class PrefixRetention {
                 key(""),
                 (key, row) -> visitor.accept(
                         UserDataRows.name(UserDataRows.name(key)).text(), ByteReader.parseRow(row, Retention::read)));
+    }
+
+    /** Returns whether any of these logs waits for cursors. Of a prefix, it examines the first logs and the first longer prefixes. */
+    static boolean waitsForCursors(RowTable table, LogSelector logs) {
+        if (!logs.isPrefix()) {
+            return resolve(table, LogHead.load(table, logs.text())).retention().waitsForCursors();
+        }
+        int limit = InternalLimit.STEP_ROWS.standard();
+        return resolve(table, LogHead.missing(logs.text())).retention().waitsForCursors()
+                || table.first(KeyRange.prefix(key(logs.text())), limit).stream()
+                        .anyMatch(rule -> ByteReader.parseRow(rule.getValue(), Retention::read)
+                                .waitsForCursors())
+                || table.first(KeyRange.prefix(LogHead.key(logs.text())), limit).stream()
+                        .anyMatch(head ->
+                                LogHead.decode("", head.getValue()).retention().waitsForCursors());
     }
 
     /** Sets the retention of a prefix, or removes it if it is null. */
@@ -120,17 +133,13 @@ final class PrefixRetention {
         });
     }
 
-    Timers walks() {
-        return walks;
-    }
-
     /** Runs a timer of {@link #walks}, and passes on the names of the next logs that have no retention of their own. */
     void walk(Bytes timer, Consumer<String> inheriting) {
         ByteReader in = new ByteReader(timer.unsafeArray());
         String prefix = in.readText();
         KeyRange rest = new KeyRange(
                 in.readBytes(), KeyRange.prefix(LogHead.key(prefix)).end());
-        List<Map.Entry<Bytes, byte[]>> heads = rows.table().first(rest, LOGS_PER_TIMER_MAX);
+        List<Map.Entry<Bytes, byte[]>> heads = rows.table().first(rest, InternalLimit.STEP_ROWS.get());
         for (Map.Entry<Bytes, byte[]> head : heads) {
             rows.budget().accept(EntryBudget.changeOf(head.getKey()));
             LogHead log = LogHead.decode(UserDataRows.name(head.getKey()).text(), head.getValue());
@@ -138,8 +147,10 @@ final class PrefixRetention {
                 inheriting.accept(log.name());
             }
         }
-        if (heads.size() == LOGS_PER_TIMER_MAX) {
-            scheduleWalk(prefix, heads.get(LOGS_PER_TIMER_MAX - 1).getKey().next());
+        if (heads.size() == InternalLimit.STEP_ROWS.get()) {
+            scheduleWalk(
+                    prefix,
+                    heads.get(InternalLimit.STEP_ROWS.get() - 1).getKey().next());
         }
     }
 

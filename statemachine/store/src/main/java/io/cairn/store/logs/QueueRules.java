@@ -4,13 +4,19 @@ import io.cairn.store.command.Sender;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.leases.Leases;
 import io.cairn.store.model.CursorClaim;
+import io.cairn.store.model.CursorId;
 import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Versions;
 import io.cairn.store.row.RowTable;
+import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.Consumer;
 import java.util.function.LongPredicate;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Applies the commands of work queues. The queue's cursor stays before its oldest open job, so that retention and lag
@@ -49,13 +55,46 @@ record QueueRules(
         return new JobTake(this, command, cursor, Objects.requireNonNull(JobQueue.load(rows.table(), cursor.id())));
     }
 
-    /** Completes a job that is in flight, which fences its worker. A job that waits is dropped when it is due. */
-    void withdraw(CursorRow cursor, long sequence) {
-        JobQueue queue = Objects.requireNonNull(JobQueue.load(rows.table(), cursor.id()));
-        JobQueue.Running job = queue.running().remove(sequence);
-        if (job != null) {
-            save(queue, ended(cursor, job, 0));
+    /** Completes the jobs that are in flight, which fences their workers. A job that waits is dropped when it is due. */
+    void withdraw(CursorRow before, List<Long> sequences) {
+        JobQueue queue = Objects.requireNonNull(JobQueue.load(rows.table(), before.id()));
+        int running = queue.running().size();
+        CursorRow cursor = before;
+        for (long sequence : sequences) {
+            JobQueue.Running job = queue.running().remove(sequence);
+            cursor = job == null ? cursor : ended(cursor, job, 0);
         }
+        if (queue.running().size() < running) {
+            save(queue, cursor);
+        }
+    }
+
+    /** Lets a request to skip cover the open jobs too, whose removal a queue otherwise notices one at a time. */
+    @Nullable
+    CursorRow skipRemoved(@Nullable CursorRow cursor) {
+        return cursor != null && versions.get().hasV21()
+                ? sweep(cursor.id(), queue -> queue.skipRemoved(rows.table()))
+                : cursor;
+    }
+
+    @Nullable
+    CursorRow sweep(CursorId id, Consumer<JobQueue> before) {
+        CursorRow cursor = CursorRow.load(rows.table(), id);
+        JobQueue queue = JobQueue.load(rows.table(), id);
+        if (cursor == null || queue == null) {
+            return cursor;
+        }
+        advanceClock(queue);
+        before.accept(queue);
+        if (queue.sweep(rows)) {
+            rows.timers(UserDataRows.QUEUE_SWEEP).schedule(JobQueue.name(id), 0);
+        }
+        return save(queue, cursor);
+    }
+
+    /** Returns whether a request to skip covers every job that lacks its record now. */
+    boolean isSkipping(CursorId id) {
+        return rows.timers(UserDataRows.QUEUE_SWEEP).dueMillis(JobQueue.name(id)) != Timers.NEVER;
     }
 
     CursorRow settle(SettleJobs command) {

@@ -157,7 +157,8 @@ final class Removals {
 
     private static void check(byte[] row, LogSelector logs, Bookmark reader) {
         LogRemoval removal = ByteReader.parseRow(row, LogRemoval::read);
-        if (removal.stops(logs, reader.after())) {
+        boolean isAccepted = removal.trimmedAt() != 0 && removal.trimmedAt() <= reader.checked();
+        if ((isAccepted ? removal.upTo(0) : removal).stops(logs, reader.after())) {
             throw new GapException(removal.gap());
         }
     }

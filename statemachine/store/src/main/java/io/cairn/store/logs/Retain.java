@@ -49,7 +49,7 @@ public record Retain(String log, Retention retention) implements LogWrite {
         LogRules logs = scope.get(LogRules.class);
         // Retention can free space, so it may be set during a NOSPACE alarm, unless that would create the log.
         require(scope.sender().hasSpace() || logs.exists(log), Reason.NO_SPACE);
-        return new Outcome.Trimmed(scope.revision(), logs.retain(log, retention, scope.sender()));
+        return new Outcome.Trimmed(scope.revision(), logs.retention().retain(log, retention, scope.sender()));
     }
 
     /** Returns the logs whose retention a command may set, as a new set. */

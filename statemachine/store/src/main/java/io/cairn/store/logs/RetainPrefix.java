@@ -54,7 +54,7 @@ public record RetainPrefix(String prefix, Optional<Retention> retention) impleme
 
     @Override
     public Outcome apply(Scope scope) {
-        scope.get(LogRules.class).retainPrefix(prefix, retention.orElse(null), scope.sender());
+        scope.get(LogRules.class).retention().retainPrefix(prefix, retention.orElse(null), scope.sender());
         return new Outcome.Trimmed(scope.revision(), new LogInfo(prefix, 1, 1, 0, retention.orElse(Retention.NONE)));
     }
 

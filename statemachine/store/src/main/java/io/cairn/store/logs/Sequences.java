@@ -19,11 +19,13 @@ import org.jspecify.annotations.Nullable;
  * <pre>
  * 'l'    varint: the last number that was given out
  * 'j'    count (from:varint to:varint)*: each restore that led to this cluster skipped the numbers in between
+ * 'r'    varint: the number of redactions since cluster version 10
  * 'o'    see {@link ChunkIndex}
  * </pre>
  */
 public final class Sequences {
     private static final Bytes LAST = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("l"));
+    private static final Bytes REDACTIONS = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("r"));
     private static final Bytes JUMPS = UserDataRows.LOG_SEQUENCE.key(Bytes.utf8("j"));
 
     /**
@@ -60,6 +62,17 @@ public final class Sequences {
         long last = last(table);
         setLast(table, last + count);
         return last + 1;
+    }
+
+    /** Returns a number that changes whenever records may have lost their tags. */
+    static long redactions(RowTable table) {
+        byte[] row = table.row(REDACTIONS);
+        return row == null ? 0 : ByteReader.parseRow(row, ByteReader::readVarint);
+    }
+
+    static void redacting(TableOverlay table) {
+        table.put(
+                REDACTIONS, new ByteWriter().writeVarint(redactions(table) + 1).toArray());
     }
 
     private static void setLast(TableOverlay table, long last) {

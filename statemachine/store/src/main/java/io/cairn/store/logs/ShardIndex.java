@@ -1,6 +1,7 @@
 package io.cairn.store.logs;
 
 import io.cairn.common.Shard;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.row.RowTable;
 import java.util.Arrays;
 import java.util.Map;
@@ -22,7 +23,7 @@ public final class ShardIndex {
     /** An index that keeps nothing. */
     public static final ShardIndex NONE = new ShardIndex(0);
 
-    private static final int PART_ROWS_MAX = 4096;
+    private static final InternalLimit PART_ROWS_MAX = new InternalLimit("shard index rows", 4096, 1);
     private static final int PART_BYTES = 192;
 
     /**
@@ -64,7 +65,7 @@ public final class ShardIndex {
             return known;
         }
         long limit = Math.min(end, nextStart(after));
-        long[] sequences = new long[(int) Math.min(PART_ROWS_MAX, limit - after)];
+        long[] sequences = new long[(int) Math.min(PART_ROWS_MAX.get(), limit - after)];
         int[] hashes = new int[sequences.length];
         AtomicInteger rows = new AtomicInteger();
         ChunkIndex.scan(table, after, row -> {

@@ -58,12 +58,11 @@ final class SingleLogReader extends LogReader {
     }
 
     @Override
-    public Backlog backlog(long after, int rowsMax) {
+    public Backlog backlog(long after, long last, int rowsMax) {
         long first = positionAfter(after);
+        long records = positionAfter(Math.max(after, last)) - first;
         return new Backlog(
-                log.next() - first,
-                first == log.next() ? 0 : Chunk.at(table, log, first).timeMillis(),
-                end());
+                records, records == 0 ? 0 : Chunk.at(table, log, first).timeMillis(), last);
     }
 
     /**
@@ -129,7 +128,7 @@ final class SingleLogReader extends LogReader {
      */
     private @Nullable Chunk onlyChunkAfter(long after) {
         long behind = log.lastSequence() - after;
-        if (behind <= 0 || behind > Chunk.RECORDS_MAX || log.first() == log.next()) {
+        if (behind <= 0 || behind > Chunk.RECORDS_MAX.get() || log.first() == log.next()) {
             return null;
         }
         byte[] row = table.row(Chunk.key(log, log.next() - 1));

@@ -31,7 +31,15 @@ import java.util.function.Predicate;
  */
 final class TagIndex {
     /** @param count the number of the chunk's records that have the tag */
-    record Row(long lastSequence, long count, String log) {}
+    record Row(long lastSequence, long count, String log) {
+        ChunkIndex index(RowTable table) {
+            ChunkIndex index = ChunkIndex.load(table, lastSequence);
+            if (index == null) {
+                throw new FaultException("the store lacks the record with the sequence number " + lastSequence);
+            }
+            return index;
+        }
+    }
 
     private TagIndex() {}
 

@@ -2,7 +2,7 @@ package io.cairn.store.logs;
 
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
-import io.cairn.store.model.FaultException;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
@@ -20,15 +20,18 @@ import java.util.function.ToLongFunction;
  */
 final class TaggedReader extends LogReader {
     /** The maximum number of index rows that one read examines. Each may cost a chunk. */
-    private static final int ROWS_PER_READ_MAX = 2048;
+    private static final InternalLimit ROWS_PER_READ_MAX = new InternalLimit("tag rows per read", 2048, 1);
 
     /** After this many rows of other logs, it is cheaper to look up the next record of a log, or of a few logs. */
-    private static final int FOREIGN_ROWS_OF_LOG = 16;
+    private static final InternalLimit FOREIGN_ROWS_OF_LOG = new InternalLimit("foreign rows of a log", 16, 1);
 
-    private static final int FOREIGN_ROWS_OF_PREFIX = 1024;
+    private static final InternalLimit FOREIGN_ROWS_OF_PREFIX = new InternalLimit("foreign rows of a prefix", 1024, 1);
 
     /** The most records that {@link #beforeLast} reads in one window. */
-    private static final int WINDOW_RECORDS_MAX = 256;
+    private static final InternalLimit WINDOW_RECORDS_MAX = new InternalLimit("tag window", 256, 1);
+
+    /** Reading the head of a log costs about as much as this many index rows. */
+    private static final int ROWS_PER_HEAD = 2;
 
     private final LogReader all;
     private final LogSelector logs;
@@ -56,15 +59,25 @@ final class TaggedReader extends LogReader {
                 .findFirst();
     }
 
+    /** Like {@link #first}, but takes no more than a multiple of the time in which the selected logs could be listed and skipped. */
+    OptionalLong firstBySkipping(long after, Runnable examined) {
+        Scan scan = new Scan(after, end(), Integer.MAX_VALUE, examined);
+        scan.skipsMore = logs.isPrefix();
+        return sequences(scan, 1).stream().mapToLong(Long::longValue).findFirst();
+    }
+
     private List<Long> sequences(long after, long through, int countMax, Runnable examined) {
+        return sequences(new Scan(after, through, Integer.MAX_VALUE, examined), countMax);
+    }
+
+    private List<Long> sequences(Scan scan, int countMax) {
+        long after = scan.reached;
+        long through = scan.through;
         List<Long> found = new ArrayList<>();
-        new Scan(after, through, Integer.MAX_VALUE, examined)
-                .run(row -> offer(
-                        row,
-                        after,
-                        record -> record.sequence() <= through
-                                && found.add(record.sequence())
-                                && found.size() < countMax));
+        scan.run(row -> offer(
+                row,
+                after,
+                record -> record.sequence() <= through && found.add(record.sequence()) && found.size() < countMax));
         return found;
     }
 
@@ -75,15 +88,15 @@ final class TaggedReader extends LogReader {
         long high = through;
         for (long width = 1; missing > 0 && high > 0; ) {
             long low = Math.max(0, high - width);
-            List<Long> found = sequences(low, high, WINDOW_RECORDS_MAX + 1, examined);
-            if (found.size() > WINDOW_RECORDS_MAX) {
+            List<Long> found = sequences(low, high, WINDOW_RECORDS_MAX.get() + 1, examined);
+            if (found.size() > WINDOW_RECORDS_MAX.get()) {
                 width /= 2;
             } else if (found.size() >= missing) {
                 return found.get((int) (found.size() - missing)) - 1;
             } else {
                 missing -= found.size();
                 high = low;
-                width = found.size() > WINDOW_RECORDS_MAX / 2 ? width : Math.min(2 * width, high);
+                width = found.size() > WINDOW_RECORDS_MAX.get() / 2 ? width : Math.min(2 * width, high);
             }
         }
         return high;
@@ -91,41 +104,37 @@ final class TaggedReader extends LogReader {
 
     @Override
     long visit(long after, Predicate<LogRecord> visitor) {
-        return new Scan(after, end(), ROWS_PER_READ_MAX, () -> {}).run(row -> offer(row, after, visitor));
+        return new Scan(after, end(), ROWS_PER_READ_MAX.get(), () -> {}).run(row -> offer(row, after, visitor));
     }
 
     @Override
-    public Backlog backlog(long after, int rowsMax) {
+    public Backlog backlog(long after, long last, int rowsMax) {
         AtomicLong records = new AtomicLong();
         AtomicLong oldestMillis = new AtomicLong();
-        long through = new Scan(after, end(), rowsMax, () -> {}).run(row -> {
-            if (records.get() > 0) {
+        long through = new Scan(after, last, rowsMax, () -> {}).run(row -> {
+            if (row.lastSequence() > last) {
+                return last;
+            }
+            if (records.get() > 0 && !isSweeping) {
                 records.addAndGet(row.count());
                 return row.lastSequence();
             }
             return offer(row, after, record -> {
-                oldestMillis.set(record.timeMillis());
+                oldestMillis.compareAndSet(0, record.timeMillis());
                 records.incrementAndGet();
                 return true;
             });
         });
-        return new Backlog(records.get(), oldestMillis.get(), through);
+        return new Backlog(records.get(), oldestMillis.get(), Math.min(through, last));
     }
 
     /** Offers the tagged records of a row's chunk, and returns the last sequence number that the visitor has not declined. */
     private long offer(TagIndex.Row row, long after, Predicate<LogRecord> visitor) {
-        ChunkIndex index = ChunkIndex.load(table, row.lastSequence());
-        if (index == null) {
-            throw new FaultException("the store lacks the record with the sequence number " + row.lastSequence());
-        }
+        ChunkIndex index = row.index(table);
         if (isSweeping && index.isRemoved(table)) {
             return row.lastSequence();
         }
-        byte[] stored = index.hasChunk() ? index.chunk().unsafeArray() : table.row(index.chunkKey());
-        if (stored == null) {
-            throw Chunk.missing(index.name(), index.lastPosition());
-        }
-        Chunk chunk = Chunk.decode(stored);
+        Chunk chunk = index.read(table);
         long from = chunk.positionAfter(after);
         return chunk.sequenceOf(offer(
                         row.log(),
@@ -144,6 +153,9 @@ final class TaggedReader extends LogReader {
         private int foreignLeft;
         private boolean stopped;
 
+        /** Whether each skip may look up more logs than the last. */
+        private boolean skipsMore;
+
         Scan(long after, long through, int rowsMax, Runnable examined) {
             this.reached = after;
             this.through = through;
@@ -153,14 +165,22 @@ final class TaggedReader extends LogReader {
 
         /** Returns the sequence number that the scan has reached. The visitor returns that within its row. */
         long run(ToLongFunction<TagIndex.Row> visitor) {
+            int foreignMax = (logs.isPrefix() ? FOREIGN_ROWS_OF_PREFIX : FOREIGN_ROWS_OF_LOG).get();
             while (!stopped && reached < through) {
-                foreignLeft = logs.isPrefix() ? FOREIGN_ROWS_OF_PREFIX : FOREIGN_ROWS_OF_LOG;
+                foreignLeft = foreignMax;
                 TagIndex.scan(table, hash, reached, row -> accept(row, visitor));
                 if (!stopped) {
-                    reached = foreignLeft > 0 ? through : all.skip(reached);
+                    reached = foreignLeft > 0 ? through : skip(foreignMax);
                 }
+                foreignMax = skipsMore ? 2 * foreignMax : foreignMax;
             }
             return reached;
+        }
+
+        private long skip(int scannedRows) {
+            return skipsMore && all instanceof PrefixReader prefix
+                    ? prefix.skip(reached, scannedRows / ROWS_PER_HEAD)
+                    : all.skip(reached);
         }
 
         private boolean accept(TagIndex.Row row, ToLongFunction<TagIndex.Row> visitor) {

@@ -5,6 +5,7 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CursorId;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
 import java.util.Arrays;
@@ -22,9 +23,6 @@ import java.util.function.Consumer;
  * </pre>
  */
 final class WaitingLogs {
-    /** The maximum number of logs that one timer resumes, which fits into the smallest entry budget. */
-    private static final int LOGS_PER_TIMER_MAX = 512;
-
     private final LogRows rows;
     private final Timers wakes;
     private final long nowMillis;
@@ -33,10 +31,6 @@ final class WaitingLogs {
         this.rows = rows;
         this.wakes = new Timers(rows.table(), UserDataRows.LOG_WAKE, rows.budget());
         this.nowMillis = nowMillis;
-    }
-
-    Timers wakes() {
-        return wakes;
     }
 
     /** Lets a log wait until the cursor has passed this sequence number. */
@@ -52,7 +46,7 @@ final class WaitingLogs {
         Bytes timer = timerOf(cursor);
         if (wakes.dueMillis(timer) == Timers.NEVER
                 && !rows.table().first(upTo(timer, Long.MAX_VALUE - 1), 1).isEmpty()) {
-            wakes.schedule(timer, nowMillis + LogRules.WAIT_INTERVAL_MILLIS);
+            wakes.schedule(timer, nowMillis + RetentionRules.WAIT_MILLIS.get());
         }
     }
 
@@ -61,7 +55,7 @@ final class WaitingLogs {
         CursorRow cursor = CursorRow.load(rows.table(), ByteReader.parseRow(timer.unsafeArray(), CursorId::read));
         KeyRange passed =
                 upTo(timer, cursor == null || !cursor.owner().holdsRetention() ? Long.MAX_VALUE - 1 : cursor.after());
-        List<Map.Entry<Bytes, byte[]>> logs = rows.table().first(passed, LOGS_PER_TIMER_MAX);
+        List<Map.Entry<Bytes, byte[]>> logs = rows.table().first(passed, InternalLimit.STEP_ROWS.get());
         for (Map.Entry<Bytes, byte[]> log : logs) {
             byte[] key = log.getKey().unsafeArray();
             rows.delete(log.getKey());
@@ -69,7 +63,7 @@ final class WaitingLogs {
                     Bytes.unsafeWrap(Arrays.copyOfRange(key, passed.start().length(), key.length))
                             .text());
         }
-        if (logs.size() == LOGS_PER_TIMER_MAX) {
+        if (logs.size() == InternalLimit.STEP_ROWS.get()) {
             wakes.schedule(timer, nowMillis);
         }
     }

@@ -3,6 +3,7 @@ package io.cairn.store.machine;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.machine.EntryAttempt.Call;
@@ -72,6 +73,10 @@ public final class MachineRunner {
             throw new CommandRejectedException(obstacle);
         }
         Outcome first = command.firstOutcome(keys, origin.user(), entry.keys().revision());
+        if (first instanceof Outcome.AlreadyApplied && origin.inTransaction()) {
+            throw AbortException.rejecting(
+                    "the command with this idempotency key was applied, and its result was purged");
+        }
         return first != null
                 ? first
                 : run(

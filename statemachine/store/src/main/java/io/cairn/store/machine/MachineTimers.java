@@ -42,10 +42,6 @@ public final class MachineTimers {
         this.failed = new Timers(table, UserDataRows.FAILED_TIMER, budget);
     }
 
-    public Timers pending() {
-        return pending;
-    }
-
     /** Schedules a timer, and replaces any pending or failed timer with the same ID. */
     public void schedule(Bytes id, long dueMillis) {
         failed.cancel(id);

@@ -73,6 +73,9 @@ public record Submit(Bytes body, String key) implements Command, Operation, Keye
     @Override
     public @Nullable Outcome firstOutcome(IdempotencyKeys keys, String user, long revision) {
         IdempotencyKeys.First first = key.isEmpty() ? null : keys.first(IdempotencyKeys.Use.ofCommand(user, key, body));
+        if (IdempotencyKeys.First.FORGOTTEN.equals(first)) {
+            return new Outcome.AlreadyApplied(revision);
+        }
         return first == null ? null : new Outcome.MachineResult(revision, first.result(), first.sequence());
     }
 

@@ -15,6 +15,7 @@ import java.util.Set;
  * labels = (empty)                                            the record has none
  *        | weight:varint count (name value)* count tag*       both sorted
  *        | weight:varint                                      the record was redacted
+ *        | weight:varint 127 count tag*                       the record was redacted, and has kept these tags
  * </pre>
  *
  * <p>The weight is what the record counts toward quota and retention beyond the length of its value. A redacted record
@@ -27,6 +28,9 @@ public record Labels(ByteBuffer encoded) {
 
     /** The approximate size of a tag's row in the index. */
     private static final int TAG_ROW_BYTES = 48;
+
+    /** Stands in place of the number of headers, which is always lower. */
+    private static final int KEPT_TAGS = 127;
 
     /** Encodes the headers and tags of a record. */
     static Labels of(NewRecord record) {
@@ -41,8 +45,15 @@ public record Labels(ByteBuffer encoded) {
         return of(texts.length + (long) TAG_ROW_BYTES * record.tags().size(), texts);
     }
 
-    static Labels redacted(long formerBytes) {
-        return of(formerBytes, new byte[0]);
+    static Labels redacted(long formerBytes, List<String> keptTags) {
+        return of(
+                formerBytes,
+                keptTags.isEmpty()
+                        ? new byte[0]
+                        : new ByteWriter()
+                                .writeByte(KEPT_TAGS)
+                                .writeTexts(keptTags)
+                                .toArray());
     }
 
     private static Labels of(long weight, byte[] texts) {
@@ -59,7 +70,11 @@ public record Labels(ByteBuffer encoded) {
     }
 
     public boolean isRedacted() {
-        return !isEmpty() && atHeaders().remaining() == 0;
+        if (isEmpty()) {
+            return false;
+        }
+        ByteReader in = atHeaders();
+        return in.remaining() == 0 || in.readByte() == KEPT_TAGS;
     }
 
     /** Returns the headers in the order of their names. */
@@ -89,7 +104,8 @@ public record Labels(ByteBuffer encoded) {
     }
 
     private static int count(ByteReader in) {
-        return in.remaining() == 0 ? 0 : in.readCount();
+        int count = in.remaining() == 0 ? 0 : in.readByte();
+        return count == KEPT_TAGS ? 0 : count;
     }
 
     Labels withoutTrace() {

@@ -15,6 +15,12 @@ public sealed interface Outcome {
     /** Returns the store's revision after the command (inside a transaction: after the operation). */
     long revision();
 
+    /** An outcome that any write can have, and that a client gets as an error. This attempt has changed nothing. */
+    sealed interface Failure extends Outcome {}
+
+    /** The result of a command that is no operation on the users' data. No session stores it. */
+    sealed interface Control extends Outcome {}
+
     /**
      * The result of a put.
      *
@@ -44,7 +50,7 @@ public sealed interface Outcome {
      */
     record Txn(long revision, boolean succeeded, List<Outcome> outcomes) implements Outcome {}
 
-    record Compacted(long revision) implements Outcome {}
+    record Compacted(long revision) implements Control {}
 
     /**
      * The result of an append.
@@ -66,19 +72,28 @@ public sealed interface Outcome {
     record Trimmed(long revision, LogInfo log) implements Outcome {}
 
     /**
+     * The result of one step of an erasure, with the numbers of records that it has redacted.
+     *
+     * @param more whether another step must follow, from {@code afterLog} and {@code after}
+     */
+    record Erased(
+            long revision, long records, long deadLetters, long delayed, boolean more, String afterLog, long after)
+            implements Outcome {}
+
+    /**
      * An append expected its log to end elsewhere, or a trim went beyond the end of its log. The command changed
      * nothing.
      *
      * @param next the log's next position at the time of the append or trim
      */
-    record WrongPosition(long revision, String log, long next) implements Outcome {}
+    record WrongPosition(long revision, String log, long next) implements Failure {}
 
     /**
      * A record with the tag of an append's condition follows the condition's sequence number. The command changed nothing.
      *
      * @param sequence the sequence number of the first such record
      */
-    record TagConflict(long revision, String tag, long sequence) implements Outcome {}
+    record TagConflict(long revision, String tag, long sequence) implements Failure {}
 
     /**
      * The state of a cursor after a write, or before its deletion. The epoch and the sequence number are 0 if there was
@@ -104,13 +119,13 @@ public sealed interface Outcome {
      * Another consumer has acquired the cursor, the cursor was deleted, or the cluster was restored. The command
      * changed nothing.
      */
-    record Fenced(long revision) implements Outcome {}
+    record Fenced(long revision) implements Failure {}
 
     /**
      * The cursor cannot continue, because it would miss records, for example records that were trimmed before it
      * consumed them. The command changed nothing.
      */
-    record Gap(long revision, LogGap gap) implements Outcome {}
+    record Gap(long revision, LogGap gap) implements Failure {}
 
     /**
      * The result from the application's state machine.
@@ -127,7 +142,7 @@ public sealed interface Outcome {
      * A write to a log or a cursor was rejected, or the state machine threw a {@link io.cairn.statemachine.Rejection} or another throwable. The command changed
      * nothing.
      */
-    record Failed(long revision, Throwable cause) implements Outcome {}
+    record Failed(long revision, Throwable cause) implements Failure {}
 
     /**
      * The results of a {@code SubmitAll} or a {@code WriteAll}.
@@ -136,35 +151,35 @@ public sealed interface Outcome {
      */
     record Submitted(long revision, List<Outcome> outcomes) implements Outcome {}
 
-    record SessionOpened(long revision, long slot) implements Outcome {}
+    record SessionOpened(long revision, long slot) implements Control {}
 
     /**
      * The session no longer exists, belongs to another user, or has already applied a later write. This attempt changed
      * nothing, but an earlier attempt of the same write may have been applied.
      */
-    record SessionExpired(long revision) implements Outcome {}
+    record SessionExpired(long revision) implements Failure {}
 
-    /** An earlier attempt of this write was applied, and its outcome was too large to keep. */
-    record AlreadyApplied(long revision) implements Outcome {}
+    /** An earlier attempt of this write was applied, and its outcome was too large to keep, or was purged. */
+    record AlreadyApplied(long revision) implements Failure {}
 
     /** A command that has no result of its own succeeded, such as an update of the cluster metadata. */
-    record Published(long revision) implements Outcome {}
+    record Published(long revision) implements Control {}
 
     /**
      * The result of raising or clearing an alarm.
      *
      * @param alarms the alarms that the command raised (or found raised already), or cleared
      */
-    record Alarms(long revision, List<Alarm> alarms) implements Outcome {}
+    record Alarms(long revision, List<Alarm> alarms) implements Control {}
 
-    record Granted(long revision, Lease lease) implements Outcome {}
+    record Granted(long revision, Lease lease) implements Control {}
 
     /**
      * The lease was revoked or has expired.
      *
      * @param revision the revision at which the lease's keys were deleted, if it had any
      */
-    record Revoked(long revision, long id) implements Outcome {}
+    record Revoked(long revision, long id) implements Control {}
 
     /**
      * The lease has more keys than one entry may delete. The first keys are deleted; the lease and the rest remain, so
@@ -173,13 +188,13 @@ public sealed interface Outcome {
      * @param revision the revision at which those keys were deleted, or the current revision if the entry had no room
      *     to delete any key
      */
-    record Revoking(long revision, long id) implements Outcome {}
+    record Revoking(long revision, long id) implements Control {}
 
     /** The auth command succeeded; the store's revision is unchanged. */
-    record AuthChanged(long revision) implements Outcome {}
+    record AuthChanged(long revision) implements Control {}
 
     /** The command was rejected as a whole and changed nothing. */
-    record Rejected(long revision, Reason reason) implements Outcome {}
+    record Rejected(long revision, Reason reason) implements Failure {}
 
     /** Why a well-formed command was rejected. */
     enum Reason {

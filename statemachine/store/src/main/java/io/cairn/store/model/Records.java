@@ -4,8 +4,11 @@ import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * Consecutive records, each prefixed with its length. The records keep this encoding from the peer that receives an
@@ -136,16 +139,33 @@ public final class Records implements Iterable<Bytes> {
                 hasLabels() ? labels.slice(first.labels.limit(), labels.limit() - first.labels.limit()) : NO_LABELS);
     }
 
-    /** Returns a copy without the value and the labels of one record. */
-    public Records redacted(int index) {
+    /** Returns a copy in which the records at some indexes have no value, no headers, and only the tags to keep. */
+    public Records redacted(Set<Integer> indexes, Predicate<String> keepsTag) {
         List<ByteBuffer> values = new ArrayList<>(count);
         List<Labels> kept = new ArrayList<>(count);
         for (Reader in = reader(); in.next(); ) {
-            boolean erases = values.size() == index;
+            boolean erases = indexes.contains(values.size());
             values.add(erases ? ByteBuffer.allocate(0) : in.value());
-            kept.add(erases ? Labels.redacted(in.bytes()) : in.labels());
+            kept.add(
+                    erases
+                            ? Labels.redacted(
+                                    in.bytes(),
+                                    in.labels().tags().stream().filter(keepsTag).toList())
+                            : in.labels());
         }
         return of(values, kept);
+    }
+
+    /** Returns the indexes of the records whose labels match. */
+    public Set<Integer> find(Predicate<Labels> matches) {
+        Set<Integer> found = new HashSet<>();
+        int index = 0;
+        for (Reader in = reader(); in.next(); index++) {
+            if (matches.test(in.labels())) {
+                found.add(index);
+            }
+        }
+        return found;
     }
 
     public int count() {

@@ -30,7 +30,10 @@ public enum StoredFormat {
                     "DeleteUser"),
             new Change(
                     "Failed timers are kept. They and the idempotency keys are counted.", "TimerExecution", "UsageRow"),
-            new Change("Removals record their time, and a timer trims a log with many cursors.", "LogRules"),
+            new Change(
+                    "Removals record their time, and a timer trims a log with many cursors.",
+                    "Trims",
+                    "RetentionRules"),
             new Change("A cursor can be committed during a NOSPACE alarm.", "AlarmRules"),
             new Change("Each user has a share of the cursors, leases, sessions and entry limit.", "Execution"),
             new Change("A permission for all keys covers the empty prefix.", "UserRights"),
@@ -47,10 +50,10 @@ public enum StoredFormat {
                     "A cursor remembers its dead letters, and cannot be taken from a running consumer.",
                     "CursorRow",
                     "CursorRules"),
-            new Change("Retention that begins to wait for cursors also waits for those of readers.", "LogRules"),
+            new Change("Retention that begins to wait for cursors also waits for those of readers.", "RetentionRules"),
             new Change(
                     "A log waits for a cursor on a prefix in a row, instead of retrying every minute.",
-                    "LogRules",
+                    "RetentionRules",
                     "WaitingLogs"),
             new Change(
                     "The records of a log that gets trimmed have a column family of their own.",
@@ -61,9 +64,10 @@ public enum StoredFormat {
                     "Index rows have a column family of their own, and hold the first small chunks of each log.",
                     "ChunkIndex",
                     "Chunk"),
-            new Change("Records can have headers and tags, or be redacted.", "Records", "Chunk", "ChunkIndex"),
+            new Change(
+                    "Records can have headers and tags, or be redacted.", "LogRules", "Records", "Chunk", "ChunkIndex"),
             new Change("A cursor can have a tag.", "CursorRow"),
-            new Change("A log can be exempt from the retention of a prefix.", "LogHead", "LogRules", "Retention"),
+            new Change("A log can be exempt from the retention of a prefix.", "LogHead", "RetentionRules", "Retention"),
             new Change(
                     "A full check has parts, and the membership row can end with its progress.",
                     "CheckStatus",
@@ -80,7 +84,22 @@ public enum StoredFormat {
                     "A redaction keeps consumers and workers from committing the record.",
                     "CursorRow",
                     "CursorRules",
-                    "LogRules"),
+                    "Redactions"),
+            new Change(
+                    "A redacted record can keep tags, and a purge deletes stored results.",
+                    "Labels",
+                    "IdempotencyKeys"),
+            new Change(
+                    "Timers, tag conditions and the trims of appends touch a bounded number of rows per entry.",
+                    "TimerExecution",
+                    "TagConditions",
+                    "RetentionRules"),
+            new Change(
+                    "A reader needs a reservation for a cursor on logs that wait for cursors.",
+                    "CursorRow",
+                    "CursorRules"),
+            new Change("A request to skip covers all jobs of a queue.", "JobQueue", "QueueRules"),
+            new Change("The deletion of an empty log remembers its last trim.", "LogRemoval", "Trims"),
             new Change("The cursor of a tag misses only records with that tag.", "CursorRules"),
             new Change(
                     "Index rows mark where writes begin, so that a dead letter blames only its own write.",

@@ -21,6 +21,7 @@ public final class TableOverlay implements RowTable {
 
     private final List<KeyRange> discarded = new ArrayList<>();
     private int discardedBefore;
+    private long accesses;
 
     public TableOverlay(RowTable base) {
         this.done = new Layer(base);
@@ -41,10 +42,12 @@ public final class TableOverlay implements RowTable {
     }
 
     public void put(Bytes key, byte[] row) {
+        accesses++;
         top.changes.put(key, Optional.of(row));
     }
 
     public void delete(Bytes key) {
+        accesses++;
         top.changes.put(key, Optional.empty());
     }
 
@@ -72,14 +75,23 @@ public final class TableOverlay implements RowTable {
 
     @Override
     public byte @Nullable [] row(Bytes key) {
+        accesses++;
         return top.row(key);
     }
 
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
         try (Step visiting = step()) {
-            visiting.before.scan(range, visitor);
+            visiting.before.scan(range, (key, row) -> {
+                accesses++;
+                return visitor.test(key, row);
+            });
         }
+    }
+
+    /** Returns how many rows were read or written so far. It measures an entry, and must not affect its outcome. */
+    public long accesses() {
+        return accesses;
     }
 
     /** Begins a step, which must be closed before the command ends, and before any step that began earlier. */

@@ -51,6 +51,8 @@ public enum UserDataRows {
     QUEUE('Q'),
     /** The jobs that wait for another attempt; see {@code JobQueue}. */
     WAITING_JOB('J'),
+    /** The timers that drop the waiting jobs whose records were skipped; see {@code JobQueue}. */
+    QUEUE_SWEEP('S'),
     /** The appends that wait for their time; see {@code DelayedAppends}. */
     DELAYED_APPEND('D'),
     /** The timers of those appends; see {@code Timers}. */
@@ -77,7 +79,9 @@ public enum UserDataRows {
     /** The results and sequence numbers for the idempotency keys that were used from cluster version 7 on. */
     IDEMPOTENT_OUTCOME('p'),
     /** The timers that remove idempotency keys; see {@code Timers}. */
-    IDEMPOTENCY_EXPIRY('x');
+    IDEMPOTENCY_EXPIRY('x'),
+    /** The timers that delete the results in sessions and idempotency keys; see {@code StoredResults}. */
+    RESULT_SWEEP('F');
 
     private static final UserDataRows[] BY_PREFIX = new UserDataRows[Byte.MAX_VALUE];
 

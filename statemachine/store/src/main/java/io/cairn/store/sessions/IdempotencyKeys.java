@@ -20,7 +20,6 @@ import java.security.NoSuchAlgorithmException;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.Map;
-import java.util.Objects;
 import java.util.function.LongConsumer;
 import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
@@ -106,7 +105,10 @@ public final class IdempotencyKeys {
      * @param result the result of a command, or the position of an append as eight bytes
      * @param sequence the sequence number from the write's outcome
      */
-    public record First(Bytes result, long sequence) {}
+    public record First(Bytes result, long sequence) {
+        /** The outcome of a command whose result a purge has deleted. */
+        public static final First FORGOTTEN = new First(Bytes.EMPTY, Long.MIN_VALUE);
+    }
 
     private final TableOverlay table;
     private final Timers expiries;
@@ -142,7 +144,10 @@ public final class IdempotencyKeys {
         if (!same) {
             throw AbortException.rejecting("the idempotency key was already used for " + use.noun);
         }
-        byte[] row = Objects.requireNonNull(table.row(resultKind(key).key(use.name)));
+        byte[] row = table.row(resultKind(key).key(use.name));
+        if (row == null) {
+            return First.FORGOTTEN;
+        }
         First first = hasDigest
                 ? ByteReader.parseRow(row, outcome -> {
                     long sequence = outcome.readVarint();
@@ -151,6 +156,18 @@ public final class IdempotencyKeys {
                 : new First(Bytes.unsafeWrap(row), Outcome.NO_SEQUENCE);
         budget.accept(first.result.length());
         return first;
+    }
+
+    /** Deletes the result of a command, given the row of its key. The result of an append is only a position, and stays. */
+    static void forgetResult(TableOverlay table, Bytes key, byte[] row) {
+        Bytes name = UserDataRows.name(key);
+        ByteReader in = new ByteReader(name.unsafeArray());
+        in.readSlice();
+        in.readSlice();
+        Bytes result = resultKind(row).key(name);
+        if (in.remaining() == 0 && table.row(result) != null) {
+            table.delete(result);
+        }
     }
 
     private static UserDataRows resultKind(byte @Nullable [] keyRow) {
@@ -241,12 +258,6 @@ public final class IdempotencyKeys {
         table.put(RETENTION_KEY, new ByteWriter().writeVarint(millis).toArray());
     }
 
-    /** Returns a time before which no key expires, or {@link Timers#NEVER} if there are no keys. */
-    public static long nextExpiry(RowTable table) {
-        long due = Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY);
-        return due == Timers.NEVER ? due : due - shorteningMillis(table);
-    }
-
     /**
      * Returns the age of the oldest key in milliseconds, or 0 if there is none. The result may be up to a minute too
      * low.
@@ -255,16 +266,12 @@ public final class IdempotencyKeys {
         return Math.max(0, nowMillis + RETENTION.toMillis() - Timers.nextDue(table, UserDataRows.IDEMPOTENCY_EXPIRY));
     }
 
-    /** Returns how many milliseconds before their stored due time the timers of {@link #expiries} fire. */
+    /** Returns how many milliseconds before their stored due time the timers of the keys fire. */
     public static long shorteningMillis(RowTable table) {
         return RETENTION.toMillis() - retentionMillis(table);
     }
 
-    public Timers expiries() {
-        return expiries;
-    }
-
-    /** Runs a timer of {@link #expiries}. */
+    /** Runs the timer of a key. */
     public void expire(Bytes name) {
         budget.accept(2 * EntryBudget.changeOf(name));
         Bytes key = UserDataRows.IDEMPOTENCY_KEY.key(name);

@@ -13,6 +13,7 @@ import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Retention;
 import java.util.List;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /** Encodes the outcome cached in a session: a tag, the revision, then the other fields in order. */
 final class OutcomeCodec {
@@ -37,6 +38,7 @@ final class OutcomeCodec {
     private static final int RESULT_WITH_SEQUENCE = 21;
     private static final int TAG_CONFLICT = 22;
     private static final int TAKEN = 23;
+    private static final int ERASED = 24;
 
     // The first of three tags that only unreleased builds wrote. Cairn 1.0.0 restores the backups of those builds
     // without rewriting the sessions, and a session stays until its slot is reused. A cluster that was restored from
@@ -55,55 +57,48 @@ final class OutcomeCodec {
 
     /** Returns an upper bound on an outcome's encoded size, without encoding it. */
     static long size(Outcome outcome) {
-        long size = OVERHEAD + payload(outcome);
-        for (Outcome inner : parts(outcome)) {
-            size += size(inner);
-        }
-        for (KeyValue kv : keys(outcome)) {
-            size += OVERHEAD + kv.key().length() + kv.value().length();
-        }
-        return size;
+        return OVERHEAD
+                + switch (outcome) {
+                    case Outcome.Put put -> size(previous(put));
+                    case Outcome.Deleted deleted -> size(deleted.previous());
+                    case Outcome.Range range -> size(range.kvs());
+                    case Outcome.Txn txn ->
+                        txn.outcomes().stream().mapToLong(OutcomeCodec::size).sum();
+                    case Outcome.Submitted batch ->
+                        batch.outcomes().stream().mapToLong(OutcomeCodec::size).sum();
+                    case Outcome.Failed _ -> 3L * Rejection.REASON_LENGTH_MAX;
+                    case Outcome.Taken taken -> JOB_BYTES * taken.jobs().size();
+                    case Outcome.MachineResult applied -> applied.result().length();
+                    case Outcome.Trimmed _,
+                            Outcome.Erased _,
+                            Outcome.WrongPosition _,
+                            Outcome.TagConflict _,
+                            Outcome.Gap _ -> OVERHEAD + LogInfo.NAME_BYTES_MAX;
+                    case Outcome.Appended _,
+                            Outcome.Cursor _,
+                            Outcome.Fenced _,
+                            Outcome.Rejected _,
+                            Outcome.AlreadyApplied _,
+                            Outcome.SessionExpired _,
+                            Outcome.Control _ -> 0;
+                };
     }
 
-    private static List<Outcome> parts(Outcome outcome) {
-        if (outcome instanceof Outcome.Submitted submitted) {
-            return submitted.outcomes();
-        }
-        return outcome instanceof Outcome.Txn txn ? txn.outcomes() : List.of();
+    private static long size(List<KeyValue> kvs) {
+        return kvs.stream()
+                .mapToLong(kv -> OVERHEAD + kv.key().length() + kv.value().length())
+                .sum();
     }
 
-    private static long payload(Outcome outcome) {
-        if (outcome instanceof Outcome.Failed) {
-            return 3L * Rejection.REASON_LENGTH_MAX;
-        }
-        if (outcome instanceof Outcome.Taken taken) {
-            return JOB_BYTES * taken.jobs().size();
-        }
-        if (outcome instanceof Outcome.MachineResult applied) {
-            return applied.result().length();
-        }
-        boolean namesLog = outcome instanceof Outcome.Trimmed
-                || outcome instanceof Outcome.WrongPosition
-                || outcome instanceof Outcome.TagConflict
-                || outcome instanceof Outcome.Gap;
-        return namesLog ? OVERHEAD + LogInfo.NAME_BYTES_MAX : 0;
-    }
-
-    private static List<KeyValue> keys(Outcome outcome) {
-        if (outcome instanceof Outcome.Put put && put.previous() != null) {
-            return List.of(put.previous());
-        }
-        if (outcome instanceof Outcome.Deleted deleted) {
-            return deleted.previous();
-        }
-        return outcome instanceof Outcome.Range range ? range.kvs() : List.of();
+    private static List<KeyValue> previous(Outcome.Put put) {
+        return Stream.ofNullable(put.previous()).toList();
     }
 
     static void write(ByteWriter out, Outcome outcome) {
         switch (outcome) {
             case Outcome.Put put -> {
                 out.writeByte(PUT).writeVarint(put.revision());
-                write(out, keys(put));
+                write(out, previous(put));
             }
             case Outcome.Deleted deleted -> {
                 out.writeByte(DELETED).writeVarint(deleted.revision()).writeVarint(deleted.deleted());
@@ -160,7 +155,15 @@ final class OutcomeCodec {
             }
             case Outcome.AlreadyApplied applied ->
                 out.writeByte(ALREADY_APPLIED).writeVarint(applied.revision());
-            default -> throw new IllegalArgumentException("no operation has the outcome " + outcome.getClass());
+            case Outcome.Erased erased -> {
+                out.writeByte(ERASED).writeVarint(erased.revision()).writeVarint(erased.records());
+                out.writeVarint(erased.deadLetters())
+                        .writeVarint(erased.delayed())
+                        .writeFlag(erased.more());
+                out.writeText(erased.afterLog()).writeVarint(erased.after());
+            }
+            case Outcome.Control _, Outcome.SessionExpired _ ->
+                throw new IllegalArgumentException("no operation has the outcome " + outcome.getClass());
         }
     }
 
@@ -222,6 +225,15 @@ final class OutcomeCodec {
                         revision,
                         in.readVarint(),
                         in.readList(() -> new Outcome.Job(in.readVarint(), in.readVarint())),
+                        in.readVarint());
+            case ERASED ->
+                new Outcome.Erased(
+                        revision,
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readVarint(),
+                        in.readByte() != 0,
+                        in.readText(),
                         in.readVarint());
             case FENCED -> new Outcome.Fenced(revision);
             case GAP -> new Outcome.Gap(revision, LogGap.read(in));

@@ -10,6 +10,7 @@ public final class SessionTags {
     static final Tag OPEN_SESSION = ALL.add(50, OpenSession::read);
     static final Tag WRITE_ALL = ALL.add(53, WriteAll::read);
     static final Tag RETAIN_IDEMPOTENCY_KEYS = ALL.add(69, RetainIdempotencyKeys::read);
+    static final Tag FORGET_RESULTS = ALL.add(109, _ -> new ForgetResults());
 
     private SessionTags() {}
 }

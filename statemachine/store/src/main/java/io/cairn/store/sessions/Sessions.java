@@ -1,6 +1,7 @@
 package io.cairn.store.sessions;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Rejection;
 import io.cairn.store.command.Operation;
 import io.cairn.store.command.RequestId;
@@ -16,9 +17,10 @@ import io.cairn.store.model.Tenant;
 import io.cairn.store.row.LocalRows;
 import io.cairn.store.row.TableOverlay;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
-import java.util.Set;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 import java.util.stream.LongStream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,15 +53,8 @@ public final class Sessions {
 
     private static final Bytes NEXT = Bytes.utf8("session.next");
 
-    /** The stored outcomes that any kind of write can have. */
-    private static final Set<Class<?>> FAILURES = Set.of(
-            Outcome.WrongPosition.class,
-            Outcome.TagConflict.class,
-            Outcome.Fenced.class,
-            Outcome.Gap.class,
-            Outcome.Failed.class,
-            Outcome.Rejected.class,
-            Outcome.AlreadyApplied.class);
+    /** The rows of all slots. */
+    static final KeyRange ROWS = new KeyRange(key(0), Bytes.utf8("session.:"));
 
     private static final Owners OWNERS = new Owners("session");
 
@@ -153,7 +148,7 @@ public final class Sessions {
      * identifies the kind.
      */
     private static boolean isOutcomeOf(Operation write, Outcome outcome) {
-        return write.result().isInstance(outcome) || FAILURES.contains(outcome.getClass());
+        return write.result().isInstance(outcome) || outcome instanceof Outcome.Failure;
     }
 
     /**
@@ -170,7 +165,7 @@ public final class Sessions {
         long bytes = 0;
         for (Outcome part : batch.outcomes()) {
             long size = OutcomeCodec.size(part);
-            boolean failed = FAILURES.contains(part.getClass());
+            boolean failed = part instanceof Outcome.Failure;
             boolean fits = size <= OUTCOME_BYTES_MAX && bytes + size <= BATCH_BYTES_MAX;
             bytes += fits && !failed ? size : 0;
             kept.add(fits || failed ? part : new Outcome.AlreadyApplied(part.revision()));
@@ -198,6 +193,20 @@ public final class Sessions {
         byte[] bytes = row.encode();
         budget.take(bytes.length);
         meta.put(key(slot), bytes);
+    }
+
+    /** Changes the outcomes of the session with a key of {@link #ROWS}. */
+    static void replaceOutcomes(TableOverlay meta, Bytes key, UnaryOperator<Outcome> change) {
+        for (Bytes each : List.of(key, Bytes.utf8(LocalRows.META_PREFIX + key.text()))) {
+            byte[] stored = meta.row(each);
+            if (stored != null) {
+                Row row = ByteReader.parseRow(stored, Row::read);
+                row.outcomes().replaceAll(change);
+                if (!Arrays.equals(stored, row.encode())) {
+                    meta.put(each, row.encode());
+                }
+            }
+        }
     }
 
     private static Bytes key(long slot) {

@@ -155,7 +155,7 @@ class CursorRulesTest {
         long prefix = acquire(PREFIX);
         long single = acquire(SINGLE);
         fixture.apply(
-                new Retain("o/1", new Retention(1, 0, 10 * LogRules.WAIT_INTERVAL_MILLIS, true)),
+                new Retain("o/1", new Retention(1, 0, 10 * RetentionRules.WAIT_MILLIS.get(), true)),
                 Fixture.append("o/1", 0, "a", "b", "c", "d"));
         long second = sequence("o/1", 2);
         long last = sequence("o/1", 4);
@@ -166,17 +166,17 @@ class CursorRulesTest {
         assertEquals(3, fixture.log("o/1").first());
 
         bill(PREFIX, prefix, last);
-        assertEquals(fixture.timeMillis + LogRules.WAIT_INTERVAL_MILLIS, fixture.store.nextDueMillis());
-        fixture.timeMillis += LogRules.WAIT_INTERVAL_MILLIS;
+        assertEquals(fixture.timeMillis + RetentionRules.WAIT_MILLIS.get(), fixture.store.nextDueMillis());
+        fixture.timeMillis += RetentionRules.WAIT_MILLIS.get();
         fixture.apply(new Tick());
         assertEquals(4, fixture.log("o/1").first());
-        assertEquals(1000 + 10 * LogRules.WAIT_INTERVAL_MILLIS, fixture.store.nextDueMillis());
+        assertEquals(1000 + 10 * RetentionRules.WAIT_MILLIS.get(), fixture.store.nextDueMillis());
     }
 
     /** Runs all timers that are due within ten minutes, and returns the number of entries that this took. */
     private int runTimers() {
         int entries = 0;
-        for (long end = fixture.timeMillis + 10 * LogRules.WAIT_INTERVAL_MILLIS;
+        for (long end = fixture.timeMillis + 10 * RetentionRules.WAIT_MILLIS.get();
                 fixture.store.nextDueMillis() <= end;
                 entries++) {
             fixture.timeMillis = Math.max(fixture.timeMillis, fixture.store.nextDueMillis());
@@ -216,15 +216,14 @@ class CursorRulesTest {
     @Test
     void shouldResumeLogsThatWaitedForAShardThatWasSplit() {
         fixture.apply(
-                new Upgrade(ClusterVersion.V2_0, null),
-                new ClaimCursor(PREFIX.with(new Shard(0, 2)), ClaimCursor.Step.CREATE, 0));
+                new Upgrade(ClusterVersion.V2_0, null), new ClaimCursor.Create(PREFIX.with(new Shard(0, 2)), 0, ""));
         for (int i = 0; i < 20; i++) {
             fixture.apply(new Retain("o/" + i, new Retention(0, 0, 1000, true)), Fixture.append("o/" + i, 0, "r"));
         }
         runTimers();
         long last = sequence("o/19", 1);
 
-        fixture.apply(new ClaimCursor(PREFIX.with(new Shard(0, 4)), ClaimCursor.Step.CREATE, 0));
+        fixture.apply(new ClaimCursor.Create(PREFIX.with(new Shard(0, 4)), 0, ""));
         runTimers();
         assertEquals(0, emptyLogs(20));
 

@@ -155,7 +155,7 @@ class QueuesTest {
         assertEquals(0, fixture.rows(UserDataRows.WAITING_JOB));
         assertEquals(1, fixture.log("jobs").first());
         settle(stuck, Verdict.COMPLETE, 0);
-        fixture.timeMillis += LogRules.WAIT_INTERVAL_MILLIS;
+        fixture.timeMillis += RetentionRules.WAIT_MILLIS.get();
         fixture.apply(new Tick());
         assertEquals(2001, fixture.log("jobs").first());
     }
@@ -171,7 +171,7 @@ class QueuesTest {
         take(9);
         assertEquals(
                 LogGap.Kind.JOB_REMOVED, ((Outcome.Gap) tryTake(1, 0, 0)).gap().kind());
-        fixture.apply(new ClaimCursor(QUEUE, ClaimCursor.Step.SKIP_REMOVED, 0));
+        fixture.apply(new ClaimCursor.SkipRemoved(QUEUE, 0));
         append(1);
         assertEquals(1, take(9).jobs().size());
         append(1);

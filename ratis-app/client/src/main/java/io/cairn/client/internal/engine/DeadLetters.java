@@ -13,7 +13,7 @@ import java.util.Set;
 
 /** Writes dead letters, whose headers {@code DeadLetter} describes. */
 public final class DeadLetters {
-    public static final String LOG = "cairn-origin-log";
+    public static final String LOG = NewRecord.ORIGIN_LOG;
     public static final String POSITION = "cairn-origin-position";
     public static final String SEQUENCE = "cairn-origin-sequence";
     public static final String TIME = "cairn-origin-time";

@@ -82,8 +82,8 @@ public final class Problems {
             blocked(
                     part,
                     "has missed records: " + cause.getMessage(),
-                    "To continue without them, run `cairn log cursor reset --skip-removed "
-                            + (cursor.hasPrefix() ? "--prefix " : "")
+                    "To continue without them, run `cairn log cursor reset --skip-removed"
+                            + (cursor.hasPrefix() ? " --prefix " : " ")
                             + ShellWord.of(cursor.hasPrefix() ? cursor.getPrefix() : cursor.getLog()) + " "
                             + ShellWord.of(cursor.getName()) + "`",
                     null);

@@ -66,6 +66,7 @@ final class Routes {
         add("log/retain/inherit", LogGrpc.getInheritRetentionMethod());
         add("log/retain/list", LogGrpc.getListRetentionsMethod());
         add("log/redact", LogGrpc.getRedactMethod());
+        add("log/erase", LogGrpc.getEraseMethod());
         add("log/delete", LogGrpc.getDeleteMethod());
         add("log/info", LogGrpc.getInfoMethod());
         add("log/list", LogGrpc.getListMethod());

@@ -198,7 +198,7 @@ class ProtoJsonTest {
 
     @Test
     void shouldKnowAllPaths() {
-        assertEquals(76, routes.all().size());
+        assertEquals(77, routes.all().size());
         routes.all().forEach((path, route) -> assertNotNull(route.request(), path));
     }
 

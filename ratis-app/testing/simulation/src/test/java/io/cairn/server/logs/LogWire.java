@@ -12,7 +12,7 @@ import io.cairn.api.log.TakeJobsRequest;
 import io.cairn.api.log.TakeJobsResponse;
 import io.cairn.store.View;
 import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.logs.ClaimCursor;
+import io.cairn.store.logs.CursorWrite;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.logs.TakeJobs;
 import io.cairn.store.model.CursorId;
@@ -35,7 +35,7 @@ public final class LogWire {
         return LogRequests.cursor(name);
     }
 
-    public static ClaimCursor claim(ClaimCursorRequest request) {
+    public static CursorWrite claim(ClaimCursorRequest request) {
         require(LogRequests.check(request));
         return LogRequests.operation(request);
     }

@@ -110,6 +110,34 @@ class RecordCommandsIT {
     }
 
     @Test
+    void shouldEraseAllCopiesButKeepACouponUsed() throws IOException {
+        var peer = clusters.of(1, directory).start().peer(1);
+        endpoint = "127.0.0.1:" + peer.address().clientPort();
+        String secret = "Zq8Kp3Xw7Lm2Vb9N";
+        String coupon = "--tag=coupon:7 --unless-tag=coupon:7 --unless-prefix=mail/";
+        cairn(0, "log append mail/out " + secret + " --tag=user:" + secret + " " + coupon);
+        cairn(0, "log work mail/out --name=senders --max-attempts=1 --drain -- false");
+        cairn(0, "log append mail/out " + secret + " --tag=user:" + secret + " --delay=1h");
+        String before = cairn(0, "log read mail/out -w json");
+
+        assertThat(cairn(0, "log redact --prefix mail/ --tag=user:" + secret + " --keep-tag=coupon:* --yes"))
+                .contains("redacted 1 record, 1 in dead letters, 1 in delayed appends");
+        assertThat(cairn(0, "log purge")).contains(": clear", "removed members");
+        assertThat(filesWith(peer.data(), secret)).isEmpty();
+        assertThat(cairn(10, "log append mail/2 again " + coupon)).contains("conflict");
+
+        String after = cairn(0, "log read mail/out -w json");
+        cairn(0, "log import " + file("before", before.replace("mail/out", "copy")));
+        assertThat(cairn(0, "log import " + file("after", after.replace("mail/out", "copy"))))
+                .contains("redacted 1 of those");
+        assertThat(cairn(0, "log read copy -w json"))
+                .contains("coupon:7", "redacted")
+                .doesNotContain(secret);
+        assertThat(CliInProcess.run(1, "--endpoints=" + endpoint, "log", "retain", "--prefix", "", "--records=1"))
+                .contains("every log", "--yes");
+    }
+
+    @Test
     void shouldRetryACommandOfAQueueWithoutDelayingTheOtherJobs() throws IOException {
         endpoint = "127.0.0.1:"
                 + clusters.of(1, directory).start().peer(1).address().clientPort();

@@ -1,13 +1,13 @@
 package io.cairn.system.stability;
 
-import io.cairn.store.logs.WriteBounds;
-import io.cairn.store.logs.SettleJobs;
-import io.cairn.store.model.JobLoss;
 import io.cairn.consensus.directory.Identity;
 import io.cairn.store.keys.Compare;
 import io.cairn.store.keys.Range;
+import io.cairn.store.logs.SettleJobs;
+import io.cairn.store.logs.WriteBounds;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.model.Alarm;
+import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Permission;
@@ -45,6 +45,8 @@ final class StoredConstants {
     private static final Path STORE_SOURCES = Checkout.ROOT.resolve("statemachine/store/src/main/java");
     private static final Pattern STRING_LITERAL = Pattern.compile("\"[^\"\\n]*\"");
 
+    private static final Pattern REJECTS = Pattern.compile("AbortException(\\.|::)rejecting|record StoredResults");
+
     private StoredConstants() {}
 
     static List<String> entries() throws IOException {
@@ -72,7 +74,7 @@ final class StoredConstants {
         try (Stream<Path> files = Files.walk(STORE_SOURCES)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 String source = Files.readString(file);
-                if (source.contains("AbortException.rejecting(")) {
+                if (REJECTS.matcher(source).find()) {
                     STRING_LITERAL.matcher(source).results().forEach(text -> entries.add("text " + text.group()));
                 }
             }
