@@ -120,7 +120,7 @@ final class Recorder implements Peer.Observer {
     /** The bounds are those of docs/internals/architecture.md, in terms of this run's limits. */
     private void requireShort(Command command, int cursors) {
         long step = 150 + 12L * InternalLimit.STEP_ROWS.get() + setup.limit("discard bytes") / 256 + 40L * cursors;
-        long timersMax = 3 * (step + InternalLimit.STEP_BYTES.get() / 32);
+        long timersMax = 2 * (step + InternalLimit.STEP_BYTES.get() / 32);
         Check.ENTRIES_ARE_SHORT.require(
                 timerRows <= timersMax, () -> "the timers have used " + timerRows + " rows, of at most " + timersMax);
         long[] carried = {0};

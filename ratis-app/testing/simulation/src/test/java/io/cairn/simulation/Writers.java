@@ -153,7 +153,7 @@ final class Writers {
 
     /** Writes to many logs in one entry, each several times. */
     void burst() {
-        int logs = dice.of(4, 20);
+        int logs = dice.of(4, 30);
         NewRecord filler = NewRecord.of("ok").tag(dice.word("t0", "t1"));
         String prefix = dice.word("in/1b", "in/1b", "x/");
         send(new WriteAll(IntStream.range(0, logs * dice.of(1, 4))
