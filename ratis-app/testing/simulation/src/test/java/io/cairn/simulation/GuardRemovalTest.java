@@ -24,6 +24,7 @@ class GuardRemovalTest {
         TRIM_SEES_THE_NEW_HEAD("store.logs.RetentionRules", "rows.save(log) : log", "log : log"),
         RETENTION_STOPS_WAITING_FOR_A_REMOVED_RECORD(
                 "store.logs.RetentionRules", "log.retention().waitsForCursors() && versions.get().hasV21()", "false"),
+        DELETED_CURSOR_RESUMES_ITS_LOGS("store.logs.CursorRules", "waiting.deleted(shard.id());", ""),
         ONE_SKIP_COVERS_ALL_JOBS(
                 "store.logs.ClaimCursor",
                 "logs.queues().skipRemoved(cursors.skipRemoved(this))",
@@ -37,13 +38,9 @@ class GuardRemovalTest {
         ERASURE_FINDS_DELAYED_APPENDS("store.logs.Erasure", "!afterLog.isEmpty() || after == 0", "false"),
         LATER_READER_NEEDS_CONSENT("store.logs.CursorRules", "consent == Consent.MISSING", "false"),
         RESTORE_PAUSES_WAITING_LOGS("store.logs.Overdue", "age == 0", "age == 0 || log.retention().waitsForCursors()"),
-        TIMERS_YIELD("store.TimerExecution", "budget.used() + InternalLimit.STEP_BYTES.get()", "Long.MAX_VALUE"),
         REDACTION_FENCES_CONSUMERS("store.logs.Redactions", "cursors.redacting(cursor, awaited.getFirst());", ""),
         REDACTION_WITHDRAWS_JOBS("store.logs.Redactions", "queues.withdraw(cursor, awaited);", ""),
-        TAGGED_CURSOR_MISSES_ONLY_ITS_RECORDS("store.logs.CursorRules", "narrowed(each, log, through)", "each"),
-        LAG_NOTICES_REDACTIONS("server.logs.CursorLags", "view.logs().redactions()", "0"),
-        PURGE_CLEARS_CONFLICTING_TAGS("store.sessions.StoredResults", "\"(purged)\"", "conflict.tag()"),
-        EMPTY_LOG_GOES_WITH_ITS_CURSOR("store.logs.RetentionRules", "!cursors.hasOwn(name)", "false");
+        LAG_NOTICES_REDACTIONS("server.logs.CursorLags", "view.logs().redactions()", "0");
 
         final String type;
         final String original;

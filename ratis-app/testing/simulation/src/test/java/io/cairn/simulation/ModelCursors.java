@@ -48,9 +48,10 @@ final class ModelCursors {
         }
     }
 
+    /** A queue drops a redacted job only when it is due, and reports it as missed if it is trimmed before that. */
     void redacted(ModelRecord record) {
         all.values().stream()
-                .filter(cursor -> !record.content.has(cursor.tag))
+                .filter(cursor -> !record.content.has(cursor.tag) && cursor.kind != ModelCursor.Kind.QUEUE)
                 .forEach(cursor -> cursor.owed.remove(record));
     }
 

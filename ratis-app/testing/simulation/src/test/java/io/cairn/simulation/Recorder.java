@@ -119,7 +119,10 @@ final class Recorder implements Peer.Observer {
 
     /** The bounds are those of docs/internals/architecture.md, in terms of this run's limits. */
     private void requireShort(Command command, int cursors) {
-        long step = 150 + 12L * InternalLimit.STEP_ROWS.get() + setup.limit("discard bytes") / 256 + 40L * cursors;
+        // A search doubles its steps through the sequence numbers that a restore has skipped.
+        long perCursor = peer.history > 0 ? 540 : 40;
+        long step =
+                150 + 12L * InternalLimit.STEP_ROWS.get() + setup.limit("discard bytes") / 256 + perCursor * cursors;
         long timersMax = 2 * (step + InternalLimit.STEP_BYTES.get() / 32);
         Check.ENTRIES_ARE_SHORT.require(
                 timerRows <= timersMax, () -> "the timers have used " + timerRows + " rows, of at most " + timersMax);

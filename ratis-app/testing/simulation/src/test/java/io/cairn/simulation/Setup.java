@@ -13,7 +13,9 @@ import java.util.stream.Stream;
 final class Setup {
     /** The highest shrunken values of the limits that do not count rows. */
     private static final Map<String, Integer> SMALL = Map.of(
-            "timers per entry", 60, "wait millis",
+            "timers per entry",
+            60,
+            "wait millis",
             2500,
             "chunk bytes",
             200,

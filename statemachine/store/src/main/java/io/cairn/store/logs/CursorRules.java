@@ -115,6 +115,9 @@ final class CursorRules {
         for (CursorRow shard : shards) {
             rows.delete(CursorRow.key(shard.id()));
             changed(shard);
+            if (versions.get().hasV21()) {
+                waiting.deleted(shard.id());
+            }
         }
         return shards.isEmpty() ? null : shards.get(0);
     }

@@ -50,12 +50,29 @@ final class WaitingLogs {
         }
     }
 
-    /** Runs a timer of {@link #wakes}, and passes on the name of each log that no longer waits for its cursor. */
+    /** Resumes all logs of a deleted cursor, because one that is created in its place may never get the records that they wait for. */
+    void deleted(CursorId cursor) {
+        KeyRange all = upTo(timerOf(cursor), Long.MAX_VALUE - 1);
+        if (!rows.table().first(all, 1).isEmpty()) {
+            resumeFrom(cursor, all.start());
+        }
+    }
+
+    private void resumeFrom(CursorId cursor, Bytes key) {
+        wakes.schedule(
+                Bytes.unsafeWrap(cursor.write(new ByteWriter()).writeBytes(key).toArray()), nowMillis);
+    }
+
+    /** Runs a timer, and passes on the name of each log that no longer waits for its cursor. */
     void wake(Bytes timer, Consumer<String> resume) {
-        CursorRow cursor = CursorRow.load(rows.table(), ByteReader.parseRow(timer.unsafeArray(), CursorId::read));
-        KeyRange passed =
-                upTo(timer, cursor == null || !cursor.owner().holdsRetention() ? Long.MAX_VALUE - 1 : cursor.after());
-        List<Map.Entry<Bytes, byte[]>> logs = rows.table().first(passed, InternalLimit.STEP_ROWS.get());
+        ByteReader in = new ByteReader(timer.unsafeArray());
+        CursorId id = CursorId.read(in);
+        boolean wasDeleted = in.remaining() > 0;
+        CursorRow cursor = wasDeleted ? null : CursorRow.load(rows.table(), id);
+        KeyRange passed = upTo(
+                timerOf(id), cursor == null || !cursor.owner().holdsRetention() ? Long.MAX_VALUE - 1 : cursor.after());
+        List<Map.Entry<Bytes, byte[]>> logs = rows.table()
+                .first(wasDeleted ? new KeyRange(in.readBytes(), passed.end()) : passed, InternalLimit.STEP_ROWS.get());
         for (Map.Entry<Bytes, byte[]> log : logs) {
             byte[] key = log.getKey().unsafeArray();
             rows.delete(log.getKey());
@@ -63,7 +80,12 @@ final class WaitingLogs {
                     Bytes.unsafeWrap(Arrays.copyOfRange(key, passed.start().length(), key.length))
                             .text());
         }
-        if (logs.size() == InternalLimit.STEP_ROWS.get()) {
+        if (logs.size() < InternalLimit.STEP_ROWS.get()) {
+            return;
+        }
+        if (wasDeleted) {
+            resumeFrom(id, logs.getLast().getKey().next());
+        } else {
             wakes.schedule(timer, nowMillis);
         }
     }

@@ -99,6 +99,7 @@ public enum StoredFormat {
                     "CursorRow",
                     "CursorRules"),
             new Change("A request to skip covers all jobs of a queue.", "JobQueue", "QueueRules"),
+            new Change("The deletion of a cursor resumes all logs that wait for it.", "CursorRules", "WaitingLogs"),
             new Change("The deletion of an empty log remembers its last trim.", "LogRemoval", "Trims"),
             new Change("The cursor of a tag misses only records with that tag.", "CursorRules"),
             new Change(
