@@ -67,6 +67,8 @@ class_archive() {
   elif [[ -r $1 ]]; then
     archive=("-XX:AOTCache=$1")
   fi
+  # The cached adapters are machine code for the CPU that created the archive, and a JDK before 25.0.5 runs them on any CPU.
+  [[ -z ${archive[0]:-} ]] || archive+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
 }
 
 # The JVM opens its own files on the lowest free descriptors. With standard input closed, it would read one of them as

@@ -46,7 +46,7 @@ has_keys_and_users() {
 }
 
 has_logs() {
-  expect "a log, from its cursor on" '^long +,last$' joined log read orders --cursor=billing
+  expect "a log, from its cursor on" '^long +,last$' joined log read orders --cursor=billing --at-most-once
   expect "a trimmed log" '^b,c,d,e$' joined log read events
   cairn log read bulk | cmp - ./bulk || die "the large record differs"
   since 1.1.0 || return 0
@@ -57,7 +57,7 @@ has_logs() {
 has_labelled_records() {
   expect "a header" '"headers":\{"schema":"2"\}' cairn log read user/1 -w json
   expect "a tag" '^registered,renamed,moved$' joined log read --prefix user/ --tag=name:ana
-  expect "a cursor on a tag" '^renamed,moved$' joined log read --prefix user/ --tag=name:ana --cursor=audit
+  expect "a cursor on a tag" '^renamed,moved$' joined log read --prefix user/ --tag=name:ana --cursor=audit --at-most-once
   expect "a redacted record" '"redacted":true' cairn log read user/2 -w json
   expect "the retention of a prefix" 'user/.*deletes empty logs' cairn log retentions
 }

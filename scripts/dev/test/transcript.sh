@@ -22,11 +22,21 @@ matches() {
   [[ $(masked <<<"$2")$'\n' == ${pattern//...$'\n'/*} ]]
 }
 
+# unpiped COMMAND...: prints the output of a command that has written to a file, because a user's terminal is no pipe either.
+unpiped() {
+  local file code=0
+  file=$(mktemp)
+  "$@" >"$file" 2>&1 </dev/null || code=$?
+  cat "$file"
+  rm "$file"
+  return "$code"
+}
+
 # run_command COMMAND EXPECTED: runs the command, which must fail if and only if the page shows an error.
 run_command() {
   local actual failed='' shows_error=''
   say "\$ $1"
-  actual=$(timeout 300 "${as_user[@]}" bash -c "$1" 2>&1 </dev/null) || failed=yes
+  actual=$(unpiped timeout 300 "${as_user[@]}" bash -c "$1") || failed=yes
   say "$actual"
   [[ $2 != Error* ]] || shows_error=yes
   if [[ $failed != "$shows_error" ]] || ! matches "$2" "$actual"; then
@@ -64,7 +74,7 @@ diff_transcript() {
   actual=$(for command in "${commands[@]}"; do
     printf '$ %s\n' "$command"
     # Adds the line end that curl's output lacks, and drops the empty line that ends a server-sent event.
-    timeout 60 bash -c "$command" 2>&1 </dev/null | awk '!(event && $0 == "") { print } { event = /^data: / }' || true
+    unpiped timeout 60 bash -c "$command" | awk '!(event && $0 == "") { print } { event = /^data: / }' || true
   done)
   diff -u <(console_blocks "$@" | without_ids) <(without_ids <<<"$actual") || die "the pages show other output"
   say "passed: the ${#commands[@]} commands of ${*##*/}"

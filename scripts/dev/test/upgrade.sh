@@ -179,6 +179,7 @@ cairn backup save backups >/dev/null
 expect "a backup" '^All members are ready' cairn upgrade check --backups=backups
 build=release cairn backup schedule scheduled --once >/dev/null
 expect_failure "an old schedule" 'has not reported that it runs' cairn upgrade check
+expect_failure "a finalize that would end the schedule" 'nothing was finalized' cairn upgrade finalize
 cairn backup schedule scheduled --once >/dev/null
 expect "a new schedule" '^All members are ready' cairn --endpoints=127.0.1.3:2379 upgrade check
 cairn backup unschedule >/dev/null

@@ -269,7 +269,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     /**
      * Creates a cursor at the given start, or moves an existing cursor with all its shards there, and fences the
      * cursor's consumer. With
-     * {@link Start#time}, the cursor skips records that have already been removed. With {@link Start#position} or
+     * {@link Start#time}, {@link Start#position} or
      * {@link Start#after}, the call fails in the same cases as a read. To continue in place after records were
      * removed, use {@link #skipRemoved}.
      *
@@ -333,7 +333,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     }
 
     final long sequenceBefore(Start start) {
-        return resolve(start.skippingRemoved()).request().getAfter();
+        return resolve(start).request().getAfter();
     }
 
     /** Deletes a cursor, and fences its consumer. Returns whether the cursor existed. */

@@ -191,6 +191,17 @@ class KeptCodeIT {
     }
 
     @Test
+    void shouldRejectCodeThatHidesTheKeysOfTheRunningCode() throws IOException {
+        writeWith("final TypedKeys<String, String> keys = new TypedKeys<>(\"moved/\", Codec.STRING, Codec.STRING);");
+        String before = client.machineAdmin().reload().previous();
+        submit("moved/a 1");
+        assertTrue(failure(Kind.FAILED_PRECONDITION, () -> client.machineAdmin().activate(before))
+                .contains("no TypedKeys field for the prefix moved/"));
+        write("100");
+        client.machineAdmin().forceReload();
+    }
+
+    @Test
     void shouldKeepTheCodeIfTheFileDoesNotCompile() throws Exception {
         write("nonsense");
         assertTrue(failure(Kind.FAILED_PRECONDITION, client.machineAdmin()::reload)

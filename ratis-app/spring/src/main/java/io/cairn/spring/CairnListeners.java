@@ -10,7 +10,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
@@ -78,6 +80,7 @@ public final class CairnListeners implements SmartLifecycle {
     @Override
     public synchronized void start() {
         List<Listener> listeners = new ArrayList<>();
+        Set<String> cursors = new TreeSet<>();
         for (String name : context.getBeanDefinitionNames()) {
             // The type of a bean behind an interface proxy lacks the annotations of its class.
             Class<?> type = AutoProxyUtils.determineTargetClass(context.getBeanFactory(), name);
@@ -88,9 +91,10 @@ public final class CairnListeners implements SmartLifecycle {
                         method -> AnnotatedElementUtils.findMergedAnnotation(method, CairnListener.class);
                 MethodIntrospector.selectMethods(type, annotation)
                         .forEach((method, listener) ->
-                                prepare(name, method, listener).ifPresent(listeners::add));
+                                prepare(name, method, listener, cursors).ifPresent(listeners::add));
             }
         }
+        ListenerProperties.requireKnown(context.getEnvironment(), cursors);
         running = true;
         try {
             listeners.forEach(listener -> consumers.add(
@@ -101,7 +105,8 @@ public final class CairnListeners implements SmartLifecycle {
         }
     }
 
-    private Optional<Listener> prepare(String bean, Method declared, CairnListener listener) {
+    /** @param cursors receives the name of the cursor, even if the listener is disabled */
+    private Optional<Listener> prepare(String bean, Method declared, CairnListener listener, Set<String> cursors) {
         ListenerMethod method = new ListenerMethod(context, context.getBean(bean), declared);
         method.require(listener.log().isEmpty() != listener.prefix().isEmpty(), "must have either a log or a prefix");
         CairnClient client = context.getBean(CairnClient.class);
@@ -114,6 +119,7 @@ public final class CairnListeners implements SmartLifecycle {
         boolean isQueue = !listener.queue().isEmpty();
         method.requireFits(isQueue);
         String cursor = resolve(isQueue ? listener.queue() : listener.cursor());
+        cursors.add(cursor);
         ConsumerOptions options = listener.options().isEmpty()
                 ? ConsumerOptions.DEFAULTS
                 : context.getBean(resolve(listener.options()), ConsumerOptions.class);

@@ -6,10 +6,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.BindHandler;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.boot.context.properties.bind.handler.NoUnboundElementsBindHandler;
 import org.springframework.core.env.Environment;
 
 /**
@@ -46,13 +50,47 @@ record ListenerProperties(
 
     /** Returns the properties of all listeners, followed by those of this cursor, which take precedence. */
     static List<ListenerProperties> of(Environment environment, String cursor) {
-        Binder binder = Binder.get(environment);
-        Map<String, ListenerProperties> byCursor = binder.bind(
-                        "cairn.listeners", Bindable.mapOf(String.class, ListenerProperties.class))
-                .orElse(Map.of());
-        return Stream.of(binder.bind("cairn.listener", ListenerProperties.class).orElse(null), byCursor.get(cursor))
+        Map<String, ListenerProperties> byCursor = byCursor(environment);
+        ListenerProperties own = byCursor.containsKey(cursor)
+                ? byCursor.get(cursor)
+                : byCursor.entrySet().stream()
+                        .filter(entry -> isKeyOf(entry.getKey(), cursor))
+                        .map(Map.Entry::getValue)
+                        .findFirst()
+                        .orElse(null);
+        return Stream.of(
+                        bind(environment, "cairn.listener", Bindable.of(ListenerProperties.class))
+                                .orElse(null),
+                        own)
                 .filter(Objects::nonNull)
                 .toList();
+    }
+
+    /** @throws IllegalStateException unless each key of {@code cairn.listeners} names exactly one of these cursors */
+    static void requireKnown(Environment environment, Set<String> cursors) {
+        for (String key : byCursor(environment).keySet()) {
+            if (!cursors.contains(key)
+                    && cursors.stream().filter(cursor -> isKeyOf(key, cursor)).count() != 1) {
+                throw new IllegalStateException("cairn.listeners." + key + " does not name one of the listeners "
+                        + cursors + "; write a name with special characters as cairn.listeners[NAME]");
+            }
+        }
+    }
+
+    /** Spring drops a slash from a key, and the name of an environment variable also loses its case and dashes. */
+    private static boolean isKeyOf(String key, String cursor) {
+        return key.replaceAll("[^\\p{Alnum}]", "").equalsIgnoreCase(cursor.replaceAll("[^\\p{Alnum}]", ""));
+    }
+
+    private static Map<String, ListenerProperties> byCursor(Environment environment) {
+        return bind(environment, "cairn.listeners", Bindable.mapOf(String.class, ListenerProperties.class))
+                .orElse(Map.of());
+    }
+
+    private static <T> Optional<T> bind(Environment environment, String name, Bindable<T> type) {
+        return Optional.ofNullable(Binder.get(environment)
+                .bind(name, type, new NoUnboundElementsBindHandler(BindHandler.DEFAULT))
+                .orElse(null));
     }
 
     ConsumerOptions applyTo(ConsumerOptions base) {

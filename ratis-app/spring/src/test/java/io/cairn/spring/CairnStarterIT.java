@@ -154,6 +154,38 @@ class CairnStarterIT {
         assertTrue(String.valueOf(cause.getMessage()).contains("cairn.tls.key"), cause::toString);
     }
 
+    static class Mailer {
+        @CairnListener(log = "mails", cursor = "shop/mailer")
+        void send(String mail) {}
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class Mailing {
+        @Bean
+        Mailer mailer() {
+            return new Mailer();
+        }
+    }
+
+    @Test
+    void shouldApplyOrRejectEachPropertyOfAListener(CairnCluster cluster) {
+        try (ConfigurableApplicationContext spring =
+                start(Mailing.class, endpoints(cluster), "cairn.listeners.shop/mailer.enabled=false")) {
+            assertEquals(List.of(), spring.getBean(CairnListeners.class).consumers("shop/mailer"));
+        }
+        for (String wrong : List.of(
+                "cairn.listeners.shop/mailer.strat=end",
+                "cairn.listeners.mailer.start=end",
+                "cairn.listener.strat=end")) {
+            Exception rejected = assertThrows(
+                    Exception.class,
+                    () -> start(Mailing.class, endpoints(cluster), wrong).close(),
+                    wrong);
+            assertTrue(rejected.getCause().getMessage().contains("cairn.listener"), rejected.getCause()::toString);
+        }
+    }
+
     /** Spring's leader initiator detects lost leadership only through its lock, which it reacquires repeatedly. */
     @Test
     void shouldNotifySpringOfLostLeadership(CairnCluster cluster) throws Exception {

@@ -120,6 +120,12 @@ public sealed interface PointInTime {
             if (!parts.matches() || (parts.group(1) == null && parts.group(2) == null)) {
                 throw new IllegalArgumentException("\"" + text + "\" is not a point in time; use " + forms);
             }
+            if (parts.group(2) == null
+                    && parts.group(3) != null
+                    && parts.group(3).startsWith("-")) {
+                throw new IllegalArgumentException(
+                        "\"" + text + "\" ends with a time or a zone; put a T before a time of day");
+            }
             ZoneId zone = parts.group(3) == null ? clock.getZone() : ZoneId.of(parts.group(3));
             LocalDate date =
                     parts.group(1) == null ? LocalDate.now(clock.withZone(zone)) : LocalDate.parse(parts.group(1));

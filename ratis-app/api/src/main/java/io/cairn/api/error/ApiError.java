@@ -125,7 +125,7 @@ public enum ApiError {
     CONDITIONAL_DELAY(Code.INVALID_ARGUMENT, "cairn: a delayed append can have neither expectations nor conditions"),
     TOO_LATE(
             Code.INVALID_ARGUMENT,
-            "cairn: a delay or timeout can be at most 1,000 years, and a time at most in the year 2969"),
+            "cairn: a delay or timeout can be at most 1,000 years, and a time at most in the year 2969; both are in milliseconds"),
     JOBS(
             Code.INVALID_ARGUMENT,
             "cairn: take at most 256 jobs besides 4096 running ones, settle 1 to 4096 with a known verdict, and name no shard of a queue"),

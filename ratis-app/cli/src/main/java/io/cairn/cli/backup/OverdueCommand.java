@@ -1,10 +1,12 @@
 package io.cairn.cli.backup;
 
 import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
 import io.cairn.client.admin.Backups;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -17,8 +19,7 @@ import picocli.CommandLine.Option;
                     + " restored cluster pauses retention by age or timers, respectively. They stay paused until"
                     + " you run this command with --release.",
             "",
-            "A single voter also pauses both if its clock is more than 30 days ahead of its last entry. Check that clock"
-                    + " first, because --release makes it the cluster's time, which cannot be set back."
+            "A single voter also pauses both after a jump of its clock. Correct that clock, or add --accept-clock if it is right."
         })
 final class OverdueCommand extends ClientCommand {
     @Option(
@@ -26,10 +27,24 @@ final class OverdueCommand extends ClientCommand {
             description = "resume retention and timers, so that overdue records are trimmed and overdue timers fire")
     private boolean release;
 
+    @Option(
+            names = "--accept-clock",
+            description = "with --release, make the clock that has jumped the cluster's time, which cannot be set back")
+    private boolean acceptsClock;
+
+    @Override
+    protected void check() {
+        if (acceptsClock && !release) {
+            throw CliException.badArguments("--accept-clock needs --release");
+        }
+    }
+
     @Override
     protected int run(CairnClient client) {
         Backups.Overdue overdue = client.backups().overdue();
-        if (release) {
+        if (acceptsClock) {
+            client.backups().acceptClock();
+        } else if (release) {
             client.backups().releaseOverdue();
         }
         output(
@@ -40,8 +55,18 @@ final class OverdueCommand extends ClientCommand {
                         .put("records", overdue.records())
                         .put("timers", overdue.timers())
                         .put("names", overdue.names()),
-                text(overdue));
+                (overdue.holdsTimers() && !release
+                                ? client.backups().ignoredClock()
+                                : Optional.<Backups.IgnoredClock>empty())
+                        .map(jump -> text(overdue, jump))
+                        .orElseGet(() -> text(overdue)));
         return ExitCode.OK;
+    }
+
+    private static String text(Backups.Overdue overdue, Backups.IgnoredClock jump) {
+        return "paused, because the peer's clock has jumped to " + jump.clock() + ", and the last entry is from "
+                + jump.clusterTime() + ": " + overdue.describe()
+                + "\nCorrect the clock. Only if it is right, run `cairn backup overdue --release --accept-clock`";
     }
 
     private String text(Backups.Overdue overdue) {

@@ -12,11 +12,15 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The options that give records headers and tags, and that make their append depend on a tag. */
 final class LabelOptions {
+    private static final Pattern TAG_LIST = Pattern.compile("[^,:]+:[^,]*,[^,:]+:.*");
+
     @Option(names = "--header", paramLabel = "NAME=VALUE", description = "add this header to each record. Repeatable")
     private List<String> headers = new ArrayList<>();
 
@@ -50,6 +54,13 @@ final class LabelOptions {
         if (unlessTags.isEmpty() && (unlessAfter != null || unlessPrefix != null)) {
             throw CliException.badArguments("--unless-after and --unless-prefix need --unless-tag");
         }
+        Stream.concat(tags.stream(), unlessTags.stream())
+                .filter(TAG_LIST.asMatchPredicate())
+                .findFirst()
+                .ifPresent(list -> {
+                    throw CliException.badArguments(
+                            ShellWord.of(list) + " looks like several tags; repeat the option for each");
+                });
         try {
             append("", List.of(Bytes.EMPTY));
         } catch (IllegalArgumentException e) {
@@ -77,7 +88,7 @@ final class LabelOptions {
         Map<String, String> named = new HashMap<>();
         for (String header : headers) {
             int equals = header.indexOf('=');
-            if (equals < 0) {
+            if (equals < 0 || header.substring(0, equals).contains(": ")) {
                 throw CliException.badArguments("--header needs NAME=VALUE, and not " + ShellWord.of(header));
             }
             if (named.put(header.substring(0, equals), header.substring(equals + 1)) != null) {

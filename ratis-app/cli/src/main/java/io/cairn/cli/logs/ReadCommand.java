@@ -34,7 +34,7 @@ import picocli.CommandLine.Spec;
             "",
             "With --cursor and a COMMAND, runs the command for each record, with the record on its standard input,"
                     + " and advances the cursor only if it exits with 0. Without a COMMAND, a record counts as"
-                    + " processed once it is printed, even if the program behind a pipe fails.",
+                    + " processed once it is printed, so a pipe needs --at-most-once.",
             "",
             "Examples:",
             "  cairn log read orders --last=10 --follow",
@@ -63,6 +63,11 @@ final class ReadCommand extends ClientCommand {
 
     @Option(names = "--peek", description = "with --cursor, print the records without advancing the cursor")
     private boolean peek;
+
+    @Option(
+            names = "--at-most-once",
+            description = "with --cursor, write to a pipe, although the records in it are lost if its reader fails")
+    private boolean atMostOnce;
 
     @Parameters(
             index = "1..*",
@@ -118,6 +123,19 @@ final class ReadCommand extends ClientCommand {
         }
         if (!command.isEmpty()) {
             checkCommand();
+        }
+        if (atMostOnce && (cursor == null || peek || !command.isEmpty())) {
+            throw CliException.badArguments(
+                    "--at-most-once needs --cursor, and cannot be combined with --peek or a command");
+        }
+        if (cursor != null
+                && !peek
+                && command.isEmpty()
+                && !atMostOnce
+                && console().writesToPipe()) {
+            throw CliException.badArguments(
+                    "the cursor would pass records that the program behind the pipe has not processed. Name that program"
+                            + " after --, or add --peek to leave the cursor alone, or --at-most-once to accept the loss");
         }
         start.value();
     }

@@ -13,10 +13,14 @@ import io.cairn.client.Op;
 import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
 import java.time.OffsetDateTime;
+import java.time.format.DateTimeFormatter;
+import java.time.format.DateTimeFormatterBuilder;
 import java.time.format.DateTimeParseException;
+import java.time.format.ResolverStyle;
 import java.util.Base64;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import java.util.stream.Collectors;
@@ -31,6 +35,18 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
             Set.of("log", "position", "sequence", "time", "value", "text", "headers", "tags", "redacted");
     private static final Gson STRICT =
             new GsonBuilder().setStrictness(Strictness.STRICT).create();
+
+    /** RFC 3339, and the forms that PostgreSQL prints. */
+    private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
+            .parseCaseInsensitive()
+            .append(DateTimeFormatter.ISO_LOCAL_DATE)
+            .appendPattern("['T'][ ]")
+            .append(DateTimeFormatter.ISO_LOCAL_TIME)
+            .appendPattern("[ ]")
+            .parseLenient()
+            .appendOffset("+HH", "Z")
+            .toFormatter(Locale.ROOT)
+            .withResolverStyle(ResolverStyle.STRICT);
 
     static Json json(LogRecord record) {
         Json json = new Json()
@@ -98,11 +114,16 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
             return Bytes.utf8(text);
         }
         String base64 = text(json.get("value"), "value");
+        String rule = "value is not base64 with padding; use the field \"text\" for plain text";
+        byte[] bytes;
         try {
-            return Bytes.unsafeWrap(Base64.getDecoder().decode(base64));
+            bytes = Base64.getDecoder().decode(base64);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("value is not base64; use the field \"text\" for plain text", e);
+            throw new IllegalArgumentException(rule, e);
         }
+        // The decoder also accepts many plain words, which no encoder writes.
+        require(Base64.getEncoder().encodeToString(bytes).equals(base64), rule);
+        return Bytes.unsafeWrap(bytes);
     }
 
     private static Map<String, String> headers(JsonObject json) {
@@ -121,9 +142,12 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
 
     private static String time(String text) {
         try {
-            return OffsetDateTime.parse(text).toInstant().toString();
+            return OffsetDateTime.parse(text.replaceFirst("(?i) ?(UTC|GMT)$", "Z"), TIME)
+                    .toInstant()
+                    .toString();
         } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException("time must have a zone, as in 2026-12-24T14:05:00Z", e);
+            throw new IllegalArgumentException(
+                    "time must have a date, a time of day and a zone, as in 2026-12-24T14:05:00Z", e);
         }
     }
 

@@ -8,7 +8,9 @@ import io.cairn.client.CairnException;
 import io.cairn.client.ConsumerOptions;
 import io.cairn.client.CursorConsumer;
 import io.cairn.client.Job;
+import io.cairn.client.Log;
 import io.cairn.client.LogSource;
+import io.cairn.client.Logs;
 import io.cairn.client.Op;
 import java.io.IOException;
 import java.time.Duration;
@@ -106,6 +108,10 @@ final class WorkCommand extends ClientCommand {
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
+        if (drains && isUnknown(source.in(client))) {
+            throw new CliException(
+                    "there is no such log and no queue " + queue + ", so there is nothing to drain; check the name");
+        }
         LogSource logs = source.forCursor(client, queue, console());
         CompletableFuture<Void> ended = new CompletableFuture<>();
         try (CursorConsumer worker = start(logs, ended)) {
@@ -120,6 +126,15 @@ final class WorkCommand extends ClientCommand {
             await(logs, ended);
         }
         return ExitCode.OK;
+    }
+
+    private boolean isUnknown(LogSource logs) {
+        return logs.cursors().stream().noneMatch(cursor -> cursor.name().equals(queue))
+                && !source.hasTag()
+                && (logs instanceof Logs all
+                        ? all.list().findAny().isEmpty()
+                        : ((Log) logs).info().next() == 1)
+                && logs.delayed().findAny().isEmpty();
     }
 
     private void closeOnSignal(CursorConsumer worker) {

@@ -16,6 +16,9 @@ final class RollbackBackup {
     /** The maximum age of that backup. A rollback loses the writes after it. */
     private static final Duration AGE_MAX = Duration.ofHours(1);
 
+    private static final String UNCHECKED =
+            "no backup schedule has saved a backup in the last hour. Save one for a rollback with `cairn backup save LOCATION`, and check it with --backups=LOCATION";
+
     @Option(
             names = "--backups",
             paramLabel = "LOCATION",
@@ -30,10 +33,15 @@ final class RollbackBackup {
             return plan;
         }
         String problem = location == null
-                ? "no backup schedule has saved a backup in the last hour. Save one for a rollback with `cairn backup save LOCATION`, and check it with --backups=LOCATION"
+                ? UNCHECKED
                 : location
                         + " has no good backup of this cluster from the last hour. Save one for a rollback with `cairn backup save`";
         return UpgradeCommand.withWarnings(plan, List.of(problem));
+    }
+
+    /** Returns whether a warning only says that no backup is known. One may have been saved by hand. */
+    static boolean isUnchecked(String warning) {
+        return warning.equals(UNCHECKED);
     }
 
     private boolean exists(CairnClient client) throws IOException {

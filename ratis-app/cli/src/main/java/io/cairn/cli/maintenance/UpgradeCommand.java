@@ -2,6 +2,7 @@ package io.cairn.cli.maintenance;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
+import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.cli.text.VersionText;
@@ -55,7 +56,8 @@ public final class UpgradeCommand extends CommandGroup {
                 "",
                 "Raises the cluster version and the state machine version to the highest versions that all"
                         + " members support. Afterwards, you can no longer roll back to an older version of Cairn or of"
-                        + " the state machine. The problems that 'cairn upgrade check' reports are printed as warnings first.",
+                        + " the state machine. It stops at the problems that 'cairn upgrade check' reports, except that"
+                        + " without --backups, a missing backup is only a warning.",
                 "",
                 "Example:",
                 "  cairn upgrade finalize --plan"
@@ -68,6 +70,9 @@ public final class UpgradeCommand extends CommandGroup {
                                 + " it")
         private boolean plan;
 
+        @Option(names = "--force", description = "finalize despite the warnings")
+        private boolean force;
+
         @Mixin
         private RollbackBackup backup = new RollbackBackup();
 
@@ -75,6 +80,13 @@ public final class UpgradeCommand extends CommandGroup {
         protected int run(CairnClient client) throws IOException {
             Upgrade checked = backup.check(client);
             checked.warnings().forEach(warning -> console().error("warning: " + warning));
+            if (!plan
+                    && !force
+                    && checked.obstacles().isEmpty()
+                    && !checked.after().equals(checked.before())
+                    && checked.warnings().stream().anyMatch(warning -> !RollbackBackup.isUnchecked(warning))) {
+                throw new CliException("nothing was finalized; solve these problems, or add --force");
+            }
             Upgrade upgrade = plan ? checked : withWarnings(client.maintenance().finalizeUpgrade(), checked.warnings());
             output(() -> json(upgrade), () -> {
                 console().line(summary(upgrade, plan));

@@ -22,7 +22,19 @@ public record Console(InputStream in, PrintStream out, PrintStream err) {
 
     private static PrintStream stream(FileDescriptor descriptor) {
         BufferedOutputStream buffer = new BufferedOutputStream(new FileOutputStream(descriptor));
-        return new PrintStream(buffer, false, StandardCharsets.UTF_8);
+        return new ProcessStream(buffer);
+    }
+
+    /** Tells the streams of this process from those that a program has passed in. */
+    private static final class ProcessStream extends PrintStream {
+        ProcessStream(BufferedOutputStream buffer) {
+            super(buffer, false, StandardCharsets.UTF_8);
+        }
+    }
+
+    /** Returns whether another program reads the output, and may end without having processed it. */
+    public boolean writesToPipe() {
+        return out instanceof ProcessStream && Terminal.isStandardOutputPipe();
     }
 
     /**

@@ -213,14 +213,47 @@ public final class Backups {
     }
 
     /**
-     * Resumes retention by age and timers after a restore, so that overdue records expire and overdue timers fire. If
-     * the only voter is ignoring a jump of its clock, the cluster also adopts that clock, which cannot be undone. This
+     * Resumes retention by age and timers after a restore, so that overdue records expire and overdue timers fire. It
+     * fails with FAILED_PRECONDITION while there is an {@link #ignoredClock}. This
      * method is idempotent. It blocks and reports failures as described in {@link io.cairn.client.Kv}.
      */
     public void releaseOverdue() {
+        release(false);
+    }
+
+    /** Like {@link #releaseOverdue}, but the cluster also adopts an {@link #ignoredClock}, which cannot be undone. */
+    @Preview
+    public void acceptClock() {
+        release(true);
+    }
+
+    /**
+     * A jump of the only voter's clock, which the cluster does not follow.
+     *
+     * @param clock the time that the clock shows
+     * @param clusterTime the time of the last entry
+     */
+    @Preview
+    public record IgnoredClock(Instant clock, Instant clusterTime) {}
+
+    /** Returns the jump that pauses retention and timers, if there is one. Blocks like {@link #releaseOverdue}. */
+    @Preview
+    public Optional<IgnoredClock> ignoredClock() {
+        return Optional.of(Calls.await(calls.anywhere(
+                        AdminGrpc.getDescribeOverdueMethod(),
+                        DescribeOverdueRequest.getDefaultInstance(),
+                        Metadata::new,
+                        Failover.Effect.NONE,
+                        calls.requestTimeout())))
+                .filter(wire -> wire.getIgnoredClockMs() != 0)
+                .map(wire -> new IgnoredClock(
+                        Instant.ofEpochMilli(wire.getIgnoredClockMs()), Instant.ofEpochMilli(wire.getClusterTimeMs())));
+    }
+
+    private void release(boolean acceptsClock) {
         Calls.await(calls.anywhere(
                 AdminGrpc.getReleaseOverdueMethod(),
-                ReleaseOverdueRequest.getDefaultInstance(),
+                ReleaseOverdueRequest.newBuilder().setAcceptClock(acceptsClock).build(),
                 Metadata::new,
                 Failover.Effect.NONE,
                 calls.requestTimeout()));

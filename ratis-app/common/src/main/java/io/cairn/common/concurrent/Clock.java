@@ -1,6 +1,10 @@
 package io.cairn.common.concurrent;
 
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /** A source of time. Thread-safe. */
@@ -16,6 +20,16 @@ public interface Clock {
         public long currentTimeMillis() {
             return System.currentTimeMillis();
         }
+
+        @Override
+        public OptionalLong uptimeMillis() {
+            try {
+                String seconds = Files.readString(Path.of("/proc/uptime")).split(" ", 2)[0];
+                return OptionalLong.of((long) (1000 * Double.parseDouble(seconds)));
+            } catch (IOException | NumberFormatException unknown) {
+                return OptionalLong.empty();
+            }
+        }
     };
 
     /** Returns monotonic nanoseconds since an arbitrary origin. The value may overflow, so compare by subtracting. */
@@ -23,6 +37,11 @@ public interface Clock {
 
     /** Returns wall-clock milliseconds since the epoch. May jump in either direction. */
     long currentTimeMillis();
+
+    /** Returns the time since the host has booted, if it is known. Unlike {@link #nanoTime}, it includes suspensions. */
+    default OptionalLong uptimeMillis() {
+        return OptionalLong.empty();
+    }
 
     /** Blocks until this much time has passed on this clock. */
     default void sleep(Duration time) throws InterruptedException {

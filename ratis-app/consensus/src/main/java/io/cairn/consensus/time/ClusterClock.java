@@ -1,5 +1,6 @@
 package io.cairn.consensus.time;
 
+import io.cairn.common.GoDuration;
 import io.cairn.common.Majority;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
@@ -52,6 +53,9 @@ public final class ClusterClock implements PeerService.Call {
      */
     static final Duration SOLE_JUMP_MAX = Duration.ofDays(30);
 
+    /** The same for a jump while the peer runs, beyond the time that the host was suspended. It allows for the correction of a drift. */
+    static final Duration SOLE_STEP_MAX = Duration.ofMinutes(5);
+
     /** A reading of a wall clock, and the time on this peer's monotonic clock at which it was taken. */
     private record Sample(long millis, long nanos) {
         long millisAt(long nowNanos) {
@@ -74,6 +78,9 @@ public final class ClusterClock implements PeerService.Call {
     private volatile @Nullable Sample agreed;
 
     private volatile boolean ignoresJump;
+
+    /** The latest time of the host's boot that an accepted reading of the only voter implies. Only a step of its clock moves that time. */
+    private OptionalLong bootMillis = OptionalLong.empty();
 
     /**
      * @param storedMillis the latest time that the store has seen, or 0 if it has seen none
@@ -130,6 +137,7 @@ public final class ClusterClock implements PeerService.Call {
         if (ignoresJump) {
             agreed = new Sample(clock.currentTimeMillis(), clock.nanoTime());
             ignoresJump = false;
+            bootMillis = OptionalLong.empty();
         }
     }
 
@@ -164,18 +172,33 @@ public final class ClusterClock implements PeerService.Call {
         }
         Sample next = reachedByMajority(voters);
         Sample known = lastKnown();
-        boolean jumps = next != null
-                && known != null
-                && isSole
-                && next.millis() - known.millisAt(next.nanos()) > SOLE_JUMP_MAX.toMillis();
+        OptionalLong boot = isSole && next != null ? impliedBoot(next) : OptionalLong.empty();
+        boolean steps = boot.isPresent()
+                && bootMillis.isPresent()
+                && boot.getAsLong() - bootMillis.getAsLong() > SOLE_STEP_MAX.toMillis();
+        long aheadMillis = next != null && known != null && isSole ? next.millis() - known.millisAt(next.nanos()) : 0;
+        boolean jumps = aheadMillis > (steps ? SOLE_STEP_MAX : SOLE_JUMP_MAX).toMillis();
         if (jumps && !ignoresJump) {
             LOG.warn(
-                    "this machine's clock is more than {} days ahead of the cluster's time, and is ignored. Correct the"
-                            + " clock, or confirm it with `cairn backup overdue --release`",
-                    SOLE_JUMP_MAX.toDays());
+                    "this machine's clock has jumped {} ahead of the cluster's time, and is ignored. Correct the clock. If it is"
+                            + " right, see `cairn backup overdue`",
+                    GoDuration.format(Duration.ofSeconds(aheadMillis / 1000)));
+        }
+        // A clock that was set back, or is behind the stored time, is wrong. Its correction is therefore no jump.
+        if (boot.isEmpty()
+                || (!jumps
+                        && aheadMillis > -SOLE_STEP_MAX.toMillis()
+                        && boot.getAsLong() > bootMillis.orElse(Long.MIN_VALUE))) {
+            bootMillis = boot;
         }
         ignoresJump = jumps;
         agreed = jumps ? known : next;
+    }
+
+    private OptionalLong impliedBoot(Sample own) {
+        return clock.uptimeMillis().stream()
+                .map(uptime -> own.millisAt(clock.nanoTime()) - uptime)
+                .findAny();
     }
 
     /**

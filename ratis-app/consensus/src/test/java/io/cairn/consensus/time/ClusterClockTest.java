@@ -44,6 +44,7 @@ class ClusterClockTest {
     private final ClusterClock clock = clockOf(1);
     private long storedMillis;
     private boolean hasUnapplied;
+    private long suspendedMillis;
 
     private ClusterClock clockOf(long id) {
         Clock own = new Clock() {
@@ -55,6 +56,11 @@ class ClusterClockTest {
             @Override
             public long currentTimeMillis() {
                 return time.currentTimeMillis() + errors.get(id);
+            }
+
+            @Override
+            public OptionalLong uptimeMillis() {
+                return OptionalLong.of(time.currentTimeMillis() + suspendedMillis);
             }
         };
         return new ClusterClock(
@@ -147,6 +153,8 @@ class ClusterClockTest {
         assertEquals(0, errorAfterSampling());
         long weekend = Duration.ofDays(3).toMillis();
         errors.put(1L, weekend);
+        assertEquals(0, errorAfterSampling());
+        suspendedMillis = weekend;
         assertEquals(weekend, errorAfterSampling());
     }
 

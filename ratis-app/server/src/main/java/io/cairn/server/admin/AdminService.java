@@ -86,6 +86,8 @@ import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
@@ -348,7 +350,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void describeOverdue(DescribeOverdueRequest request, StreamObserver<DescribeOverdueResponse> call) {
         Executor lane = replies.lane(Workers.Lane.SCAN, Caller.ofCall().client());
-        replies.respond(context.reads().linearizable(), lane, call, view -> AdminMessages.overdue(view, pause(view)));
+        replies.respond(
+                context.reads().linearizable(),
+                lane,
+                call,
+                view -> AdminMessages.overdue(view, pause(view)).toBuilder()
+                        .setClusterTimeMs(view.timeMillis())
+                        .setIgnoredClockMs(peer.ignoresClockJump() ? System.currentTimeMillis() : 0)
+                        .build());
     }
 
     /** While a jump of the clock is ignored, nothing becomes due by that clock. */
@@ -360,12 +369,27 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
 
     @Override
     public void releaseOverdue(ReleaseOverdueRequest request, StreamObserver<ReleaseOverdueResponse> call) {
+        if (peer.ignoresClockJump() && !request.getAcceptClock()) {
+            replies.fail(
+                    call,
+                    Status.FAILED_PRECONDITION
+                            .withDescription("cairn: the peer's clock has jumped to "
+                                    + Instant.now().truncatedTo(ChronoUnit.SECONDS)
+                                    + "; correct it, or add --accept-clock if that time is right")
+                            .asRuntimeException());
+            return;
+        }
         Audit audit = Audit.ofCall();
         CompletableFuture<Outcome> released = Caller.ofCall().propose(context.proposals(), new ReleaseHold());
-        replies.write(released.thenCompose(this::confirmClockJump), call, outcome -> {
-            audit.changed("the timers and retention that were paused were resumed");
-            return ReleaseOverdueResponse.getDefaultInstance();
-        });
+        replies.write(
+                released.thenCompose(outcome -> request.getAcceptClock()
+                        ? confirmClockJump(outcome)
+                        : CompletableFuture.completedFuture(outcome)),
+                call,
+                outcome -> {
+                    audit.changed("the timers and retention that were paused were resumed");
+                    return ReleaseOverdueResponse.getDefaultInstance();
+                });
     }
 
     /** Runs after the release, which has checked the caller's permission. The tick stores the new time. */

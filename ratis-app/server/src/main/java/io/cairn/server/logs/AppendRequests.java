@@ -23,6 +23,9 @@ import org.jspecify.annotations.Nullable;
 
 /** Validates an append, and converts a valid one for the store. */
 public final class AppendRequests {
+    /** From here on, a time is in seconds since 2001, rather than in milliseconds of the early 1970s. */
+    private static final long SECONDS_MIN = 1_000_000_000;
+
     private AppendRequests() {}
 
     /** Returns null for a valid request. */
@@ -69,6 +72,9 @@ public final class AppendRequests {
     }
 
     private static @Nullable ApiError checkDelay(AppendRequest request) {
+        if (request.getAtMs() >= SECONDS_MIN && request.getAtMs() < 100 * SECONDS_MIN) {
+            return ApiError.TOO_LATE;
+        }
         return request.getExpected() != 0 || request.getExpectedSequence() != 0 || request.getConditionsCount() > 0
                 ? ApiError.CONDITIONAL_DELAY
                 : QueueRequests.checkMillis(request.hasAtMs() ? request.getAtMs() : request.getDelayMs());

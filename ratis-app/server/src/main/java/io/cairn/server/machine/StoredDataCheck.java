@@ -19,6 +19,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
@@ -31,6 +32,9 @@ final class StoredDataCheck {
 
     /** The number of timers that are checked, beginning with the earliest. Their IDs are read into memory together. */
     private static final int TIMERS_MAX = 10_000;
+
+    /** How many keys of another type may precede those that a prefix is meant for. */
+    private static final int FOREIGN_KEYS_MAX = 1000;
 
     private static final int SHOWN_CHARACTERS_MAX = 100;
 
@@ -100,11 +104,31 @@ final class StoredDataCheck {
         if (running.isEmpty() && !prefixes.isEmpty()) {
             unchecked.add("renamed components, because there is no running code to compare with");
         }
-        firstKeyOutside(prefixes)
+        running.ifPresent(code -> code.keys().prefixes().forEach(covered -> requireView(covered, prefixes)));
+        firstKeyOutside(prefixes, KeyRange.all())
                 .ifPresent(key -> unchecked.add("the keys that no TypedKeys field covers, such as " + shown(key)));
         checkTimers(false);
         checkTimers(true);
         return List.copyOf(unchecked);
+    }
+
+    /** Rejects code that hides keys, as the old code does after a migration has moved them to a new prefix. */
+    private void requireView(Bytes covered, List<Bytes> prefixes) {
+        KeyRange range = KeyRange.prefix(covered);
+        AtomicInteger left = new AtomicInteger(FOREIGN_KEYS_MAX);
+        firstKeyOutside(prefixes, range)
+                .ifPresent(first -> stored.scan(new KeyRange(first, range.end()), (key, value) -> {
+                    if (next.keys().covering(key).isEmpty()
+                            && runningKeys(key).stream()
+                                    .anyMatch(keys -> DeclaredKeys.problem(keys, key, value)
+                                            .isEmpty())) {
+                        throw unreadable(
+                                "the key " + shown(key),
+                                "it has no TypedKeys field for the prefix " + shown(covered)
+                                        + ", which the running code has");
+                    }
+                    return left.decrementAndGet() > 0;
+                }));
     }
 
     private void scan(Bytes prefix, Duration time) {
@@ -121,15 +145,15 @@ final class StoredDataCheck {
     }
 
     /** Skips from prefix to prefix, so that it reads one key for each. */
-    private Optional<Bytes> firstKeyOutside(List<Bytes> prefixes) {
-        Optional<Bytes> key = firstKey(KeyRange.all());
+    private Optional<Bytes> firstKeyOutside(List<Bytes> prefixes, KeyRange range) {
+        Optional<Bytes> key = firstKey(range);
         for (Bytes prefix : prefixes) {
             KeyRange covered = KeyRange.prefix(prefix);
             if (key.filter(covered::contains).isPresent()) {
                 key = Optional.ofNullable(covered.end()).flatMap(end -> firstKey(new KeyRange(end, null)));
             }
         }
-        return key;
+        return key.filter(range::contains);
     }
 
     private Optional<Bytes> firstKey(KeyRange range) {

@@ -138,6 +138,40 @@ class RecordCommandsIT {
     }
 
     @Test
+    void shouldReadInputAsItWasMeantOrRejectIt() throws IOException {
+        endpoint = "127.0.0.1:"
+                + clusters.of(1, directory).start().peer(1).address().clientPort();
+        for (String word : List.of("placed", "shipped", "new")) {
+            assertThat(cairn(3, "log import " + file(word, "{\"log\": \"x\", \"value\": \"" + word + "\"}")))
+                    .contains("\"text\"");
+        }
+        List<String> times = List.of(
+                "2020-01-01 01:00:00+01",
+                "2020-01-01T00:00:00+0000",
+                "2020-01-01 00:00:00 UTC",
+                "2020-01-01T05:30+05:30");
+        for (int i = 0; i < times.size(); i++) {
+            cairn(
+                    0,
+                    "log import "
+                            + file(
+                                    "time",
+                                    "{\"log\": \"t" + i + "\", \"text\": \"\", \"time\": \"" + times.get(i) + "\"}"));
+            assertThat(cairn(0, "log read t" + i + " -w json")).contains("2020-01-01T00:00:00Z");
+        }
+        assertThat(cairn(3, "log append x a --tag=author:17,type:Added")).contains("several tags");
+        assertThat(CliInProcess.run(
+                        3, "log", "append", "x", "a", "--header", "Content-Type: text/plain; charset=utf-8"))
+                .contains("NAME=VALUE");
+        assertThat(cairn(3, "log append x a --at=2100-01-15-14:05")).contains("put a T");
+        assertThat(cairn(1, "log work mistyped --name=q --drain -- true")).contains("nothing to drain");
+
+        cairn(0, "log trim t0 --before=2");
+        assertThat(cairn(11, "log cursor reset t0 c --since=-1h")).contains("trimmed");
+        cairn(0, "log cursor reset t0 c --since=-1h --skip-removed");
+    }
+
+    @Test
     void shouldRetryACommandOfAQueueWithoutDelayingTheOtherJobs() throws IOException {
         endpoint = "127.0.0.1:"
                 + clusters.of(1, directory).start().peer(1).address().clientPort();

@@ -51,9 +51,8 @@ class SupervisedCommandsIT {
         client.close();
     }
 
-    /** Starts the command line in a process group of its own. */
-    private Process cairn(String words, String script) throws IOException {
-        Files.deleteIfExists(directory.resolve("pids"));
+    /** Returns the command that starts the command line in a process group of its own. */
+    private List<String> launcher(String words) {
         List<String> command = new ArrayList<>(List.of(
                 "setsid",
                 ProcessHandle.current().info().command().orElseThrow(),
@@ -66,6 +65,12 @@ class SupervisedCommandsIT {
                 "--dial-timeout=1m",
                 "--command-timeout=1m"));
         command.addAll(List.of(words.split(" ")));
+        return command;
+    }
+
+    private Process cairn(String words, String script) throws IOException {
+        Files.deleteIfExists(directory.resolve("pids"));
+        List<String> command = launcher(words);
         command.addAll(List.of("--", "sh", "-c", script));
         ProcessBuilder builder = new ProcessBuilder(command)
                 .directory(directory.toFile())
@@ -138,5 +143,19 @@ class SupervisedCommandsIT {
                         .waitFor());
         assertEquals(
                 "de_DE.UTF-8//C/", Files.readString(directory.resolve("locale")).trim());
+    }
+
+    @Test
+    void shouldMoveACursorPastAPipeOnlyOnRequest() throws IOException, InterruptedException {
+        for (boolean accepts : List.of(false, true)) {
+            List<String> command = launcher("log read jobs --cursor=piped" + (accepts ? " --at-most-once" : ""));
+            Process read = new ProcessBuilder(command)
+                    .redirectError(ProcessBuilder.Redirect.DISCARD)
+                    .start();
+            started.add(read);
+            assertEquals(accepts, read.getInputStream().readAllBytes().length > 0);
+            assertEquals(accepts, read.waitFor() == 0);
+            assertEquals(accepts ? 1 : 0, client.log("jobs").cursors().size());
+        }
     }
 }

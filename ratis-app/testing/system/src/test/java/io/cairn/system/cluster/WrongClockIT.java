@@ -1,5 +1,7 @@
 package io.cairn.system.cluster;
 
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertEquals;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
@@ -132,7 +134,9 @@ class WrongClockIT {
             assertEquals(1, orders.info().first());
             assertEquals(List.of("orders"), client.backups().overdue().names());
 
-            client.backups().releaseOverdue();
+            assertThat(client.backups().ignoredClock()).isPresent();
+            assertThatThrownBy(client.backups()::releaseOverdue).hasMessageContaining("--accept-clock");
+            client.backups().acceptClock();
             Await.until("the record expires", () -> orders.info().first() == 2);
         }
     }
