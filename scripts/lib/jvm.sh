@@ -63,12 +63,11 @@ peer_jvm_flags() {
 class_archive() {
   archive=()
   if [[ -n ${CAIRN_SAVE_CLASSES:-} ]]; then
-    archive=("-XX:AOTCacheOutput=$CAIRN_SAVE_CLASSES")
+    # Cached adapters are machine code for this CPU, and a JDK before 25.0.5 would run them on any other.
+    archive=("-XX:AOTCacheOutput=$CAIRN_SAVE_CLASSES" -XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
   elif [[ -r $1 ]]; then
     archive=("-XX:AOTCache=$1")
   fi
-  # The cached adapters are machine code for the CPU that created the archive, and a JDK before 25.0.5 runs them on any CPU.
-  [[ -z ${archive[0]:-} ]] || archive+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTAdapterCaching)
 }
 
 # The JVM opens its own files on the lowest free descriptors. With standard input closed, it would read one of them as
@@ -90,13 +89,14 @@ neutral_locale() {
   } 2>/dev/null
 }
 
-# Exports the user's locale variables as CAIRN_USER_LOCALE, from which the command line restores them for the user's commands.
+# Exports the user's locale variables as _CAIRN_USER_LOCALE, from which the command line restores them for the user's commands.
+# The underscore keeps a peer from taking it for a setting.
 save_locale() {
   local name saved=
   for name in LANG "${!LC_@}"; do
     [[ -z ${!name+set} ]] || saved+=$name=${!name}$'\n'
   done
-  export CAIRN_USER_LOCALE=$saved
+  export _CAIRN_USER_LOCALE=$saved
 }
 
 # peer_jvm HOME DIST ARCHIVE ARGUMENT...: sets PEER_JVM to all JVM flags, except the class path, for a peer with these

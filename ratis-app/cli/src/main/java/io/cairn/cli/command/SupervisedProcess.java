@@ -19,7 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class SupervisedProcess {
     /** The locale variables that the launcher has replaced for the JVM, one assignment per line. */
-    private static final String USER_LOCALE = "CAIRN_USER_LOCALE";
+    private static final String USER_LOCALE = "_CAIRN_USER_LOCALE";
 
     /** The grace period once its right to run is lost. This is short, because the next holder may already be running. */
     private static final Duration GRACE_AFTER_LOSS = Duration.ofSeconds(2);

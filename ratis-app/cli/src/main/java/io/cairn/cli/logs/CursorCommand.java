@@ -6,6 +6,7 @@ import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
 import io.cairn.client.Cursor;
+import io.cairn.client.LogSource;
 import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -124,7 +125,11 @@ final class CursorCommand extends CommandGroup {
 
         @Override
         protected int run(CairnClient client) {
-            source.in(client).reserveCursor(name);
+            LogSource logs = source.in(client);
+            logs.reserveCursor(name);
+            if (logs.cursors().stream().anyMatch(cursor -> cursor.name().equals(name) && !cursor.holdsRetention())) {
+                console().error("retention does not wait for this cursor, so it can miss records");
+            }
             return ExitCode.OK;
         }
     }

@@ -58,6 +58,7 @@ import io.cairn.store.model.Outcome;
 import io.grpc.BindableService;
 import io.grpc.ServerInterceptors;
 import io.grpc.ServerServiceDefinition;
+import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -150,7 +151,17 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
 
     @Override
     public void erase(EraseRequest request, StreamObserver<EraseResponse> call) {
-        if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
+        if (request.getTag().isEmpty()
+                || request.getLogsCase() == EraseRequest.LogsCase.LOGS_NOT_SET
+                || request.getLog().endsWith("*")) {
+            context.replies()
+                    .fail(
+                            call,
+                            Status.INVALID_ARGUMENT
+                                    .withDescription(
+                                            "cairn: an erasure needs a tag, and a log or a prefix; a name is not a pattern, so it cannot end with *")
+                                    .asRuntimeException());
+        } else if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
             write(LogRequests.operation(request), call, LogResponses::erased);
         }
     }

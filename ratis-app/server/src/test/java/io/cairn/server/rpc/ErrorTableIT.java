@@ -41,11 +41,13 @@ import io.cairn.api.log.ClaimCursorRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
+import io.cairn.api.log.JobSettlement;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.log.LogRetention;
 import io.cairn.api.log.LogShard;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.RetainRequest;
+import io.cairn.api.log.SettleJobsRequest;
 import io.cairn.api.log.TakeJobsRequest;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.SubmitAllRequest;
@@ -323,6 +325,18 @@ class ErrorTableIT {
                                 17, AppendCondition.newBuilder().setTag("t").build()))),
                 append(ApiError.CONDITIONAL_DELAY, entry().setDelayMs(1).setExpected(1)),
                 append(ApiError.TOO_LATE, entry().setAtMs(Long.MAX_VALUE)),
+                append(ApiError.TOO_LATE, entry().setAtMs(1_800_000_000)),
+                row(
+                        wire(ApiError.NO_DEAD_LETTER),
+                        t -> t.run.server
+                                .logs()
+                                .settleJobs(SettleJobsRequest.newBuilder()
+                                        .setQueue(CursorName.newBuilder()
+                                                .setLog("l")
+                                                .setName("q"))
+                                        .addJobs(JobSettlement.newBuilder()
+                                                .setVerdict(JobSettlement.Verdict.DEAD_LETTER))
+                                        .build())),
                 row(
                         wire(ApiError.DELETES_EMPTY_LOG),
                         t -> t.run.server

@@ -150,7 +150,7 @@ final class CursorRules {
                 && PrefixRetention.waitsForCursors(rows.table(), id.logs())) {
             throw AbortException.rejecting(
                     "retention waits for cursors, but would not wait for the new cursor " + id.name()
-                            + " of a user who may only read the logs; run `cairn log cursor reserve` as a user who may write them,"
+                            + " of a user who may only read the logs; run `cairn log cursor reserve [--prefix] LOG CURSOR` as a user who may write them,"
                             + " or as this user to accept that it can miss records");
         }
         requireShare(tenant, id.logs().shard().count());

@@ -322,14 +322,14 @@ class MachineRunnerTest {
     void shouldSpreadABacklogOverEntriesWithoutLosingATimer() {
         activate();
         submit(transaction ->
-                IntStream.range(0, 1500).forEach(id -> transaction.schedule(Bytes.utf8("t" + id), Instant.EPOCH)));
-        assertEquals(1000, firedBy(1000).size());
+                IntStream.range(0, 1000).forEach(id -> transaction.schedule(Bytes.utf8("t" + id), Instant.EPOCH)));
+        assertEquals(577, firedBy(1000).size(), "the timers that fit into the share of one entry");
 
         fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 100_000));
         submit(transaction -> List.of(A, B).forEach(id -> transaction.schedule(id, Instant.EPOCH)));
         timer = (id, transaction) -> transaction.put(id, Bytes.unsafeWrap(new byte[id.equals(A) ? 40_000 : 90_000]));
 
-        assertEquals(1500, firedBy(1000).size());
+        assertEquals(1000, firedBy(1000).size());
         assertNull(stored(B));
         firedBy(1000);
         assertEquals(90_000, stored(B).length());

@@ -10,6 +10,7 @@ import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.StoredRecord;
 import io.cairn.api.log.TakeJobsRequest;
 import io.cairn.api.log.TakeJobsResponse;
+import io.cairn.client.CairnException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 

@@ -64,7 +64,7 @@ public final class Problems {
             blocked(
                     task.owner(),
                     failure,
-                    "Fix the cause. To make the record a dead letter, throw a NonRetryableException or set maxAttempts",
+                    "Fix the cause. To make the record a dead letter, throw a NonRetryableException or set maxAttempts or --max-attempts",
                     cause);
         }
     }
@@ -127,7 +127,7 @@ public final class Problems {
                 task.owner(),
                 "has been handling " + describe(task) + " for more than " + GoDuration.format(timeout)
                         + ", and has interrupted the handler",
-                "Give the handler's calls a timeout. If it is only slow, raise the timeout of the handler",
+                "Give the handler's calls a timeout. If it is only slow, raise the timeout of the handler, or --job-timeout",
                 null);
     }
 

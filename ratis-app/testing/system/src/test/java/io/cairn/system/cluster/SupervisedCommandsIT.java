@@ -78,7 +78,7 @@ class SupervisedCommandsIT {
                 .redirectOutput(directory.resolve("output").toFile());
         builder.environment()
                 .putAll(Map.of(
-                        "LANG", "C", "LC_CTYPE", "C.UTF-8", "CAIRN_USER_LOCALE", "LANG=de_DE.UTF-8\nLC_TIME=C\n"));
+                        "LANG", "C", "LC_CTYPE", "C.UTF-8", "_CAIRN_USER_LOCALE", "LANG=de_DE.UTF-8\nLC_TIME=C\n"));
         started.add(builder.start());
         return started.getLast();
     }
@@ -139,7 +139,7 @@ class SupervisedCommandsIT {
     void shouldGiveACommandTheLocaleOfItsUser() throws IOException, InterruptedException {
         assertEquals(
                 0,
-                cairn("lock locale", "echo $LANG/$LC_CTYPE/$LC_TIME/$CAIRN_USER_LOCALE >locale")
+                cairn("lock locale", "echo $LANG/$LC_CTYPE/$LC_TIME/$_CAIRN_USER_LOCALE >locale")
                         .waitFor());
         assertEquals(
                 "de_DE.UTF-8//C/", Files.readString(directory.resolve("locale")).trim());
