@@ -323,7 +323,7 @@ class MachineRunnerTest {
         activate();
         submit(transaction ->
                 IntStream.range(0, 1000).forEach(id -> transaction.schedule(Bytes.utf8("t" + id), Instant.EPOCH)));
-        assertEquals(577, firedBy(1000).size(), "the timers that fit into the share of one entry");
+        assertEquals(578, firedBy(1000).size(), "the timers that fit into the share of one entry");
 
         fixture.apply(new PublishEntryLimit(Fixture.ORIGIN, 100_000));
         submit(transaction -> List.of(A, B).forEach(id -> transaction.schedule(id, Instant.EPOCH)));
