@@ -31,6 +31,9 @@ final class TimerExecution {
     /** The maximum number of timers of a kind per entry. The others wait, so that a backlog does not delay the clients' commands. */
     private static final InternalLimit TIMERS_PER_ENTRY_MAX = new InternalLimit("timers per entry", 1000, 1);
 
+    /** The same for the retention of logs, whose timers each read several chunks. */
+    private static final InternalLimit EXPIRIES_PER_ENTRY_MAX = new InternalLimit("expiries per entry", 32, 1);
+
     /** The kinds of rows that decide when the next timer is due. */
     private static final Set<UserDataRows> SCHEDULING = EnumSet.of(UserDataRows.FAILED_TIMER, UserDataRows.HOLD);
 
@@ -114,7 +117,10 @@ final class TimerExecution {
                 : Long.MAX_VALUE;
         // Half of the entry's memory budget is reserved for the clients' commands.
         long usedMax = Math.min(share, budget.limit().bytes() / 2);
-        for (Timers.Timer timer : queue.dueWithoutSpace(dueMillis, TIMERS_PER_ENTRY_MAX.get())) {
+        boolean isCostly =
+                kind == TimerKind.EXPIRY && rules.machineRules().versions().hasV21();
+        for (Timers.Timer timer :
+                queue.dueWithoutSpace(dueMillis, (isCostly ? EXPIRIES_PER_ENTRY_MAX : TIMERS_PER_ENTRY_MAX).get())) {
             if (budget.used() > usedMax || isLast.test(rules.state().state()) || !fire(kind, queue, timer)) {
                 break;
             }

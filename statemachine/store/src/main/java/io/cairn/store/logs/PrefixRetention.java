@@ -134,12 +134,12 @@ final class PrefixRetention {
     }
 
     /** Runs a timer of {@link #walks}, and passes on the names of the next logs that have no retention of their own. */
-    void walk(Bytes timer, Consumer<String> inheriting) {
+    void walk(Bytes timer, int logsMax, Consumer<String> inheriting) {
         ByteReader in = new ByteReader(timer.unsafeArray());
         String prefix = in.readText();
         KeyRange rest = new KeyRange(
                 in.readBytes(), KeyRange.prefix(LogHead.key(prefix)).end());
-        List<Map.Entry<Bytes, byte[]>> heads = rows.table().first(rest, InternalLimit.STEP_ROWS.get());
+        List<Map.Entry<Bytes, byte[]>> heads = rows.table().first(rest, logsMax);
         for (Map.Entry<Bytes, byte[]> head : heads) {
             rows.budget().accept(EntryBudget.changeOf(head.getKey()));
             LogHead log = LogHead.decode(UserDataRows.name(head.getKey()).text(), head.getValue());
@@ -147,10 +147,8 @@ final class PrefixRetention {
                 inheriting.accept(log.name());
             }
         }
-        if (heads.size() == InternalLimit.STEP_ROWS.get()) {
-            scheduleWalk(
-                    prefix,
-                    heads.get(InternalLimit.STEP_ROWS.get() - 1).getKey().next());
+        if (heads.size() == logsMax) {
+            scheduleWalk(prefix, heads.get(logsMax - 1).getKey().next());
         }
     }
 

@@ -23,6 +23,9 @@ public final class RetentionRules {
     /** The minimum interval between two trims of a log's expired records, so that a busy log does not need an entry per record. */
     private static final long EXPIRY_INTERVAL_MILLIS = 1000;
 
+    /** The logs whose timers one timer of a prefix or of a cursor schedules. */
+    private static final InternalLimit LOGS_PER_TIMER_MAX = new InternalLimit("logs per timer", 64, 1);
+
     private final LogRows rows;
     private final TableOverlay table;
     private final Trims trims;
@@ -90,16 +93,20 @@ public final class RetentionRules {
 
     /** Runs a timer that follows the change of a prefix's retention. */
     public void walk(Bytes timer) {
-        prefixes.walk(timer, this::schedule);
+        prefixes.walk(timer, logsPerTimer(), this::schedule);
     }
 
     /** Runs a timer that follows the change of a cursor on a prefix. */
     public void wake(Bytes timer) {
-        waiting.wake(timer, log -> {
+        waiting.wake(timer, logsPerTimer(), log -> {
             if (table.row(LogHead.key(log)) != null) {
                 schedule(log);
             }
         });
+    }
+
+    private int logsPerTimer() {
+        return (versions.get().hasV21() ? LOGS_PER_TIMER_MAX : InternalLimit.STEP_ROWS).get();
     }
 
     private void schedule(String log) {

@@ -5,7 +5,6 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CursorId;
-import io.cairn.store.model.InternalLimit;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
 import java.util.Arrays;
@@ -64,15 +63,15 @@ final class WaitingLogs {
     }
 
     /** Runs a timer, and passes on the name of each log that no longer waits for its cursor. */
-    void wake(Bytes timer, Consumer<String> resume) {
+    void wake(Bytes timer, int logsMax, Consumer<String> resume) {
         ByteReader in = new ByteReader(timer.unsafeArray());
         CursorId id = CursorId.read(in);
         boolean wasDeleted = in.remaining() > 0;
         CursorRow cursor = wasDeleted ? null : CursorRow.load(rows.table(), id);
         KeyRange passed = upTo(
                 timerOf(id), cursor == null || !cursor.owner().holdsRetention() ? Long.MAX_VALUE - 1 : cursor.after());
-        List<Map.Entry<Bytes, byte[]>> logs = rows.table()
-                .first(wasDeleted ? new KeyRange(in.readBytes(), passed.end()) : passed, InternalLimit.STEP_ROWS.get());
+        List<Map.Entry<Bytes, byte[]>> logs =
+                rows.table().first(wasDeleted ? new KeyRange(in.readBytes(), passed.end()) : passed, logsMax);
         for (Map.Entry<Bytes, byte[]> log : logs) {
             byte[] key = log.getKey().unsafeArray();
             rows.delete(log.getKey());
@@ -80,7 +79,7 @@ final class WaitingLogs {
                     Bytes.unsafeWrap(Arrays.copyOfRange(key, passed.start().length(), key.length))
                             .text());
         }
-        if (logs.size() < InternalLimit.STEP_ROWS.get()) {
+        if (logs.size() < logsMax) {
             return;
         }
         if (wasDeleted) {
