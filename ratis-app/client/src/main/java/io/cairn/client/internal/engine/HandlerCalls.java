@@ -53,10 +53,16 @@ public final class HandlerCalls {
 
     void advance() {
         slots.forEach(slot -> slot.call.supervise(slot));
-        for (Call call; slots.size() < context.settings().concurrency() && (call = next()) != null; ) {
+        // The threads double with each event, so that a few of them can finish many short tasks before the others
+        // start.
+        int slotsMax = Math.min(context.settings().concurrency(), Math.max(1, 2 * slots.size()));
+        for (Call call; slots.size() < slotsMax && (call = next()) != null; ) {
             Slot slot = new Slot(call);
             slots.add(slot);
             environment.threads().accept(slot);
+        }
+        if (slots.size() == slotsMax && slotsMax < context.settings().concurrency()) {
+            loop.wake();
         }
     }
 

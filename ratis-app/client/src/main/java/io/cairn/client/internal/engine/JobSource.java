@@ -71,6 +71,10 @@ final class JobSource implements Source, Committer.Target {
         } else {
             leave();
         }
+        // The jobs of one take share a commit, as far as they end before the last one starts.
+        if (ready.isEmpty() || ready.getFirst().runsAlone) {
+            committer.flush();
+        }
         committer.advance(stops);
         jobs.forEach(Job::keep);
         if (mode == Engine.Mode.RUNNING && mayTake() && room() > 0) {
@@ -93,6 +97,7 @@ final class JobSource implements Source, Committer.Target {
 
     private boolean mayTake() {
         return !isTaking
+                && ready.isEmpty()
                 && lease.isAlive()
                 && !committer.isBlocked()
                 && !takeOutage.isDelaying()
@@ -366,7 +371,7 @@ final class JobSource implements Source, Committer.Target {
             }
             if (isGathered) {
                 committer.gather(stored);
-                committer.flush();
+                loop.wake();
             } else {
                 committer.addAlone(stored);
             }
