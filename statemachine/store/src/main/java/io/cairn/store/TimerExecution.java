@@ -32,7 +32,7 @@ final class TimerExecution {
     private static final InternalLimit TIMERS_PER_ENTRY_MAX = new InternalLimit("timers per entry", 1000, 1);
 
     /** The same for the retention of logs, whose timers each read several chunks. */
-    private static final InternalLimit EXPIRIES_PER_ENTRY_MAX = new InternalLimit("expiries per entry", 32, 1);
+    private static final InternalLimit EXPIRIES_PER_ENTRY_MAX = new InternalLimit("expiries per entry", 16, 1);
 
     /** The kinds of rows that decide when the next timer is due. */
     private static final Set<UserDataRows> SCHEDULING = EnumSet.of(UserDataRows.FAILED_TIMER, UserDataRows.HOLD);

@@ -24,7 +24,7 @@ public final class RetentionRules {
     private static final long EXPIRY_INTERVAL_MILLIS = 1000;
 
     /** The logs whose timers one timer of a prefix or of a cursor schedules. */
-    private static final InternalLimit LOGS_PER_TIMER_MAX = new InternalLimit("logs per timer", 64, 1);
+    private static final InternalLimit LOGS_PER_TIMER_MAX = new InternalLimit("logs per timer", 32, 1);
 
     private final LogRows rows;
     private final TableOverlay table;
