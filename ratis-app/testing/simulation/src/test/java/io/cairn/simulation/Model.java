@@ -96,7 +96,11 @@ final class Model {
         }
         cursors.commit();
         trimTo(after);
-        learnSequences(records.subList(known, records.size()), after);
+        List<ModelRecord> appended = records.subList(known, records.size());
+        learnSequences(appended, after);
+        if (!isFinalized) {
+            cursors.overlook(appended, after.cursors());
+        }
         compare(after);
     }
 
