@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower can vote for a candidate that lacks an entry, and then acknowledge that entry to the
+# Apache Ratis 3.3.1: a follower can vote for a candidate that lacks an entry, and then acknowledge that entry to the
 # old leader. With three voters, the old leader can commit the entry while the candidate is elected without it.
 #
 # In Raft, a follower checks the term and appends atomically. Ratis checks the term under the lock that also guards
@@ -30,12 +30,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -125,7 +125,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" LateEntry.java
 for compose in true false; do
   timeout 60 java -cp ".:$(cat classpath)" LateEntry "$compose" 2>errors | tee answers || { cat errors >&2; exit 1; }
-  diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+  diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 vote in term 2 for an empty log: granted
 reply to the leader of term 1: SUCCESS, match index 0
 TXT

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: with raft.server.log.append-entries.compose.enabled=false, a follower acknowledges an entry that
+# Apache Ratis 3.3.1: with raft.server.log.append-entries.compose.enabled=false, a follower acknowledges an entry that
 # it has not fsynced, if the leader sends it twice. A leader does so after a broken connection.
 #
 # The second copy matches the log in memory, so there is nothing to write and the reply is immediate. The setting
@@ -27,12 +27,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -106,7 +106,7 @@ for compose in true false; do
   timeout 60 java -cp ".:$(cat classpath)" Resend "$compose"
 done 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 compose true: SUCCESS, match index 0, flushed up to 0
 compose false: SUCCESS, match index 0, flushed up to -1
 TXT

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: after a follower has installed a snapshot, the next append can revert it to the membership that it
+# Apache Ratis 3.3.1: after a follower has installed a snapshot, the next append can revert it to the membership that it
 # had before the snapshot. It computes majorities from that membership until the leader's newest configuration entry
 # arrives. This happens even if all requests arrive once and in order.
 #
@@ -30,12 +30,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -187,7 +187,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" OldMembers.java
 timeout 180 java -cp ".:$(cat classpath)" OldMembers 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 after the install: SNAPSHOT_INSTALLED, 5 voters
 after entries 6 to 10: SUCCESS, 3 voters
 TXT

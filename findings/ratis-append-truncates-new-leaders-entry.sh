@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower accepts startLeaderElection while an append is pending. It can be elected without the
+# Apache Ratis 3.3.1: a follower accepts startLeaderElection while an append is pending. It can be elected without the
 # pending entry, and commit its own entry at the same index. The append then replaces the committed entry, and is
 # acknowledged to the old leader. The race does not involve an incoming vote request.
 #
@@ -33,12 +33,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -169,7 +169,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" PendingAppend.java
 timeout 180 java -cp ".:$(cat classpath)" PendingAppend 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 LEADER of term 2, committed (t:2, i:1)
 reply to the leader of term 1: SUCCESS, match index 1
 the log now has (t:1, i:1)

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: RaftServer.close() releases nothing if start() was never called, although build() has already
+# Apache Ratis 3.3.1: RaftServer.close() releases nothing if start() was never called, although build() has already
 # started threads. They are not daemons. So try-with-resources around build() does not clean up if other code throws
 # before start().
 #
@@ -25,12 +25,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -91,7 +91,7 @@ JAVA
 mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" Unstarted.java
 timeout 60 java -cp ".:$(cat classpath)" Unstarted 2>errors | tee answers || { cat errors >&2; exit 1; }
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 started and closed: CLOSED, the thread has ended
 only closed: CLOSED, the thread is alive and no daemon
 TXT

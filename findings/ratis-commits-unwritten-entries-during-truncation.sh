@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: while a follower replaces entries of its log, it counts the new ones as flushed because the old
+# Apache Ratis 3.3.1: while a follower replaces entries of its log, it counts the new ones as flushed because the old
 # ones were. A heartbeat then makes it commit and apply entries that are in none of its files.
 #
 # A follower commits no further than its flush index, so a state machine may assume that applied entries are durable on
@@ -30,12 +30,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -157,7 +157,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" Unwritten.java
 timeout 180 java -cp ".:$(cat classpath)" Unwritten 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 appended: the append is not done, flush index 2, applied (t:1, i:2)
 replaced: the append is not done, flush index 2, applied (t:2, i:2)
 TXT

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower that installs a snapshot keeps entries that the snapshot contradicts, if its log file
+# Apache Ratis 3.3.1: a follower that installs a snapshot keeps entries that the snapshot contradicts, if its log file
 # ends after the snapshot. They were never committed, but are then below the follower's commit index.
 #
 # In Raft, a follower discards its whole log unless it has the snapshot's last entry, with the same term. Ratis only
@@ -29,12 +29,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -185,7 +185,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" KeptEntries.java
 timeout 180 java -cp ".:$(cat classpath)" KeptEntries 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 install of (t:2, i:5): SNAPSHOT_INSTALLED
 append of entry 6: SUCCESS, commit index 5
 the log has (t:1, i:5) and (t:2, i:6)

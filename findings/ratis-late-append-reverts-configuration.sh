@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower that receives an earlier AppendEntries request after a later one reverts to the earlier
+# Apache Ratis 3.3.1: a follower that receives an earlier AppendEntries request after a later one reverts to the earlier
 # membership, although the later configuration entry stays in its log.
 #
 # In Raft, a request changes nothing if the follower already has its entries. Ratis also leaves the log unchanged.
@@ -29,12 +29,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -115,7 +115,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" LateAppend.java
 timeout 60 java -cp ".:$(cat classpath)" LateAppend 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 after entries 0 and 1: SUCCESS, last index 1, 3 voters
 after entry 0 again: SUCCESS, last index 1, 2 voters
 TXT

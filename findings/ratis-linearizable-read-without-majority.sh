@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a leader that has lost all its followers still serves supposedly linearizable reads.
+# Apache Ratis 3.3.1: a leader that has lost all its followers still serves supposedly linearizable reads.
 #
 # With raft.server.read.option=LINEARIZABLE, the leader confirms its leadership with a majority before it responds
 # (ReadIndex, section 6.4 of the Raft thesis). Leader leases are off by default. However, it confirms only once per
@@ -28,12 +28,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -201,7 +201,7 @@ JAVA
 mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 timeout 120 java -cp "$(cat classpath)" Reads.java "$folder/data" 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 read before: yes, alone: 10 of 10 reads answered
 read before: no, alone: 0 of 1 reads answered
 TXT

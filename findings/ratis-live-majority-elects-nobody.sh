@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a majority of the voters is up and connected, but elects no leader, if one of them missed a
+# Apache Ratis 3.3.1: a majority of the voters is up and connected, but elects no leader, if one of them missed a
 # membership change.
 #
 # In Raft, a server votes based only on term and log, and the candidate's configuration determines whose votes count. In
@@ -32,12 +32,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -188,7 +188,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" NoLeader.java
 timeout 180 java -cp ".:$(cat classpath)" NoLeader 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 c saw that d replaced b; 2 of 3 voters are up: a leader in 15 s
 d saw its promotion; 3 of 4 voters are up: a leader in 15 s
 c missed that d replaced b; 2 of 3 voters are up: no leader in 15 s

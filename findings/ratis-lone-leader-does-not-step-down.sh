@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a leader that has lost its followers does not step down as long as clients send it writes.
+# Apache Ratis 3.3.1: a leader that has lost its followers does not step down as long as clients send it writes.
 #
 # A leader should step down if no majority responds within raft.server.rpc.timeout.max, so that clients notice the
 # failure. However, the check runs only when the leader's event queue stays empty for that long, and each write to its
@@ -29,12 +29,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -159,7 +159,7 @@ JAVA
 mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 timeout 120 java -cp "$(cat classpath)" Leader.java "$folder/data" 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 no writes: stepped down
 a write every 500 ms: still leads
 TXT

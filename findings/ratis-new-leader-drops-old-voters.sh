@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a leader that is elected during joint consensus drops the old voters immediately, and commits
+# Apache Ratis 3.3.1: a leader that is elected during joint consensus drops the old voters immediately, and commits
 # without a majority of them. If the change replaces a voter, the old voters can then elect their own leader, and commit
 # different entries at the same indices.
 #
@@ -32,12 +32,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -210,7 +210,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" TwoHistories.java
 timeout 180 java -cp ".:$(cat classpath)" TwoHistories 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 a in term 1, with [a, d] up: 0={abc} 1={abc+abd}, committed up to 0
 a in term 2, with [a, d] up: 0={abc} 1={abc+abd} 2={abd} 3=x, committed up to 3
 c in term 3, with [b, c] up: 0={abc} 1={abc} 2=y 3=z, committed up to 3

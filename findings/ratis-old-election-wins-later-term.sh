@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a server can become the leader of a term in which nobody voted for it, on the votes of an earlier
+# Apache Ratis 3.3.1: a server can become the leader of a term in which nobody voted for it, on the votes of an earlier
 # term.
 #
 # The election thread checks that it has won and that its term is still current, and only then takes the server's
@@ -32,12 +32,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -169,7 +169,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" OldElection.java
 timeout 180 java -cp ".:$(cat classpath)" OldElection 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 with a majority: CANDIDATE in term 2
 after an append: FOLLOWER in term 3
 after the transfer: CANDIDATE in term 4

@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: a follower ignores the configurations in an append that replaces entries of its log, although it
+# Apache Ratis 3.3.1: a follower ignores the configurations in an append that replaces entries of its log, although it
 # stores and acknowledges them. It keeps the earlier members. All requests arrive once and in order, unlike in
 # ratis-late-append-reverts-configuration.sh.
 #
@@ -30,12 +30,12 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-grpc</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.apache.ratis</groupId>
@@ -146,7 +146,7 @@ mvn -B -ntp -q dependency:build-classpath -Dmdep.outputFile=classpath
 javac -cp "$(cat classpath)" Truncation.java
 timeout 180 java -cp ".:$(cat classpath)" Truncation 2>errors | tee answers || { cat errors >&2; exit 1; }
 
-diff answers - <<'TXT' || { echo "Ratis 3.3.0 behaves differently now" >&2; exit 1; }
+diff answers - <<'TXT' || { echo "Ratis 3.3.1 behaves differently now" >&2; exit 1; }
 without a conflict: SUCCESS, the log's last configuration is entry 3 with 4 voters, in use is entry 3 with 4 voters
 with a conflict: SUCCESS, the log's last configuration is entry 3 with 4 voters, in use is entry 0 with 3 voters
 TXT

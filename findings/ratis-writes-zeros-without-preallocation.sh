@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Apache Ratis 3.3.0: with raft.server.log.preallocated.size set to 0, every byte of the log is still written twice.
+# Apache Ratis 3.3.1: with raft.server.log.preallocated.size set to 0, every byte of the log is still written twice.
 #
 # The setting is only a minimum. Whenever an entry would extend the file, Ratis first fills the entry's space with zeros
 # and then overwrites them. It skips the zeros only if the file is already long enough, and a sparse file suffices.
@@ -25,7 +25,7 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.apache.ratis</groupId>
       <artifactId>ratis-server</artifactId>
-      <version>3.3.0</version>
+      <version>3.3.1</version>
     </dependency>
     <dependency>
       <groupId>org.slf4j</groupId>

@@ -12,6 +12,7 @@
 #   flush: immutable memtables left
 #   checkpoint: 101 of 151 keys
 #   close: 101 of 151 keys
+# RocksDB 11.14.0 does not show it.
 # Workaround: flush again until the property rocksdb.num-immutable-mem-table is 0 in every family.
 #
 # Needs Java 17 or newer and Maven. Exits with 0 if the behavior is reproduced.

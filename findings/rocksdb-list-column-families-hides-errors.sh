@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# RocksDB 11.8.1 (rocksdbjni): listColumnFamilies() declares RocksDBException, but returns an empty list if it cannot
+# RocksDB 11.14.0 (rocksdbjni): listColumnFamilies() declares RocksDBException, but returns an empty list if it cannot
 # read the database.
 #
 # A caller that opens the database with that list gets an IllegalArgumentException about the default column family,
@@ -31,7 +31,7 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>11.8.1</version>
+      <version>11.14.0</version>
     </dependency>
   </dependencies>
 </project>

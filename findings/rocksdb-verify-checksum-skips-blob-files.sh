@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# RocksDB 11.8.1 (rocksdbjni): verifyChecksum() passes although a value in a blob file is corrupt, and
+# RocksDB 11.14.0 (rocksdbjni): verifyChecksum() passes although a value in a blob file is corrupt, and
 # getLiveFilesMetaData() does not list that file.
 #
 # Both cover the tables only. With blob files enabled, nearly all bytes of a database may be outside them, so a scrub
@@ -29,7 +29,7 @@ cat >pom.xml <<'XML'
     <dependency>
       <groupId>org.rocksdb</groupId>
       <artifactId>rocksdbjni</artifactId>
-      <version>11.8.1</version>
+      <version>11.14.0</version>
     </dependency>
   </dependencies>
 </project>
