@@ -1,10 +1,12 @@
 #!/usr/bin/env bash
 # Tests the page that peers serve at / in a real Chromium (optionally set by CHROME_BIN): cluster overview, keys, logs,
-# users, a hundred concurrent pages, a partition, and the display while peers are killed one by one. Needs Chromium,
+# users, TLS, a hundred concurrent pages, a partition, and the display while peers are killed one by one. Needs Chromium,
 # Node.js, nftables, and root for a private network namespace.
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
+# shellcheck source=../../lib/ports.sh
+source "$CAIRN_HOME/scripts/lib/ports.sh"
 # shellcheck source=expect.sh
 source "$CAIRN_HOME/scripts/dev/test/expect.sh"
 
@@ -32,6 +34,9 @@ clean_up() {
     tail -n 20 "$CAIRN_DATA"/*.log "$CAIRN_DATA"/*.out >&2 2>/dev/null || true
   fi
   "$SCRIPTS/stop-cluster.sh" --purge >/dev/null || true
+  if [[ -n ${tls_peer:-} ]] && kill "$tls_peer"; then
+    wait "$tls_peer" || true
+  fi
   rm -rf "$CAIRN_DATA"
   exit "$code"
 }
@@ -47,4 +52,25 @@ for name in n1 n2 n3; do
   ports+=("$name=$(client_port "$name")")
 done
 CHROME_BIN=$chrome node "$SCRIPTS/dev/test/page/browse.mjs" "$playwright" "${ports[@]}"
+
+step "a login over TLS, and a token that expires"
+tls=$CAIRN_DATA/certificates
+url=https://127.0.0.1:12379
+"$SCRIPTS/cairn" cert ca --dir="$tls" >/dev/null
+"$SCRIPTS/cairn" cert peer --dir="$tls" --hosts=127.0.0.1 >/dev/null
+head -c 48 /dev/urandom | base64 >"$tls/jwt.key"
+"$SCRIPTS/start-peer.sh" --name=tls --data-dir="$CAIRN_DATA/tls-peer" --listen-client-urls=$url --advertise-client-urls=$url \
+  --cert-file="$tls/peer.pem" --key-file="$tls/peer.key" --auth-token="jwt,sign-method=HS256,priv-key=$tls/jwt.key,ttl=6s" \
+  --listen-metrics-urls=http://127.0.0.1:12381 >"$CAIRN_DATA/tls.out" 2>&1 &
+tls_peer=$!
+deadline=$((SECONDS + 120))
+until http_ok 12381 /readyz; do
+  ((SECONDS < deadline)) || die "the peer with TLS did not get ready"
+  sleep 0.2
+done
+cairn=("$SCRIPTS/cairn" "--endpoints=$url" "--cacert=$tls/ca.pem")
+"${cairn[@]}" put greeting hello >/dev/null
+"${cairn[@]}" user add root:secret >/dev/null
+"${cairn[@]}" auth enable >/dev/null
+CHROME_BIN=$chrome node "$SCRIPTS/dev/test/page/tls.mjs" "$playwright" "tls=${url##*:}"
 say "passed: the page"

@@ -2,7 +2,7 @@
 // The test kills all peers, using the pid files in CAIRN_DATA.
 
 import assert from "node:assert/strict";
-import { open, says, startChrome } from "./chrome.mjs";
+import { open, says, startChrome, whileHidden } from "./chrome.mjs";
 import * as failures from "./failures.mjs";
 import { pollFromAHundredPages } from "./hundred.mjs";
 import * as keys from "./keys.mjs";
@@ -93,19 +93,29 @@ async function showsNoFetchForAReplacedMember(chrome) {
 }
 
 async function sendsNothingWhileHidden(page, meanwhile) {
-  const hide = (hidden) =>
-    page.evaluate((value) => {
-      Object.defineProperty(document, "hidden", { value, configurable: true });
-      document.dispatchEvent(new Event("visibilitychange"));
-    }, hidden);
   const polled = () => page.waitForRequest(/cluster$/);
   await Promise.all([polled(), page.locator("nav a").first().click()]);
-  await hide(true);
-  let asked = 0;
-  page.on("request", () => asked++);
-  await meanwhile();
-  assert.equal(asked, 0);
-  await Promise.all([polled(), hide(false)]);
+  let resumed;
+  await whileHidden(page, async () => {
+    let asked = 0;
+    page.on("request", () => asked++);
+    await meanwhile();
+    assert.equal(asked, 0);
+    resumed = polled();
+  });
+  await resumed;
+}
+
+async function countsOnlyThePeersThatRespond(chrome) {
+  const page = await open(chrome, address("n3"));
+  await page.route("**/cluster", async (route) => {
+    const response = await route.fetch();
+    const json = await response.json();
+    json.members.filter((member) => member.overview.status.role !== "LEADER").forEach((member) => Object.assign(member, { overview: undefined, silence: "does not respond" }));
+    await route.fulfill({ response, json });
+  });
+  await says(page, "#outlook", "1 of 3 peers responds. Writes require 2 of 3 voters.");
+  await page.close();
 }
 
 /** The metrics port (the client port plus 2) is a different origin. Its page reports that it does not serve keys. */
@@ -153,6 +163,7 @@ try {
   await showsWhatNeedsAttention(chrome);
   await showsTheFetchOfAPeerThatJoins(chrome);
   await showsNoFetchForAReplacedMember(chrome);
+  await countsOnlyThePeersThatRespond(chrome);
 
   step("a hundred pages cost the peers as much as one, and a hidden page costs nothing");
   await sendsNothingWhileHidden(first, () => pollFromAHundredPages(address(leader)));

@@ -71,3 +71,15 @@ export async function holdBack(page, path, body) {
   });
   return { first, release: () => (release(), page.unrouteAll({ behavior: "wait" })) };
 }
+
+/** A hidden page sends no requests, so it sees the changes only as a whole. */
+export async function whileHidden(page, meanwhile) {
+  const hide = (hidden) =>
+    page.evaluate((value) => {
+      Object.defineProperty(document, "hidden", { value, configurable: true });
+      document.dispatchEvent(new Event("visibilitychange"));
+    }, hidden);
+  await hide(true);
+  await meanwhile();
+  await hide(false);
+}

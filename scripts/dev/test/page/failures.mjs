@@ -1,15 +1,27 @@
-// Tests of the page of a peer that is cut off from the others.
+// Tests of the page of a peer that is frozen, or cut off from the others.
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
 import { go, says } from "./chrome.mjs";
-import { append, call, ports } from "./peers.mjs";
+import { append, call, kill, ports } from "./peers.mjs";
 
 /** page.sh runs n3 in this group. */
 const GROUP = 4242;
 
 const peerPort = (name) => Number(ports.get(name)) + 1;
 const firewall = (input) => execFileSync("nft", ["-f", "-"], { input });
+
+export async function shouldReportAFrozenPeer(page) {
+  await go(page, "#key?key=/app/greeting");
+  await says(page, "pre", "hello");
+  kill("n3", "SIGSTOP");
+  try {
+    await says(page, "#notice", /This peer does not respond.*The data below is \d+ s old/);
+  } finally {
+    kill("n3", "SIGCONT");
+  }
+  await page.locator("#notice").waitFor({ state: "hidden" });
+}
 
 export async function shouldReportAPartitionAndRecover(page) {
   await append("split", "before");

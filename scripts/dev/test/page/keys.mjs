@@ -1,7 +1,7 @@
 // Tests of the screens for keys.
 
 import assert from "node:assert/strict";
-import { follow, go, holdBack, says, search, tabTo } from "./chrome.mjs";
+import { follow, go, holdBack, says, search, tabTo, whileHidden } from "./chrome.mjs";
 import { base64, call, put, times } from "./peers.mjs";
 
 export async function prepare() {
@@ -74,4 +74,25 @@ export async function shouldFollowAKeyAndItsHistory(page) {
   await search(page, "revision", `${header.revision - 1}`);
   await says(page, "#compacted-history", "compacted");
   assert.deepEqual(await page.locator("pre").allInnerTexts(), ["value 13", "value 12"]);
+  await search(page, "revision", `${header.revision - 3}`);
+  await page.locator("#history li").first().waitFor({ state: "detached" });
+  await follow(page, "Latest");
+  await says(page, "#absent", /enter a revision below [\d,]+/);
+}
+
+export async function shouldShowTheLastValueOfADeletedKey(page) {
+  await put("/brief", "first");
+  await go(page, "#key?key=/brief");
+  await says(page, "pre", "first");
+  await page.locator("input[name=revision]").fill("12");
+  await whileHidden(page, async () => {
+    await put("/brief", "second");
+    await put("/brief", "last");
+    await call("kv/deleterange", { key: base64("/brief") });
+    await put("/zzz", "later");
+    await call("kv/deleterange", { key: base64("/zzz") });
+  });
+  await says(page, "#absent", /until revision [\d,]+ deleted it/);
+  assert.deepEqual(await page.locator("pre").allInnerTexts(), ["last", "second", "first"]);
+  assert.equal(await page.locator("input[name=revision]").inputValue(), "12");
 }

@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { readFileSync } from "node:fs";
-import { follow, go, says, search, tabTo } from "./chrome.mjs";
+import { follow, go, says, search, tabTo, whileHidden } from "./chrome.mjs";
 import { append, base64, call, times } from "./peers.mjs";
 
 const showsFrom = (page, position) => says(page, "#records li:first-child .position", new RegExp(`^${position}$`));
@@ -43,8 +43,70 @@ export async function shouldStayUsableWhenItsPositionIsTrimmed(page) {
   await go(page, "#records?log=short&at=1");
   await showsFrom(page, 1);
   await call("log/trim", { log: "short", before: 3 });
-  await says(page, "#trimmed", "Position 1 was trimmed");
+  await says(page, "#removed", "Records at the start of this page were trimmed");
   await showsFrom(page, 3);
+}
+
+export async function shouldSayThatTheOpenRecordWasTrimmed(page) {
+  await append("opened", "a", "b", "c");
+  await go(page, "#records?log=opened");
+  await openRecord(page, 1);
+  await says(page, "pre", "a");
+  assert.equal(await page.locator("#removed").count(), 0);
+  await call("log/trim", { log: "opened", before: 3 });
+  await says(page, "#removed", "Records of this page were trimmed");
+  await page.reload();
+  await says(page, "#removed", "Records of this page were trimmed");
+}
+
+export async function shouldTellAMissingLogFromAnEmptyOne(page) {
+  await go(page, "#records?log=brief");
+  await says(page, "#found", "This log does not exist");
+  await call("log/retain", { log: "brief", retention: { age_ms: 47 * 3600e3 + 90e3 } });
+  await says(page, "#found", "0 records, 0 B. Retention: at most 1 d 23 h 1 min 30 s.");
+  await append("brief", "first");
+  await says(page, "#records", "first");
+  assert.equal(await page.locator("#removed").count(), 0);
+  await call("log/delete", { log: "brief" });
+  await says(page, "#removed", "It was deleted");
+  await says(page, "#found", "This log does not exist");
+}
+
+export async function shouldNoticeALogThatWasReplacedBetweenTwoLoads(page) {
+  await append("replaced", "former");
+  await go(page, "#records?log=replaced");
+  await says(page, "#records", "former");
+  await whileHidden(page, async () => {
+    await call("log/delete", { log: "replaced" });
+    await append("replaced", "new");
+  });
+  await says(page, "#removed", "This log was deleted. A new log has the same name.");
+}
+
+export async function shouldOpenTheRecordThatHasTheFocus(page) {
+  await append("moving", ...times(30, (i) => `record ${i}`));
+  await go(page, "#records?log=moving");
+  await page.locator(".record", { hasText: "record 25" }).focus();
+  await append("moving", "a", "b", "c");
+  await endsAt(page, 33);
+  await page.keyboard.press("Enter");
+  await says(page, "pre", /^record 25$/);
+}
+
+export async function shouldLinkAShardToItsOwnRecords(page) {
+  await call("log/cursor/acquire", { cursor: { prefix: "part/", name: "split" } });
+  // The JSON API cannot split a cursor.
+  await page.route("**/log/cursor/describe", (route) => route.fulfill({ json: { shards: [{}, {}] } }));
+  await Promise.all(times(8, (i) => append(`part/${i}`, "")));
+  const shown = [];
+  for (const index of [0, 1]) {
+    await go(page, "#consumer?name=split&prefix=part/");
+    await page.locator("#shards a").nth(index).click();
+    await says(page, "h2:visible", `shard ${index} of 2`);
+    await says(page, "#records", "part/");
+    shown.push(...(await page.locator(".position bdi").allInnerTexts()));
+  }
+  assert.deepEqual(shown.sort(), times(8, (i) => `part/${i}`));
 }
 
 export async function shouldJumpToATime(page) {
@@ -55,6 +117,8 @@ export async function shouldJumpToATime(page) {
   await append("timed", "late");
   await search(page, "at", after.toISOString().replace("T", " ").replace("Z", ""));
   await showsFrom(page, 2);
+  await search(page, "at", "2020-02-03 9:05 utc");
+  await showsFrom(page, 1);
   await search(page, "at", "2020-02-30");
   await says(page, "#notice", "Enter a position, or a time such as");
 }
@@ -72,7 +136,7 @@ export async function shouldFollowATagOfAPrefix(page) {
   const tagged = (log, value, tag) => call("log/append", { log, entries: [{ value: base64(value), tags: [tag], headers: { type: "<i>Placed</i>" } }] });
   await go(page, "#records?prefix=order/");
   await search(page, "tag", "a&b");
-  await says(page, "#none", "No records with this tag yet");
+  await says(page, "#none", "No records with this tag.");
   await page.waitForRequest(/log\/follow.*tag=/);
   await tagged("order/1", "other", "c");
   await tagged("order/2", "wanted", "a&b");

@@ -23,4 +23,4 @@ export const put = (key, value) => call("kv/put", { key: base64(key), value: bas
 
 export const append = (log, ...values) => call("log/append", { log, records: values.map(base64) });
 
-export const kill = (name) => process.kill(Number(readFileSync(`${process.env.CAIRN_DATA}/${name}.pid`, "utf8")), "SIGKILL");
+export const kill = (name, signal = "SIGKILL") => process.kill(Number(readFileSync(`${process.env.CAIRN_DATA}/${name}.pid`, "utf8")), signal);

@@ -43,6 +43,9 @@ final class BrowserFile implements HttpHandler {
             "trends.js",
             "values.js");
 
+    private static final List<String> LIT_HTML =
+            List.of("lit-html.js", "directive.js", "directive-helpers.js", "directives/repeat.js");
+
     /** The content types of the files that are not scripts, by name. The empty name is the index page. */
     private static final Map<String, String> TYPES =
             Map.of("", "text/html; charset=utf-8", "page.css", "text/css; charset=utf-8", "icon.svg", "image/svg+xml");
@@ -64,7 +67,8 @@ final class BrowserFile implements HttpHandler {
         Map<String, HttpHandler> files = new HashMap<>();
         TYPES.forEach((name, type) -> files.put("/" + name, own(name.isEmpty() ? "index.html" : name, type)));
         SCRIPTS.forEach(name -> files.put("/" + name, own(name, SCRIPT)));
-        files.put("/lit-html.js", litHtml());
+        String library = litHtmlDirectory();
+        LIT_HTML.forEach(name -> files.put("/" + name, new BrowserFile(SCRIPT, read(library + name))));
         return files;
     }
 
@@ -73,15 +77,14 @@ final class BrowserFile implements HttpHandler {
     }
 
     /** The path has the library's version, which an application that embeds a peer may override. */
-    private static BrowserFile litHtml() {
+    private static String litHtmlDirectory() {
         Properties webJar = new Properties();
         try {
             webJar.load(new ByteArrayInputStream(read("META-INF/maven/org.webjars.npm/lit-html/pom.properties")));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return new BrowserFile(
-                SCRIPT, read("META-INF/resources/webjars/lit-html/" + webJar.getProperty("version") + "/lit-html.js"));
+        return "META-INF/resources/webjars/lit-html/" + webJar.getProperty("version") + "/";
     }
 
     private static byte[] read(String resource) {

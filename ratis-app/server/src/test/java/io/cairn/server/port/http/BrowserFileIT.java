@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Test;
 /** What a browser receives before it runs any script. scripts/dev/test/page.sh uses a real browser. */
 class BrowserFileIT {
     /** Matches a link, image, script or module reference to this peer. */
-    private static final Pattern NAMED = Pattern.compile("(?:href|src)=\"([\\w.]+)\"|from \"\\./([\\w.-]+)\"");
+    private static final Pattern NAMED = Pattern.compile("(?:href|src)=\"([\\w.]+)\"|from ?\"\\.\\.?/([\\w./-]+)\"");
 
     private static final Set<String> OTHER_PAGES = Set.of("status", "metrics");
 

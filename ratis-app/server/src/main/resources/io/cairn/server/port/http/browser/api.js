@@ -3,6 +3,9 @@
 /** A peer without a quorum holds a linearizable read until this deadline. */
 const PEER_TIMEOUT = "4S";
 
+/** A peer that has not begun its response by now is frozen or unreachable. */
+const ANSWER_TIMEOUT_MS = 5000;
+
 /** Leaves time to transfer a large response. */
 const REQUEST_TIMEOUT_MS = 15000;
 
@@ -32,8 +35,11 @@ function send(path, request, signal) {
 
 async function receive(path, request, signal) {
   let response, text;
+  const silence = new AbortController();
+  const timer = setTimeout(() => silence.abort(), ANSWER_TIMEOUT_MS);
   try {
-    response = await send(path, request, AbortSignal.any([signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]));
+    response = await send(path, request, AbortSignal.any([signal, silence.signal, AbortSignal.timeout(REQUEST_TIMEOUT_MS)]));
+    clearTimeout(timer);
     text = await response.text();
   } catch (cause) {
     throw new NoResponse("no response", { cause });

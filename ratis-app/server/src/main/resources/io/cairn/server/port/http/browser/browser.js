@@ -25,19 +25,30 @@ const PAUSE_PER_LOAD = 4;
 const state = { screen: undefined, params: {}, loaded: undefined, problem: undefined, user: undefined, asksForLogin: false };
 let work = new AbortController();
 
-/** The user whose token has expired. Only that user returns to the same place. */
-let expiredUser;
+/** The name of the user who logged in last. It is undefined before the first login, and null after a logout. */
+let viewer;
 
 /** Shows a screen, and keeps it current until the next call of `browse` or `pause`. */
-export function browse(screen, params) {
-  const signal = supersede();
-  if (state.asksForLogin) {
-    update({ screen, params });
+export function browse(screen, wanted) {
+  if (!claimPlace()) {
+    history.replaceState(null, "", href(screen.tab));
+    dispatchEvent(new HashChangeEvent("hashchange"));
     return;
   }
+  const isSame = screen === state.screen && href("", wanted) === href("", state.params);
+  const params = isSame ? state.params : wanted;
   // A screen keeps its last page until the next has arrived, so that the focus and the scroll position survive.
-  update({ screen, params, problem: undefined, loaded: screen === state.screen ? state.loaded : undefined });
-  keepCurrent(screen, params, signal);
+  update({ screen, params, problem: state.asksForLogin ? state.problem : undefined, loaded: screen === state.screen ? state.loaded : undefined });
+  keepCurrent(screen, params, supersede());
+}
+
+/** An entry of the browser's history names keys and logs, so it belongs to the first user who saw it. Returns false for others. */
+function claimPlace() {
+  const owner = history.state?.user;
+  if (owner === undefined && state.user) {
+    history.replaceState({ user: state.user.name }, "");
+  }
+  return owner === undefined || viewer === undefined || owner === viewer;
 }
 
 export function pause() {
@@ -63,7 +74,7 @@ async function keepCurrent(screen, params, signal) {
     try {
       const data = await screen.load(params, { signal, user: state.user, last });
       signal.throwIfAborted();
-      update({ loaded: { params, data, at: Date.now() }, problem: undefined });
+      update({ loaded: { params, data, at: Date.now() }, problem: undefined, asksForLogin: false });
       await sleep(Math.min(REFRESH_MS, Math.max(PAUSE_MS, PAUSE_PER_LOAD * (performance.now() - started))));
       await outOfDate(screen, data, signal);
     } catch (failure) {
@@ -88,8 +99,7 @@ async function report(failure, signal) {
     return;
   }
   if (needsLogin(failure)) {
-    expiredUser = state.user?.name;
-    endSession(state.user && { text: "Your session has ended. Log in again." });
+    askForLogin(state.user && { text: "Your session has ended. Log in again." });
     return;
   }
   const problem = await explain(failure, signal);
@@ -98,41 +108,39 @@ async function report(failure, signal) {
   }
 }
 
-function endSession(problem) {
-  supersede();
-  setToken("");
-  update({ user: undefined, loaded: undefined, problem, asksForLogin: true });
-  byId("login")?.elements.user.focus();
-}
-
-function clearPlace() {
-  history.replaceState(null, "", href(state.screen.tab));
-  dispatchEvent(new HashChangeEvent("hashchange"));
+/** The screen keeps loading behind the form, and so notices the end of an outage, or of authentication. */
+function askForLogin(problem) {
+  if (!state.asksForLogin) {
+    setToken("");
+    update({ user: undefined, loaded: undefined, problem, asksForLogin: true });
+    byId("login")?.elements.user.focus();
+  } else if (state.problem?.outage) {
+    update({ problem: undefined });
+  }
 }
 
 export function logOut() {
-  expiredUser = undefined;
-  endSession();
+  viewer = null;
+  supersede();
+  askForLogin();
   if (!byId("browser").hidden) {
-    clearPlace();
+    browse(state.screen, state.params);
   }
 }
 
 async function submitLogin(name, password) {
   const signal = supersede();
   try {
-    const user = await logIn(name, password, signal);
-    update({ user, problem: undefined, asksForLogin: false });
-    if (expiredUser && expiredUser !== name) {
-      clearPlace();
-    } else {
-      browse(state.screen, state.params);
-    }
+    await logIn(name, password, signal);
+    viewer = name;
+    update({ user: { name }, problem: undefined, asksForLogin: false });
+    browse(state.screen, state.params);
     byId("browser").querySelector("input")?.focus();
   } catch (failure) {
     const problem = await explain(failure, signal);
     if (!signal.aborted) {
       update({ problem });
+      keepCurrent(state.screen, state.params, signal);
     }
   }
 }

@@ -14,10 +14,12 @@ const TROUBLES = { NEEDS_RESET: "needs a reset", BLOCKED: "blocked", NO_WORKERS:
 
 const urgency = ({ state }) => (state in TROUBLES ? 2 : state === "BEHIND" ? 1 : 0);
 
-/** Returns the cursors that read from the logs, those that need attention first. */
+const waitsSince = ({ oldest_time_ms: oldest = Number.MAX_SAFE_INTEGER }) => Number(oldest);
+
+/** Returns the cursors that read from the logs, those that need attention first, and among them those that are furthest behind. */
 export async function listCursors(logs, signal) {
   const { cursors = [] } = await call("log/cursor/list", logs, signal);
-  return cursors.sort((a, b) => urgency(b) - urgency(a));
+  return cursors.sort((a, b) => urgency(b) - urgency(a) || (urgency(a) && waitsSince(a) - waitsSince(b)));
 }
 
 /** Names the cursors that have stopped or are behind, for the screens of their logs. */
@@ -61,10 +63,11 @@ export const consumer = {
     if (!summary) {
       return html`<p>This cursor does not exist.</p>`;
     }
-    const rows = shards.map(({ after = "0", holder, failures = 0 }, i) => [i, html`<a href=${href("records", { ...sourceOf(summary), after })}>${number(after)}</a>`, holder ? `lease ${BigInt(holder).toString(16)}` : "none", number(failures)]);
+    const recordsOf = (index, after) => href("records", { ...sourceOf(summary), shard: shards.length > 1 ? `${index}/${shards.length}` : undefined, after });
+    const shardCells = ({ after = "0", holder, failures = 0 }, i) => [i, html`<a href=${recordsOf(i, after)}>${number(after)}</a>`, holder ? `lease ${BigInt(holder).toString(16)}` : "none", number(failures)];
     return html`${cursorTable([summary])}
       <p><a href=${href("records", { ...sourceOf(summary), after: summary.after ?? "0" })}>Read the records from the first one that is not done</a></p>
-      ${summary.queue ? nothing : html`<h3>Shards</h3>${table("shards", ["Shard", "Done up to sequence", "Holder", "Failed attempts"], rows)}`}`;
+      ${summary.queue ? nothing : html`<h3>Shards</h3>${table("shards", ["Shard", "Done up to sequence", "Holder", "Failed attempts"], shards, (_, i) => i, shardCells)}`}`;
   },
 };
 
@@ -72,7 +75,7 @@ const sourceOf = ({ cursor: { log, prefix, tag } }) => ({ log, prefix, tag });
 
 const nameLink = ({ cursor: { name, log, prefix } }) => html`<a class="name" href=${href("consumer", { name, log, prefix })}>${name}</a>`;
 
-const cursorTable = (cursors) => table("cursors", ["Name", "Logs", "Lag", "Shards or jobs", "Dead letters"], cursors.map(cells));
+const cursorTable = (cursors) => table("cursors", ["Name", "Logs", "Lag", "Shards or jobs", "Dead letters"], cursors, ({ cursor }) => href("", cursor), cells);
 
 function cells(summary) {
   const { cursor, queue, shards = 1, dead_letters: deadLetters } = summary;

@@ -1,5 +1,6 @@
 // The forms, links and table cells that the screens share. Templates insert data as text, never as markup.
 
+import { repeat } from "./directives/repeat.js";
 import { html, nothing } from "./lit-html.js";
 import { href } from "./place.js";
 
@@ -29,11 +30,16 @@ export function forwardPager(first, current, next) {
   return first === current && !next ? nothing : pager({ First: first !== current && first, Previous: previousPages.get(current), Next: next });
 }
 
-/** A table whose rows begin with their name. On a phone, each cell shows the heading of its column. */
-export const table = (id, headings, rows) =>
-  rows.length === 0
+const tableRow = (headings, [name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map((cell, i) => html`<td data-label=${headings[i + 1]}><span>${cell}</span></td>`)}</tr>`;
+
+/**
+ * A table whose rows begin with their name. A row stays with its item's identity, and so does the focus. On a phone, each
+ * cell shows the heading of its column.
+ */
+export const table = (id, headings, items, identity, cells) =>
+  items.length === 0
     ? nothing
     : html`<table id=${id}>
         <thead><tr>${headings.map((heading) => html`<th scope="col">${heading}</th>`)}</tr></thead>
-        <tbody>${rows.map(([name, ...cells]) => html`<tr><th scope="row">${name}</th>${cells.map((cell, i) => html`<td data-label=${headings[i + 1]}><span>${cell}</span></td>`)}</tr>`)}</tbody>
+        <tbody>${repeat(items, identity, (item, i) => tableRow(headings, cells(item, i)))}</tbody>
       </table>`;

@@ -55,6 +55,17 @@ export function span(millis) {
   return `${Math.floor(seconds / size)} ${unit}`;
 }
 
+/** Formats a setting without rounding it: 1 d 23 h. */
+export function exactSpan(millis) {
+  let rest = Number(millis);
+  const parts = [...SPANS.map(([seconds, unit]) => [seconds * 1000, unit]), [1, "ms"]].map(([size, unit]) => {
+    const count = Math.floor(rest / size);
+    rest %= size;
+    return count && `${number(count)} ${unit}`;
+  });
+  return parts.filter(Boolean).join(" ");
+}
+
 export function duration(micros) {
   if (micros < 1000) {
     return `${Math.round(micros)} µs`;

@@ -8,6 +8,10 @@ const CODE = { DEADLINE_EXCEEDED: 4, PERMISSION_DENIED: 7, UNAVAILABLE: 14, UNAU
 
 export const needsLogin = (failure) => failure instanceof ApiError && (failure.code === CODE.UNAUTHENTICATED || /user name is empty|revision of auth store is old/.test(failure.message));
 
+export const isDenied = (failure) => failure.code === CODE.PERMISSION_DENIED;
+
+export const isCompacted = (failure) => failure instanceof ApiError && failure.message.includes("compacted");
+
 /** Returns the sentence, and whether it describes an outage, during which older data may still be of use. */
 export async function explain(failure, signal) {
   if (failure instanceof NoResponse) {
@@ -24,7 +28,7 @@ function refusal(failure) {
   if (failure instanceof BadInput) {
     return failure.message;
   }
-  if (failure.code === CODE.PERMISSION_DENIED) {
+  if (isDenied(failure)) {
     return "You do not have permission to read all of this. Enter a name or prefix that you can read.";
   }
   if (failure.message.startsWith("CommonName of client")) {

@@ -24,10 +24,12 @@ export function responders(members) {
   return `${responding} of ${plural(members.length, "peer")} ${responding === 1 ? "responds" : "respond"}`;
 }
 
+const majorityOf = (voters) => Math.floor(voters / 2) + 1;
+
 /** Returns whether a majority of the voters responds. */
 export function hasQuorum(members) {
   const voters = members.filter((member) => member.voter);
-  return 2 * voters.filter(statusOf).length > voters.length;
+  return voters.filter(statusOf).length >= majorityOf(voters.length);
 }
 
 /** Returns the headline, which names the leader, and a line about the cluster's fault tolerance. */
@@ -36,18 +38,26 @@ export function verdict(members) {
   const summary = responders(members);
   const id = leaderId(members);
   if (id === "0") {
-    const majority = Math.floor(voters / 2) + 1;
-    return ["No leader: writes are unavailable", `${summary}. ${voters === 0 ? "The cluster has not formed yet." : `Electing a leader requires ${majority} of ${plural(voters, "voter")}.`}`];
+    return ["No leader: writes are unavailable", `${summary}. ${voters === 0 ? "The cluster has not formed yet." : `Electing a leader requires ${majorityOf(voters)} of ${plural(voters, "voter")}.`}`];
   }
   const leader = leaderOf(members);
   if (!leader || leader.id !== id) {
     const named = members.find((member) => member.id === id);
     return [`The leader${named ? ` ${nameOf(named)}` : ""} is unreachable from this peer`, `${summary}.`];
   }
-  return [`${nameOf(leader)} is the leader`, `${summary}. ${outlook(statusOf(leader).tolerated_failures, voters)}`];
+  return [`${nameOf(leader)} is the leader`, `${summary}. ${outlook(toleratedFailures(members, leader), voters)}`];
+}
+
+/** The leader may not have noticed yet that a voter is gone. The result is negative without a quorum. */
+function toleratedFailures(members, leader) {
+  const voters = members.filter((member) => member.voter);
+  return Math.min(statusOf(leader).tolerated_failures, voters.filter(statusOf).length - majorityOf(voters.length));
 }
 
 function outlook(tolerated, voters) {
+  if (tolerated < 0) {
+    return `Writes require ${majorityOf(voters)} of ${plural(voters, "voter")}.`;
+  }
   if (voters === 1) {
     return "There is no other peer to take over.";
   }
@@ -66,7 +76,7 @@ export function effectOfFailure(member, members) {
   if (!statusOf(member)) {
     return "no change";
   }
-  if (statusOf(leader).tolerated_failures === 0) {
+  if (toleratedFailures(members, leader) <= 0) {
     return "writes stop";
   }
   return member === leader ? "new leader is elected" : "writes continue";

@@ -3,17 +3,15 @@
 import { call, setToken } from "./api.js";
 import { html } from "./lit-html.js";
 
-/** Returns the user, and the ranges of keys that the user can read. The root role can read all keys, and has no ranges. */
 export async function logIn(name, password, signal) {
   setToken((await call("auth/authenticate", { name, password }, signal)).token);
-  try {
-    const { roles = [] } = await call("auth/user/get", { name }, signal);
-    const granted = roles.includes("root") ? [] : await Promise.all(roles.map((role) => call("auth/role/get", { role }, signal)));
-    return { name, ranges: granted.flatMap((role) => role.perm ?? []).filter((permission) => permission.permType !== "WRITE") };
-  } catch (failure) {
-    setToken("");
-    throw failure;
-  }
+}
+
+/** Returns the ranges of keys that the user can read. The root role can read all keys, and has no ranges. */
+export async function readableRanges({ name }, signal) {
+  const { roles = [] } = await call("auth/user/get", { name }, signal);
+  const granted = roles.includes("root") ? [] : await Promise.all(roles.map((role) => call("auth/role/get", { role }, signal)));
+  return granted.flatMap((role) => role.perm ?? []).filter((permission) => permission.permType !== "WRITE");
 }
 
 export function loginForm(onSubmit) {

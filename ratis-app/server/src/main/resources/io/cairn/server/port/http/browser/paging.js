@@ -11,6 +11,8 @@ const REQUESTS_MAX = 50;
 /** As the value of `checked`, this accepts that records were trimmed or deleted. */
 const ACCEPT_REMOVALS = "9223372036854775807";
 
+const REMOVALS = ["TRIMMED", "DELETED", "FORGOTTEN"];
+
 const before = (record) => (record.sequence === "1" ? undefined : `${BigInt(record.sequence) - 1n}`);
 
 /** Calls `read` until the page is full, or until it returns no request to continue with. */
@@ -36,10 +38,28 @@ function page({ records, log, end }, older, newer) {
   return { records, log, end, older: isFirst ? undefined : older, newer: isLast ? undefined : newer };
 }
 
-/** Reads the records that follow the start, which has `from`, `after` or `since_ms`. */
+/** Returns whether a read fails because the log was deleted after the sequence number. */
+export const wasDeleted = (log, after, signal) =>
+  call("log/read", { log, after, checked: after, limit: 1 }, signal).then(
+    () => false,
+    (failure) => failure.reason === "DELETED",
+  );
+
+/** Reads the records that follow the start, which has `from`, `after` or `since_ms`. `skipped` says whether some of them were removed. */
 export async function readForwards(source, start, signal) {
   const checked = ACCEPT_REMOVALS;
-  const read = await fill(source, { ...start, checked }, ({ after = "0", end = "0" }) => BigInt(after) < BigInt(end) && { after, checked }, signal);
+  try {
+    return await readFrom(source, start.after === "0" ? { ...start, checked } : { ...start, checked: start.after }, signal);
+  } catch (failure) {
+    if (!REMOVALS.includes(failure.reason)) {
+      throw failure;
+    }
+    return { ...(await readFrom(source, { ...(start.from ? { after: "0" } : start), checked }, signal)), skipped: true };
+  }
+}
+
+async function readFrom(source, start, signal) {
+  const read = await fill(source, start, ({ after = "0", end = "0" }) => BigInt(after) < BigInt(end) && { after, checked: ACCEPT_REMOVALS }, signal);
   const older = read.records.length > 0 ? before(read.records[0]) : read.end;
   return page(read, start.after === "0" ? undefined : older, read.next?.after);
 }

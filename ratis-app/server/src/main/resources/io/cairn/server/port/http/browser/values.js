@@ -1,7 +1,7 @@
 // Shows keys and values so that text, JSON, binary data and nothing at all cannot be mistaken for each other.
 
 import { fromBase64, hex, textOf } from "./bytes.js";
-import { bytes } from "./elements.js";
+import { bytes, plural } from "./elements.js";
 import { html } from "./lit-html.js";
 
 const PREVIEW_CHARS = 200;
@@ -25,6 +25,9 @@ export function decode(base64) {
 export function oneLine({ raw, text }, limit = PREVIEW_CHARS) {
   if (raw.length === 0) {
     return badge("empty");
+  }
+  if (text && /^ +$/.test(text)) {
+    return badge(plural(text.length, "space"));
   }
   const whole = text ?? hex(raw.subarray(0, limit));
   const parts = whole.slice(0, limit).split(/([\n\r\t])/).map((part) => (Object.hasOwn(INVISIBLE, part) ? badge(INVISIBLE[part]) : part));
