@@ -12,11 +12,11 @@ source "${BASH_SOURCE[0]%/*}/memory.sh"
 # G1 frees old Raft log entries without a full collection. The heap grows under load, so that large entries are
 # collected in the young generation.
 # With 4 MiB regions, an entry of up to 2 MiB is not a humongous object, which only a marking cycle would free.
-# A peer has no classes to unload, and searching for them lengthens each marking pause from 1 ms to 15 ms.
+# Marking must keep unloading classes, or each reload of a state machine would stay in the heap until a full collection.
 # With the default MinHeapFreeRatio of 40, a small heap stays so full that marking cycles run continuously.
 # A peer modifies few old objects, so it needs no refinement thread, which would wake 15 times per second even when the
 # peer is idle.
-readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:-ClassUnloadingWithConcurrentMark -XX:MinHeapFreeRatio=65 -XX:G1ConcRefinementThreads=0'
+readonly DEFAULT_GC='-XX:+UseG1GC -XX:G1HeapRegionSize=4m -XX:MaxTenuringThreshold=2 -XX:GCTimeRatio=49 -XX:MinHeapFreeRatio=65 -XX:G1ConcRefinementThreads=0'
 # In a small heap a full collection is short, and G1 would round each large value up to whole regions.
 readonly SMALL_GC='-XX:+UseSerialGC -XX:MaxNewSize=16m'
 # A peer keeps the default thresholds of both compilers. Higher ones shorten a restart but slow down the first minute.
