@@ -18,11 +18,13 @@ http_ok() {
   [[ $status == "HTTP/1."[01]" 200"* ]]
 }
 
-# listening_inodes PORT: prints the inodes of the sockets that listen on the port.
+# listening_inodes PORT: prints the inodes of the sockets that keep a peer from listening on the port of 127.0.0.1.
 listening_inodes() {
   local hex
   printf -v hex '%04X' "$1"
-  cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port="$hex" '{ split($2, at, ":") } at[2] == port && $4 == "0A" { print $10 }'
+  # The addresses are the wildcards, and 127.0.0.1 in either byte order, also as mapped to IPv6.
+  cat /proc/net/tcp /proc/net/tcp6 2>/dev/null | awk -v port="$hex" '{ split($2, at, ":") }
+    at[2] == port && $4 == "0A" && at[1] ~ /^(0+|(0+FFFF0*)?(0100007F|7F000001))$/ { print $10 }'
 }
 
 # Prints the socket's owner as "pid 123 (java)", or nothing if the owner is not visible.

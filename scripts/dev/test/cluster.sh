@@ -138,7 +138,16 @@ step "a start waits for the port of a peer that is still ending"
   sleep() { "$SCRIPTS/stop-cluster.sh" n3 >/dev/null; }
   require_free_port "$(client_port n3)" n3
 )
+
+step "a listener on another address does not prevent a start"
+coproc OTHER {
+  exec perl -MIO::Socket::INET -le '$| = 1; $s = IO::Socket::INET->new(LocalAddr => shift, Listen => 1, ReuseAddr => 1) or die; print; <STDIN>' \
+    "127.0.0.9:$(client_port n3)"
+}
+other=$OTHER_PID
+read -r -u "${OTHER[0]}"
 "$SCRIPTS/start-cluster.sh" >/dev/null
+kill "$other"
 
 step "no other user can read the data"
 expect "files open to others" '^0$' wc -l < <(find "$CAIRN_DATA"/n[123] -perm /077)

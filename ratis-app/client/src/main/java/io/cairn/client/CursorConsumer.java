@@ -131,6 +131,18 @@ public final class CursorConsumer implements AutoCloseable {
     }
 
     /**
+     * Like {@link #stop()}, but interrupts the handler sooner. Has no effect on a consumer that is already stopping.
+     *
+     * @param grace how long the handler may still run, from 0 to 30 seconds
+     */
+    public void stop(Duration grace) {
+        if (grace.isNegative() || grace.compareTo(Engine.HANDLER_GRACE) > 0) {
+            throw new IllegalArgumentException("the grace period must be from 0 to 30 seconds: " + grace);
+        }
+        engine.stop(grace);
+    }
+
+    /**
      * Stops the consumer, waits until the handler has returned and its operations are committed, and releases the
      * shards. If the handler takes more than 30 seconds, it is interrupted, and the next consumer processes the record
      * again. When called from the handler, this method returns immediately. The cursor remains stored in the cluster.

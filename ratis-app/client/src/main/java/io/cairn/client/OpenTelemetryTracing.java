@@ -24,8 +24,8 @@ import org.jspecify.annotations.Nullable;
  * CairnClient client = CairnClient.builder(endpoints).tracing(new OpenTelemetryTracing(openTelemetry)).build();
  * }</pre>
  *
- * <p>The span of a handler is named {@code process CURSOR}. It is a child of the span that appended its record. The span
- * of a batch has a link to that of each record instead.
+ * <p>The span of a handler follows OpenTelemetry's conventions for messaging. It is named {@code process LOG} or {@code
+ * process PREFIX*}, and has a link to the span that appended each of its records. With one record, it is also a child of that span.
  */
 @Preview
 public final class OpenTelemetryTracing implements Tracing {
@@ -60,35 +60,44 @@ public final class OpenTelemetryTracing implements Tracing {
 
     @Override
     @SuppressWarnings("try") // The scope is only opened and closed.
-    public <T> T process(String consumer, List<LogRecord> records, Callable<T> handler) throws Exception {
-        Span span = start(consumer, records);
+    public <T> T process(Subscription subscription, List<LogRecord> records, Callable<T> handler) throws Exception {
+        Span span = start(subscription, records);
         try (var _ = span.makeCurrent()) {
             return handler.call();
         } catch (Exception | Error e) {
-            span.recordException(e).setStatus(StatusCode.ERROR);
+            span.recordException(e)
+                    .setAttribute("error.type", e.getClass().getName())
+                    .setStatus(StatusCode.ERROR);
             throw e;
         } finally {
             span.end();
         }
     }
 
-    private Span start(String consumer, List<LogRecord> records) {
-        SpanBuilder span = tracer.spanBuilder("process " + consumer)
+    private Span start(Subscription subscription, List<LogRecord> records) {
+        String destination = subscription.logs() + (subscription.isPrefix() ? "*" : "");
+        SpanBuilder span = tracer.spanBuilder("process " + destination)
                 .setSpanKind(SpanKind.CONSUMER)
                 .setAttribute("messaging.system", "cairn")
-                .setAttribute("messaging.consumer.group.name", consumer);
-        if (records.size() == 1) {
-            LogRecord record = records.get(0);
-            return span.setParent(producer(record))
-                    .setAttribute("messaging.destination.name", record.log())
-                    .setAttribute("messaging.message.id", Long.toString(record.sequence()))
-                    .startSpan();
+                .setAttribute("messaging.operation.name", "process")
+                .setAttribute("messaging.operation.type", "process")
+                .setAttribute("messaging.consumer.group.name", subscription.cursor());
+        if (subscription.isPrefix()) {
+            span.setAttribute("messaging.destination.template", destination);
+        }
+        LogRecord first = records.getFirst();
+        if (records.stream().allMatch(record -> record.log().equals(first.log()))) {
+            span.setAttribute("messaging.destination.name", first.log());
         }
         records.forEach(
                 record -> span.addLink(Span.fromContext(producer(record)).getSpanContext()));
-        return span.setNoParent()
-                .setAttribute("messaging.batch.message_count", records.size())
-                .startSpan();
+        return records.size() == 1
+                ? span.setParent(producer(first))
+                        .setAttribute("messaging.message.id", Long.toString(first.sequence()))
+                        .startSpan()
+                : span.setNoParent()
+                        .setAttribute("messaging.batch.message_count", records.size())
+                        .startSpan();
     }
 
     private static Context producer(LogRecord record) {

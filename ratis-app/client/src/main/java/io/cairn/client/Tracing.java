@@ -19,10 +19,18 @@ public interface Tracing {
         }
 
         @Override
-        public <T> T process(String consumer, List<LogRecord> records, Callable<T> handler) throws Exception {
+        public <T> T process(Subscription subscription, List<LogRecord> records, Callable<T> handler) throws Exception {
             return handler.call();
         }
     };
+
+    /**
+     * What a consumer or worker reads.
+     *
+     * @param cursor the name of its cursor or queue
+     * @param logs the name of its log, or its prefix
+     */
+    record Subscription(String cursor, String logs, boolean isPrefix) {}
 
     /**
      * Returns the W3C trace context of the calling thread as the headers {@code traceparent} and {@code tracestate}, or
@@ -33,8 +41,7 @@ public interface Tracing {
     /**
      * Calls a consumer's handler in a span that continues the traces of its records, and returns its result.
      *
-     * @param consumer the name of the cursor
      * @param records at least one
      */
-    <T> T process(String consumer, List<LogRecord> records, Callable<T> handler) throws Exception;
+    <T> T process(Subscription subscription, List<LogRecord> records, Callable<T> handler) throws Exception;
 }

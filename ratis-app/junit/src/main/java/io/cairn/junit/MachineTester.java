@@ -106,14 +106,29 @@ public final class MachineTester implements AutoCloseable {
      * @param machines a factory for the new code. Its class may have a different {@link StateMachine#name}, so that
      *     both versions can be used in one test.
      * @throws IllegalArgumentException if the new code's version is lower than that of the current code, or if the
-     *     new code keeps state in a field
+     *     new code keeps state in a field, or cannot read the stored keys or timers
      */
     public void deploy(MachineFactory machines) {
+        StateMachine next = deployable(machines);
+        local.requireReadableBy(next);
+        replaceWith(next, machines);
+    }
+
+    /** Like {@link #deploy}, but does not check the stored data, as with {@code cairn machine reload --force}. */
+    public void forceDeploy(MachineFactory machines) {
+        replaceWith(deployable(machines), machines);
+    }
+
+    private StateMachine deployable(MachineFactory machines) {
         StateMachine next = TracedMachine.deployable(machines.get());
         if (next.version() < latest.version()) {
             throw new IllegalArgumentException("the state machine has version " + next.version() + ", and version "
                     + latest.version() + " is active");
         }
+        return next;
+    }
+
+    private void replaceWith(StateMachine next, MachineFactory machines) {
         factory = SecondJvm.serialize(machines);
         latest = new Versions.Machine(latest.name(), next.version());
         local.deploy(next, latest);

@@ -3,6 +3,7 @@ package io.cairn.junit;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.DurableFiles;
+import io.cairn.server.machine.StoredDataCheck;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
@@ -76,6 +77,11 @@ final class OfflinePeer implements AutoCloseable {
             resources.close();
             throw new UncheckedIOException(e);
         }
+    }
+
+    /** @throws IllegalArgumentException if the code cannot read the stored data */
+    void requireReadableBy(StateMachine next) {
+        StoredDataCheck.require(next, machine.traced(), store);
     }
 
     /** Replaces the code, and reschedules the failed timers. */

@@ -56,6 +56,10 @@ final class TracedMachine implements StateMachine {
         this.traces = traces;
     }
 
+    StateMachine traced() {
+        return machine;
+    }
+
     @Override
     public Bytes apply(Bytes command, Transaction transaction) {
         return trace(RecordedCall.APPLY, command, transaction);

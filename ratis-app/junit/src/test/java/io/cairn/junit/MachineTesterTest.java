@@ -6,11 +6,13 @@ import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Codec;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import io.cairn.statemachine.TypedKeys;
 import io.cairn.store.entry.EntryLimit;
 import java.time.Duration;
 import java.time.Instant;
@@ -241,5 +243,41 @@ class MachineTesterTest {
 
         assertTrue(message.contains("Counting.count"), message);
         assertThrows(IllegalArgumentException.class, () -> tester.deploy(Counting::new));
+    }
+
+    private static final class StoresText implements StateMachine {
+        private static final TypedKeys<String, String> NOTES = new TypedKeys<>("note/", Codec.STRING, Codec.STRING);
+
+        @Override
+        public Bytes apply(Bytes command, Transaction transaction) {
+            NOTES.put(transaction, "first", command.text());
+            return DONE;
+        }
+    }
+
+    private static final class StoresNumbers implements StateMachine {
+        private static final TypedKeys<String, Long> NOTES = new TypedKeys<>("note/", Codec.STRING, Codec.LONG);
+
+        @Override
+        public Bytes apply(Bytes command, Transaction transaction) {
+            NOTES.put(transaction, "first", 1L);
+            return DONE;
+        }
+    }
+
+    @Test
+    void shouldRejectCodeThatCannotReadOrHidesTheStoredKeys() {
+        try (MachineTester notes = MachineTester.of(StoresText::new)) {
+            notes.submit("not a number");
+            for (MachineFactory next : List.<MachineFactory>of(StoresNumbers::new, Scripted::new)) {
+                String message = assertThrows(IllegalArgumentException.class, () -> notes.deploy(next))
+                        .getMessage();
+                assertTrue(message.contains("cannot read the key note/first"), message);
+            }
+            notes.deploy(StoresText::new);
+            notes.forceDeploy(StoresNumbers::new);
+            notes.submit("");
+            assertEquals(Optional.of(1L), notes.get(StoresNumbers.NOTES, "first"));
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.cairn.server;
 
 import io.cairn.common.CloseStack;
 import io.cairn.consensus.FailStop;
+import io.cairn.consensus.directory.EtcdOrigin;
 import io.cairn.server.config.ApiOptions;
 import io.cairn.server.etcd.lease.PeerLeases;
 import io.cairn.server.etcd.watch.WatchHeartbeat;
@@ -39,6 +40,7 @@ record Backend(
                 leases.proposals(),
                 options.quotaBytes(),
                 options.autoCompaction(),
+                () -> EtcdOrigin.isMarked(host.consensus().dataDir()),
                 watches::deliveredRevision,
                 failStop));
         FullChecks checks = resources.push(

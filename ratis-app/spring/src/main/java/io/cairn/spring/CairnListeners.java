@@ -5,6 +5,7 @@ import io.cairn.client.ConsumerOptions;
 import io.cairn.client.CursorConsumer;
 import io.cairn.client.LogSource;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -33,6 +34,9 @@ import org.springframework.core.annotation.AnnotationUtils;
  * }</pre>
  */
 public final class CairnListeners implements SmartLifecycle {
+    /** Leaves a third of Kubernetes' default grace period to the web server, which stops afterwards. */
+    private static final Duration HANDLER_GRACE = Duration.ofSeconds(20);
+
     private record Listener(String cursor, Supplier<CursorConsumer> start) {}
 
     private record Running(String cursor, CursorConsumer consumer) {}
@@ -151,6 +155,17 @@ public final class CairnListeners implements SmartLifecycle {
         consumers.forEach(one -> one.consumer().stop());
         consumers.forEach(one -> one.consumer().close());
         consumers.clear();
+    }
+
+    /** Does not block, so that Spring's shutdown timeout applies. */
+    @Override
+    public synchronized void stop(Runnable stopped) {
+        running = false;
+        consumers.forEach(one -> one.consumer().stop(HANDLER_GRACE));
+        CompletableFuture<?>[] all =
+                consumers.stream().map(one -> one.consumer().stopped()).toArray(CompletableFuture[]::new);
+        consumers.clear();
+        var unused = CompletableFuture.allOf(all).whenComplete((_, _) -> stopped.run());
     }
 
     @Override

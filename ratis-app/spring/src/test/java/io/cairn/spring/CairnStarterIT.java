@@ -30,6 +30,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
@@ -472,5 +473,42 @@ class CairnStarterIT {
         assertEquals(
                 "the @CairnListener WrongListener.handle must take a record or a value, optionally followed by a Delivery, or a list of records or values",
                 failure.getMessage());
+    }
+
+    static class SlowMailer {
+        final CountDownLatch started = new CountDownLatch(1);
+        final CountDownLatch released = new CountDownLatch(1);
+
+        @CairnListener(log = "slow-mails", cursor = "slow-mailer")
+        void send(String mail) throws InterruptedException {
+            started.countDown();
+            released.await();
+        }
+    }
+
+    @Configuration(proxyBeanMethods = false)
+    @EnableAutoConfiguration
+    static class SlowMailing {
+        @Bean
+        SlowMailer mailer() {
+            return new SlowMailer();
+        }
+    }
+
+    @Test
+    void shouldLetSpringWaitForAHandlerInsteadOfBlockingIt(CairnCluster cluster) throws InterruptedException {
+        try (ConfigurableApplicationContext spring = start(SlowMailing.class, endpoints(cluster))) {
+            SlowMailer mailer = spring.getBean(SlowMailer.class);
+            cluster.client().log("slow-mails").append("hello");
+            assertTrue(mailer.started.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+
+            CountDownLatch stopped = new CountDownLatch(1);
+            spring.getBean(CairnListeners.class).stop(stopped::countDown);
+            assertEquals(1, stopped.getCount());
+            mailer.released.countDown();
+            assertTrue(stopped.await(TIMEOUT_SECONDS, TimeUnit.SECONDS));
+            assertEquals(
+                    0, cluster.client().log("slow-mails").cursors().getFirst().lag());
+        }
     }
 }

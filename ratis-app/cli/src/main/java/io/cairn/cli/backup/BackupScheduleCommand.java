@@ -41,8 +41,8 @@ final class BackupScheduleCommand extends ClientCommand {
     @Option(
             names = "--name",
             paramLabel = "NAME",
-            description = "name of this schedule in 'cairn doctor' and 'cairn backup schedules'. Set it if two hosts"
-                    + " save to the same path (default: TARGET)")
+            description =
+                    "name of this schedule in 'cairn doctor' and 'cairn backup schedules' (default: TARGET, with the host if two hosts have that path)")
     private @Nullable String name;
 
     @Option(names = "--every", paramLabel = "DURATION", description = "backup interval (default: 6h)")

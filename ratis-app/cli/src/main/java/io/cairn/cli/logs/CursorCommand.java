@@ -66,7 +66,7 @@ final class CursorCommand extends CommandGroup {
         @Override
         protected void check() {
             if (!start.onlySkipsRemoved()) {
-                start.value();
+                start.check(console());
             }
             if (!start.isGiven()) {
                 throw CliException.badArguments(

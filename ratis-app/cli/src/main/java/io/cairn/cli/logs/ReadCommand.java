@@ -137,7 +137,7 @@ final class ReadCommand extends ClientCommand {
                     "the cursor would pass records that the program behind the pipe has not processed. Name that program"
                             + " after --, or add --peek to leave the cursor alone, or --at-most-once to accept the loss");
         }
-        start.value();
+        start.check(console());
     }
 
     private void checkCommand() {

@@ -1,6 +1,7 @@
 package io.cairn.cli.logs;
 
 import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.Console;
 import io.cairn.client.Start;
 import io.cairn.tools.PointInTime;
 import java.util.Objects;
@@ -48,6 +49,14 @@ final class StartOptions {
 
     private long count() {
         return Stream.of(from, after, since, last).filter(Objects::nonNull).count();
+    }
+
+    /** Validates the options, and reports the zone of a time that has none. */
+    void check(Console console) {
+        value();
+        if (since instanceof PointInTime.Time time && time.assumedZone().isPresent()) {
+            console.error("starting at " + time.describe());
+        }
     }
 
     /** @throws CliException if the options conflict or have invalid values */

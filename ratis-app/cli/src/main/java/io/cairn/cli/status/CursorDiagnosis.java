@@ -2,8 +2,10 @@ package io.cairn.cli.status;
 
 import io.cairn.cli.logs.CursorAdvice;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.Cursor;
 import io.cairn.client.Log;
+import io.cairn.client.Start;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -19,6 +21,16 @@ final class CursorDiagnosis {
         return client.logs("").cursors().stream()
                 .flatMap(cursor -> Stream.concat(progress(cursor).stream(), retention(client, cursor).stream()))
                 .toList();
+    }
+
+    /** Returns whether there may be cursors that the user cannot see. */
+    static boolean isPartial(CairnClient client) {
+        try {
+            client.logs("").read(Start.last(0), 1).findAny();
+            return false;
+        } catch (CairnException e) {
+            return e.kind() == CairnException.Kind.PERMISSION_DENIED;
+        }
     }
 
     private static Optional<Finding> progress(Cursor.Info cursor) {

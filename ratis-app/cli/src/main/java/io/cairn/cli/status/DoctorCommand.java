@@ -26,6 +26,8 @@ import picocli.CommandLine.Parameters;
             "  cairn doctor data/n1 data/n2 data/n3"
         })
 public final class DoctorCommand extends CliCommand {
+    private static final String NO_PROBLEMS = "no problems found: ";
+
     @Parameters(
             paramLabel = "DATA-DIR",
             arity = "0..*",
@@ -37,7 +39,7 @@ public final class DoctorCommand extends CliCommand {
     protected int run() throws IOException {
         if (!directories.isEmpty()) {
             DirectoryDiagnosis diagnosis = DirectoryDiagnosis.of(console(), directories);
-            return report(diagnosis.findings(File::getUsableSpace), diagnosis.summary());
+            return report(diagnosis.findings(File::getUsableSpace), NO_PROBLEMS + diagnosis.summary());
         }
         try (CairnClient client = globals().connect()) {
             ClusterDiagnosis diagnosis = ClusterDiagnosis.of(client, globals());
@@ -45,8 +47,12 @@ public final class DoctorCommand extends CliCommand {
             if (diagnosis.servesReads()) {
                 OpenPeerPorts.of(client).finding(client).ifPresent(findings::add);
                 addCursors(client, findings);
+                if (CursorDiagnosis.isPartial(client)) {
+                    console().error("Not checked: the cursors and queues of the logs that this user may not read");
+                    return report(findings, "no problems found in what this user may see: " + diagnosis.summary());
+                }
             }
-            return report(findings, diagnosis.summary());
+            return report(findings, NO_PROBLEMS + diagnosis.summary());
         }
     }
 
@@ -67,7 +73,7 @@ public final class DoctorCommand extends CliCommand {
         }
     }
 
-    private int report(List<Finding> findings, String summary) {
+    private int report(List<Finding> findings, String ifNone) {
         if (wantsJson()) {
             print(findings.stream()
                     .map(finding -> new Json()
@@ -77,7 +83,7 @@ public final class DoctorCommand extends CliCommand {
                             .put("advice", finding.advice()))
                     .toList());
         } else if (findings.isEmpty()) {
-            console().line("no problems found: " + summary);
+            console().line(ifNone);
         } else {
             findings.forEach(this::show);
         }

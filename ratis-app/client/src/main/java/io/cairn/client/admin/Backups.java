@@ -302,6 +302,8 @@ public final class Backups {
      * @param backupAge the age of the schedule's newest successful backup, or empty if there is none
      * @param archiveAge the time since the schedule's archive last contained all acknowledged writes, or empty if the
      *     peer has received no report since it started
+     * @param backupTime the time that was passed to {@link #recordSchedule} for that backup, or empty if there is none
+     *     or the peer runs 2.0
      */
     @Preview
     public record Schedule(
@@ -309,14 +311,16 @@ public final class Backups {
             Duration interval,
             Optional<Duration> backupAge,
             boolean continuous,
-            Optional<Duration> archiveAge) {
+            Optional<Duration> archiveAge,
+            Optional<Instant> backupTime) {
         private static Schedule of(BackupScheduleStatus wire) {
             return new Schedule(
                     wire.getName(),
                     Duration.ofMillis(wire.getIntervalMs()),
                     known(wire.getAgeMs()),
                     wire.getContinuous(),
-                    known(wire.getArchiveAgeMs()));
+                    known(wire.getArchiveAgeMs()),
+                    wire.getGoodMs() == 0 ? Optional.empty() : Optional.of(Instant.ofEpochMilli(wire.getGoodMs())));
         }
 
         private static Optional<Duration> known(long millis) {

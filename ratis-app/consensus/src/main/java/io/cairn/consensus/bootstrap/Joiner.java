@@ -87,6 +87,9 @@ record Joiner(
     private void listen(InitialMember self) throws IOException, StartRefusedException, InterruptedException {
         JoinResponse listening = retryUntilDone(self, Step.LISTEN);
         LOG.info("added as a learner; catching up to entry {}", listening.getCommit());
+        if (listening.getFromEtcd()) {
+            directory.markAsFromEtcd();
+        }
         if (listening.getReplacesVoter()) {
             directory.markListed();
         }

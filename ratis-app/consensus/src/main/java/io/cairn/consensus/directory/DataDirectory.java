@@ -291,6 +291,11 @@ public final class DataDirectory implements AutoCloseable {
         save(identity.in(Phase.LISTED));
     }
 
+    /** See {@link EtcdOrigin}. */
+    public void markAsFromEtcd() throws IOException {
+        EtcdOrigin.mark(path);
+    }
+
     /** Records that the peer was removed from its cluster, which makes the directory unusable. */
     public void markRemoved() throws IOException {
         save(identity.in(Phase.REMOVED));

@@ -5,7 +5,7 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Marks a data directory that was imported from etcd. Its peer keeps all key history by default, as etcd did. */
+/** Marks the data directories of a cluster that was imported from etcd, whose peers keep all key history by default, as etcd did. A peer that joins inherits the mark from the leader. */
 public final class EtcdOrigin {
     /** The name of the empty marker file. It stands for a setting rather than for data, so a reset keeps it. */
     static final String NAME = "from-etcd";

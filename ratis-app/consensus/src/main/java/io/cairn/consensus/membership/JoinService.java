@@ -33,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
@@ -51,7 +52,8 @@ public record JoinService(
         Supplier<ClusterHealth> view,
         ReplicatedState store,
         Proposals proposals,
-        HealthLimits limits)
+        HealthLimits limits,
+        BooleanSupplier isFromEtcd)
         implements PeerService.Call {
     private static final Logger LOG = LoggerFactory.getLogger(JoinService.class);
 
@@ -200,7 +202,8 @@ public record JoinService(
     }
 
     private PeerResponse.Builder accepted(JoinResponse.Builder response) {
-        return PeerResponse.newBuilder().setJoin(response.setCommit(raft.commit()));
+        return PeerResponse.newBuilder()
+                .setJoin(response.setCommit(raft.commit()).setFromEtcd(isFromEtcd.getAsBoolean()));
     }
 
     private CompletableFuture<PeerResponse.Builder> claim(JoinRequest join) {

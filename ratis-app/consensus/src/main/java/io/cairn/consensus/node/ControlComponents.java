@@ -4,6 +4,7 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.control.ControlLoop;
+import io.cairn.consensus.directory.EtcdOrigin;
 import io.cairn.consensus.disk.DiskProbe;
 import io.cairn.consensus.health.EstimateService;
 import io.cairn.consensus.health.FreshEntryCheck;
@@ -44,7 +45,16 @@ record ControlComponents(
         new EstimateService(raft, signals, monitor, calls, limits, clock).register(service);
         new ReadIndexService(raft, signals.requests().readIndex(), monitor::condition).register(service);
         context.serve(CallCase.MEMBER_CHANGE, changes);
-        context.serve(CallCase.JOIN, new JoinService(raft, check, monitor::current, context.store(), proposer, limits));
+        context.serve(
+                CallCase.JOIN,
+                new JoinService(
+                        raft,
+                        check,
+                        monitor::current,
+                        context.store(),
+                        proposer,
+                        limits,
+                        () -> EtcdOrigin.isMarked(options.dataDir())));
         return new ControlComponents(
                 signals.probe(),
                 monitor,

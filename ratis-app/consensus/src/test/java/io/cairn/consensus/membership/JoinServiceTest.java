@@ -97,7 +97,8 @@ class JoinServiceTest {
                 health.monitor::current,
                 entries.store(),
                 (sent, requester) -> apply(sent.command(), requester),
-                ScriptedHealth.LIMITS);
+                ScriptedHealth.LIMITS,
+                () -> false);
         health.run(ScriptedHealth.LIMITS.gone());
     }
 
@@ -309,7 +310,8 @@ class JoinServiceTest {
                 health.monitor::current,
                 entries.store(),
                 (sent, requester) -> apply(sent.command(), requester),
-                ScriptedHealth.LIMITS);
+                ScriptedHealth.LIMITS,
+                () -> false);
         health.run(ScriptedHealth.LIMITS.gone());
         invite(false);
         handle(invited(7, "n4", Step.CLAIM));

@@ -32,10 +32,17 @@ class ReservationsTest {
                 new TypedKeys<>("seat/", Codec.STRING, RecordCodec.of(Holder.class));
 
         public Migrating() {
-            super(StartMigration.class, Migrate.class);
+            super(StartMigration.class, Migrate.class, Expiry.class);
         }
 
         public record Holder(@JsonAlias("customer") String guest) {}
+
+        public record Expiry(String seat) implements JsonTimer {
+            @Override
+            public void onTimer(Transaction transaction) {
+                SEATS.delete(transaction, seat);
+            }
+        }
 
         public record StartMigration() implements JsonCommand<Void> {
             @Override

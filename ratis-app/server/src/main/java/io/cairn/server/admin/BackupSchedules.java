@@ -66,6 +66,7 @@ final class BackupSchedules {
                         .setName(schedule.label())
                         .setIntervalMs(schedule.intervalMillis())
                         .setAgeMs(schedule.ageMillis(System.currentTimeMillis()))
+                        .setGoodMs(schedule.verifiedMillis())
                         .setContinuous(schedule.continuous())
                         .setArchiveAgeMs(archives.ageMillis(schedule))
                         .build())

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 /** Reads the settings for compaction, corruption checks, disk space and tracing. */
 final class MaintenanceSettings {
     private static final long MILLION = 1_000_000;
-    private static final AutoCompaction NO_COMPACTION = new AutoCompaction(AutoCompaction.Mode.OFF, Duration.ZERO, 0);
+    private static final AutoCompaction NO_COMPACTION =
+            new AutoCompaction(AutoCompaction.Mode.OFF, Duration.ZERO, 0, false);
 
     private MaintenanceSettings() {}
 
@@ -23,7 +24,8 @@ final class MaintenanceSettings {
             return NO_COMPACTION;
         }
         if (mode.text().equals("revision")) {
-            return new AutoCompaction(AutoCompaction.Mode.REVISION, Duration.ZERO, Quantities.count(retention));
+            return new AutoCompaction(
+                    AutoCompaction.Mode.REVISION, Duration.ZERO, Quantities.count(retention), retention.isDefault());
         }
         if (!mode.text().equals("periodic")) {
             throw mode.invalid("must be periodic or revision");
@@ -32,7 +34,10 @@ final class MaintenanceSettings {
         return period.isZero()
                 ? NO_COMPACTION
                 : new AutoCompaction(
-                        AutoCompaction.Mode.PERIODIC, Limits.atLeast(retention, period, Limits.RETENTION_MIN), 0);
+                        AutoCompaction.Mode.PERIODIC,
+                        Limits.atLeast(retention, period, Limits.RETENTION_MIN),
+                        0,
+                        retention.isDefault());
     }
 
     static CorruptionChecks corruptionChecks(LayeredSettings layers) throws ConfigException {

@@ -7,8 +7,11 @@ import io.cairn.statemachine.TypedKeys;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 
 /** The {@link TypedKeys} in the static fields of a state machine's code, and in the fields of its instance. */
 record DeclaredKeys(List<TypedKeys<?, ?>> all) {
@@ -16,17 +19,32 @@ record DeclaredKeys(List<TypedKeys<?, ?>> all) {
 
     /** Runs the initializers of the code's classes, so call it on a {@link MachineThread}. */
     static DeclaredKeys of(StateMachine machine, MachineJar jar) throws ClassNotFoundException {
-        List<TypedKeys<?, ?>> declared = new ArrayList<>();
         ClassLoader loader = machine.getClass().getClassLoader();
         Thread.currentThread().setContextClassLoader(loader);
+        List<MachineField> fields = new ArrayList<>();
         for (String owner : owners(jar)) {
-            Class<?> type = loader.loadClass(owner);
-            for (MachineField field : MachineField.declaredIn(type)) {
-                if ((field.isStatic() || field.belongsTo(machine))
-                        && field.type() == TypedKeys.class
-                        && field.read(machine) instanceof TypedKeys<?, ?> found) {
-                    declared.add(found);
-                }
+            fields.addAll(MachineField.declaredIn(loader.loadClass(owner)));
+        }
+        return among(fields, machine);
+    }
+
+    /** Finds the keys of code that has no jar, among its own fields and those that its calls use. */
+    static DeclaredKeys of(StateMachine machine) {
+        ApplicationClasses classes = ApplicationClasses.of(machine.getClass());
+        FieldUsage usage = new FieldUsage(classes);
+        usage.addInstanceOf(machine.getClass());
+        Set<MachineField> fields = new LinkedHashSet<>(usage.uses().keySet());
+        classes.hierarchy(machine.getClass()).map(MachineField::declaredIn).forEach(fields::addAll);
+        return among(fields, machine);
+    }
+
+    private static DeclaredKeys among(Collection<MachineField> fields, StateMachine machine) {
+        List<TypedKeys<?, ?>> declared = new ArrayList<>();
+        for (MachineField field : fields) {
+            if ((field.isStatic() || field.belongsTo(machine))
+                    && field.type() == TypedKeys.class
+                    && field.read(machine) instanceof TypedKeys<?, ?> found) {
+                declared.add(found);
             }
         }
         return new DeclaredKeys(List.copyOf(declared));

@@ -75,8 +75,8 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
     MachineSupervisor(Context peer, MachineWorker.Limits limits, Clock clock) {
         this.peer = peer;
         this.journal = peer.journal();
-        this.worker = new MachineWorker(limits);
-        this.retryWorker = new MachineWorker(limits.raised());
+        this.worker = new MachineWorker(limits, MachineWorker.Serves.CLIENTS);
+        this.retryWorker = new MachineWorker(limits.raised(), MachineWorker.Serves.CLIENTS);
         this.clock = clock;
     }
 

@@ -63,11 +63,19 @@ final class MachineWorker implements AutoCloseable {
     private static final int FRAMES_LOGGED = 40;
 
     private final Limits limits;
+    private final Serves serves;
     private volatile ThreadPoolExecutor executor;
     private volatile @Nullable MachineThread thread;
     private volatile boolean closed;
 
-    MachineWorker(Limits limits) {
+    /** Whom a slow call delays. Only the clients of a peer are worth a warning. */
+    enum Serves {
+        CLIENTS,
+        REPLAY
+    }
+
+    MachineWorker(Limits limits, Serves serves) {
+        this.serves = serves;
         this.limits = limits;
         this.executor = newExecutor();
     }
@@ -128,7 +136,7 @@ final class MachineWorker implements AutoCloseable {
             EntryAttempt.Call call = attempt.running();
             ticks = isSameCall(call, seen) ? ticks + 1 : 0;
             seen = call;
-            if (ticks == SLOW_TICKS) {
+            if (ticks == SLOW_TICKS && serves == Serves.CLIENTS) {
                 LOG.warn(
                         "{} in Raft log entry {} has blocked all writes for a second",
                         call,

@@ -34,7 +34,8 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
     private final boolean runsKeptCode;
     private final History history;
     private final CodeCache cache = new CodeCache(null);
-    private final MachineWorker worker = new MachineWorker(MachineWorker.Limits.DEFAULT.raised());
+    private final MachineWorker worker =
+            new MachineWorker(MachineWorker.Limits.DEFAULT.raised(), MachineWorker.Serves.REPLAY);
     private volatile boolean ranOwn;
     private volatile boolean lacksCode;
     private volatile boolean ranOtherBuild;

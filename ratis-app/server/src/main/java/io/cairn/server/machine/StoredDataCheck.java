@@ -26,7 +26,7 @@ import java.util.stream.Stream;
  * Checks that code can read the stored data, before it is activated. The check decodes the timers and the {@link
  * DeclaredKeys}, and reports what it left out. Not thread-safe.
  */
-final class StoredDataCheck {
+public final class StoredDataCheck {
     /** How long the keys are checked. This covers about a million keys, and keeps a deployment within its timeout. */
     private static final Duration SCAN_TIME_MAX = Duration.ofSeconds(10);
 
@@ -77,6 +77,26 @@ final class StoredDataCheck {
         } catch (InterruptedException stopped) {
             Thread.currentThread().interrupt();
             throw new UnavailableException(UnavailableException.Reason.STOPPED);
+        } finally {
+            keys.revoke();
+        }
+    }
+
+    /**
+     * Runs the check on the calling thread, for code from the class path.
+     *
+     * @throws IllegalArgumentException if the next code cannot read a key or a timer
+     */
+    public static void require(StateMachine next, StateMachine running, Store store) {
+        QueryKeys keys = new QueryKeys(store.view(), ReadBudget.unlimited());
+        try {
+            new StoredDataCheck(
+                            new Code(next, DeclaredKeys.of(next)),
+                            Optional.of(new Code(running, DeclaredKeys.of(running))),
+                            keys)
+                    .check();
+        } catch (MachineStateException unreadable) {
+            throw new IllegalArgumentException(unreadable.getMessage(), unreadable);
         } finally {
             keys.revoke();
         }

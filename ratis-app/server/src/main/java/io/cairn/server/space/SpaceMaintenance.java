@@ -11,6 +11,7 @@ import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.ToLongFunction;
 import org.jspecify.annotations.Nullable;
@@ -30,6 +31,7 @@ public final class SpaceMaintenance implements AutoCloseable {
     /**
      * Creates the components and starts the garbage collector.
      *
+     * @param isFromEtcd whether the cluster keeps all history by default, which a peer may learn only when it joins
      * @param watched the last revision that was delivered to watches; later ones are not collected
      */
     public SpaceMaintenance(
@@ -37,6 +39,7 @@ public final class SpaceMaintenance implements AutoCloseable {
             Proposals proposals,
             long quotaBytes,
             AutoCompaction compaction,
+            BooleanSupplier isFromEtcd,
             LongSupplier watched,
             FailStop failStop) {
         this.replicated = replicated;
@@ -75,7 +78,7 @@ public final class SpaceMaintenance implements AutoCloseable {
                         Clock.SYSTEM,
                         new PooledScheduler("auto-compactor"),
                         () -> read(View::revision),
-                        replica.raft()::leadsReady,
+                        () -> replica.raft().leadsReady() && !(compaction.isDefault() && isFromEtcd.getAsBoolean()),
                         proposals);
         // A peer that is still joining applies compactions too.
         garbage.start();

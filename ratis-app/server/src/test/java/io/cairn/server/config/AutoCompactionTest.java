@@ -20,16 +20,18 @@ class AutoCompactionTest {
     }
 
     private static AutoCompaction periodic(Duration period) {
-        return new AutoCompaction(Mode.PERIODIC, period, 0);
+        return new AutoCompaction(Mode.PERIODIC, period, 0, false);
     }
+
+    private static final AutoCompaction DEFAULT = new AutoCompaction(Mode.PERIODIC, Duration.ofHours(1), 0, true);
 
     @Test
     void shouldKeepAnHourByDefault() throws Exception {
-        assertEquals(periodic(Duration.ofHours(1)), read());
+        assertEquals(DEFAULT, read());
         assertEquals(periodic(Duration.ofHours(24)), read("--auto-compaction-retention=24"));
         assertEquals(periodic(Duration.ofMinutes(90)), read("--auto-compaction-retention=1h30m"));
         assertEquals(
-                new AutoCompaction(Mode.REVISION, Duration.ZERO, 1000),
+                new AutoCompaction(Mode.REVISION, Duration.ZERO, 1000, false),
                 read("--auto-compaction-mode=revision", "--auto-compaction-retention=1000"));
     }
 
@@ -45,7 +47,7 @@ class AutoCompactionTest {
         assertEquals(Mode.OFF, with(Map.of("ETCD_NAME", "a")).mode());
 
         assertEquals(periodic(Duration.ofHours(2)), read("--config-file=" + file, "--auto-compaction-retention=2h"));
-        assertEquals(periodic(Duration.ofHours(1)), with(Map.of("ETCD_BIN", "/opt", "ETCD_SERVICE_HOST", "h")));
+        assertEquals(DEFAULT, with(Map.of("ETCD_BIN", "/opt", "ETCD_SERVICE_HOST", "h")));
     }
 
     @Test

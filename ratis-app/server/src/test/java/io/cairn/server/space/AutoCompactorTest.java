@@ -30,11 +30,11 @@ class AutoCompactorTest {
     private AutoCompactor compactor;
 
     private void keepHours(int hours) {
-        run(new AutoCompaction(AutoCompaction.Mode.PERIODIC, Duration.ofHours(hours), 0), Duration.ofMinutes(6));
+        run(new AutoCompaction(AutoCompaction.Mode.PERIODIC, Duration.ofHours(hours), 0, false), Duration.ofMinutes(6));
     }
 
     private void keepRevisions(long revisions) {
-        run(new AutoCompaction(AutoCompaction.Mode.REVISION, Duration.ZERO, revisions), Duration.ofMinutes(5));
+        run(new AutoCompaction(AutoCompaction.Mode.REVISION, Duration.ZERO, revisions, false), Duration.ofMinutes(5));
     }
 
     private void run(AutoCompaction settings, Duration checkInterval) {

@@ -2,6 +2,7 @@ package io.cairn.cli;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.cli.text.Console;
 import java.io.ByteArrayOutputStream;
@@ -23,5 +24,16 @@ public final class CliInProcess {
         int actual = Cairn.run(new Console(InputStream.nullInputStream(), both, both), Map.of(), args);
         assertEquals(exitCode, actual, output.toString(UTF_8));
         return output.toString(UTF_8);
+    }
+
+    /** Returns standard output. The command may fail only if it prints some. */
+    public static String output(String... args) {
+        ByteArrayOutputStream out = new ByteArrayOutputStream();
+        ByteArrayOutputStream err = new ByteArrayOutputStream();
+        Console console = new Console(
+                InputStream.nullInputStream(), new PrintStream(out, true, UTF_8), new PrintStream(err, true, UTF_8));
+        int exitCode = Cairn.run(console, Map.of(), args);
+        assertTrue(exitCode == 0 || out.size() > 0, () -> String.join(" ", args) + ": " + err.toString(UTF_8));
+        return out.toString(UTF_8);
     }
 }

@@ -84,6 +84,12 @@ final class BackupLoop {
 
         /** See {@link io.cairn.client.admin.Backups#recordSchedule}. */
         void recordSchedule(Optional<Instant> good, Duration every);
+
+        /** Returns the time of the last backup that was recorded under this schedule's name, unless the operator chose that name. */
+        Optional<Instant> lastUnderDefaultName();
+
+        /** Records this schedule under a name that includes the host from now on, and returns that name. */
+        String takeOwnName();
     }
 
     /** The component that archives the Raft log in parallel with the backups. Thread-safe. */
@@ -188,7 +194,16 @@ final class BackupLoop {
         long clusterId = cluster.id();
         archiving.requireSameCluster();
         announce(clusterId);
+        // This is read first, so that the listing has the backup of another schedule that saves to the same location.
+        Optional<Instant> reported = cluster.lastUnderDefaultName();
         BackupInventory backups = inventory(clusterId);
+        if (reported.isPresent() && isOfAnotherLocation(reported.get(), backups)) {
+            steps.accept("another schedule reports backups under the same name, so this one is named "
+                    + cluster.takeOwnName());
+            announced = Optional.empty();
+            recorded = Optional.empty();
+            announce(clusterId);
+        }
         if (archiving.needsBackup() || schedule.untilNext(backups.good(), now()).compareTo(early) <= 0) {
             String name = cluster.backUp(target);
             backups = inventory(clusterId);
@@ -216,6 +231,14 @@ final class BackupLoop {
             cluster.recordSchedule(Optional.empty(), schedule.every());
             announced = Optional.of(clusterId);
         }
+    }
+
+    /** An empty location proves nothing, because it may be a new disk. Its first backup makes the other schedule notice. */
+    private static boolean isOfAnotherLocation(Instant reported, BackupInventory backups) {
+        return !backups.good().isEmpty()
+                && backups.own().stream()
+                        .flatMap(own -> BackupName.parse(own.name()).stream())
+                        .allMatch(own -> own.time().isBefore(reported));
     }
 
     /** Lists the backups, and logs the notices about them that are new. */

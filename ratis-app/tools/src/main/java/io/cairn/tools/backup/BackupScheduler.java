@@ -37,14 +37,14 @@ public record BackupScheduler(
     /** Saves a backup if one is due now or soon, and retries transient failures for a minute. */
     public void runOnce() throws IOException, InterruptedException {
         try (BackupStore target = saver.staging().open(location)) {
-            loop(target, BackupLoop.Archiving.NONE, false).once();
+            loop(target, reportedName(), BackupLoop.Archiving.NONE, false).once();
         }
     }
 
     /** Runs until the thread is interrupted, and retries after failures. */
     public void run() throws IOException, InterruptedException {
         try (BackupStore target = saver.staging().open(location)) {
-            loop(target, BackupLoop.Archiving.NONE, false).run();
+            loop(target, reportedName(), BackupLoop.Archiving.NONE, false).run();
         }
     }
 
@@ -58,6 +58,7 @@ public record BackupScheduler(
         ExecutorService threads = Executors.newCachedThreadPool(DaemonThreads.named("backup-schedule"));
         try (BackupStore target = saver.staging().open(location);
                 BackupStore store = BackupStore.open(location)) {
+            ScheduleName reported = reportedName();
             Archiver archiver = new Archiver(
                     new PeerEntries(
                             reader.endpoints(),
@@ -66,13 +67,13 @@ public record BackupScheduler(
                                             endpoint,
                                             cluster,
                                             first,
-                                            new Backups.ArchiveReport(name, progress.index(), progress.age()),
+                                            new Backups.ArchiveReport(reported.get(), progress.index(), progress.age()),
                                             timeout)),
                     store,
                     Clock.SYSTEM,
                     saver.listener()::info);
             CompletionService<Boolean> running = new ExecutorCompletionService<>(threads);
-            BackupLoop backups = loop(target, archiver, true);
+            BackupLoop backups = loop(target, reported, archiver, true);
             running.submit(() -> {
                 archiver.run();
                 return true;
@@ -99,18 +100,25 @@ public record BackupScheduler(
                 : Path.of(location).toAbsolutePath().normalize().toString();
     }
 
-    private BackupLoop loop(BackupStore target, BackupLoop.Archiving archiving, boolean continuous) throws IOException {
+    private ScheduleName reportedName() {
+        return new ScheduleName(saver.client().backups(), name, name.equals(identity(location)));
+    }
+
+    private BackupLoop loop(
+            BackupStore target, ScheduleName reported, BackupLoop.Archiving archiving, boolean continuous)
+            throws IOException {
         BackupSaver.requireRocksDb();
         return new BackupLoop(
                 schedule,
                 target,
-                new LiveCluster(saver, saved, name, continuous),
+                new LiveCluster(saver, saved, reported, continuous),
                 archiving,
                 Clock.SYSTEM,
                 saver.listener()::info);
     }
 
-    private record LiveCluster(BackupSaver saver, Consumer<BackupSaver.Result> saved, String name, boolean continuous)
+    private record LiveCluster(
+            BackupSaver saver, Consumer<BackupSaver.Result> saved, ScheduleName name, boolean continuous)
             implements BackupLoop.Cluster {
         @Override
         public long id() {
@@ -126,7 +134,17 @@ public record BackupScheduler(
 
         @Override
         public void recordSchedule(Optional<Instant> good, Duration interval) {
-            saver.client().backups().recordSchedule(name, good, interval, continuous);
+            saver.client().backups().recordSchedule(name.get(), good, interval, continuous);
+        }
+
+        @Override
+        public Optional<Instant> lastUnderDefaultName() {
+            return name.lastUnderDefault();
+        }
+
+        @Override
+        public String takeOwnName() {
+            return name.addHost();
         }
     }
 }

@@ -1,6 +1,7 @@
 package io.cairn.tools.backup;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
+import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertThrows;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
@@ -81,6 +82,8 @@ class BackupLoopTest {
         private long id = SampleBackups.CLUSTER;
         private String fails = "";
         private int version = 7;
+        private Optional<Instant> lastUnderDefault = Optional.empty();
+        private boolean hasOwnName;
 
         /** The errors with which the next calls fail, in order. */
         private final Deque<Kind> errors = new ArrayDeque<>();
@@ -115,6 +118,18 @@ class BackupLoopTest {
         @Override
         public void recordSchedule(Optional<Instant> good, Duration every) {
             notes.add(good.map(Instant::toString).orElse("-") + " " + every);
+            lastUnderDefault = hasOwnName ? lastUnderDefault : good.or(() -> lastUnderDefault);
+        }
+
+        @Override
+        public Optional<Instant> lastUnderDefaultName() {
+            return hasOwnName ? Optional.empty() : lastUnderDefault;
+        }
+
+        @Override
+        public String takeOwnName() {
+            hasOwnName = true;
+            return "own";
         }
     }
 
@@ -497,5 +512,17 @@ class BackupLoopTest {
         cluster.errors.addAll(Collections.nCopies(BackupLoop.ONCE_ATTEMPTS, Kind.TIMEOUT));
         assertThrows(CairnException.class, this::cron);
         assertEquals(0, cluster.made.size());
+    }
+
+    @Test
+    void shouldTakeItsOwnNameOnlyIfAnotherScheduleReportsNewerBackups() throws Exception {
+        cron();
+        cron();
+        assertFalse(cluster.hasOwnName);
+
+        cluster.lastUnderDefault = Optional.of(time.now.plusSeconds(1));
+        cron();
+        assertTrue(cluster.hasOwnName);
+        assertEquals(good().getLast().time() + " " + EVERY, cluster.notes.getLast());
     }
 }

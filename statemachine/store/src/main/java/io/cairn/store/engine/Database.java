@@ -106,7 +106,7 @@ public final class Database {
      * Blocks until everything that was written before the call is in the tables. Writes may continue meanwhile. Closing also
      * flushes, but does not report failures.
      *
-     * <p>RocksDB 11.8.1 can return from a flush of several families when only an earlier flush has ended. This method
+     * <p>RocksDB 11.8.1, which an embedding application may bring, can return from a flush of several families when only an earlier flush has ended. This method
      * therefore flushes again until no immutable memtable is left. Under continuous writes that may never happen, so
      * the method also returns once an entry that was applied after the call has reached the tables. That is sufficient
      * because flushes end in order.

@@ -147,8 +147,11 @@ public final class Rewrite {
 
     private void copy(double share) throws RocksDBException {
         copyWhileCompacting(share);
-        compact(null, null);
-        copyWhileCompacting(0);
+        try {
+            compact(null, null);
+        } finally {
+            copyWhileCompacting(0);
+        }
     }
 
     private List<BlobFile> blobs() throws RocksDBException {

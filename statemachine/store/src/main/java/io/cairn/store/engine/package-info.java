@@ -25,7 +25,7 @@
  *
  * <h2>Flushes are verified</h2>
  *
- * <p>RocksDB 11.8.1 can return from a flush, a checkpoint or a close while a memtable is still unwritten, if an earlier
+ * <p>Unlike 11.14, RocksDB 11.8.1, which an embedding application may bring, can return from a flush, a checkpoint or a close while a memtable is still unwritten, if an earlier
  * flush is running (see {@code findings/rocksdb-flush-returns-early.sh}). {@code Database} therefore flushes again
  * until no immutable memtable is left or, under continuous writes, until a later entry has reached the tables. In
  * addition, the last index is read back from each checkpoint. For example, if a snapshot must include entry 100 and its

@@ -42,7 +42,7 @@ public final class RocksTuning implements AutoCloseable {
     private static final int OPEN_FILES_SHARD_BITS = 2;
 
     /**
-     * The size at which RocksDB starts a new MANIFEST. The next two constants limit its info log. Manifests are copied
+     * The size below which RocksDB starts no new MANIFEST. The next two constants limit its info log. Manifests are copied
      * into every checkpoint and RocksDB's info log files are rarely read, so both are kept small.
      */
     private static final long MAX_MANIFEST_BYTES = 4L << 20;
@@ -113,8 +113,20 @@ public final class RocksTuning implements AutoCloseable {
 
     private final Cache cache;
     private final Filter filter = new BloomFilter(BLOOM_BITS_PER_KEY);
-    private final DBOptions database = new DBOptions();
+    private final DBOptions database = withSmallManifest();
     private final Map<Family, ColumnFamilyOptions> families = new EnumMap<>(Family.class);
+
+    /**
+     * RocksDB lets a large MANIFEST grow to six times its compacted size, and this makes it twice. The option has no
+     * setter in Java, and older versions lack it.
+     */
+    private static DBOptions withSmallManifest() {
+        Properties options = new Properties();
+        options.setProperty("max_manifest_space_amp_pct", "100");
+        try (ConfigOptions parser = new ConfigOptions()) {
+            return DBOptions.getDBOptionsFromProps(parser.setIgnoreUnknownOptions(true), options);
+        }
+    }
 
     public RocksTuning(StoreOptions options, boolean create) {
         cache = new LRUCache(options.blockCacheBytes());

@@ -6,13 +6,16 @@ import io.cairn.store.engine.Database;
 import io.cairn.store.keys.RowKeys;
 import io.cairn.store.row.Family;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.Env;
 import org.rocksdb.LiveFileMetaData;
+import org.rocksdb.OptionsUtil;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.WriteOptions;
 
@@ -67,5 +70,12 @@ class RocksTuningTest {
         } finally {
             database.release();
         }
+    }
+
+    @Test
+    void shouldKeepTheManifestWithinTwiceItsCompactedSize() throws Exception {
+        Database.open(directory, StoreOptions.DEFAULTS, true).release();
+        Path file = directory.resolve(OptionsUtil.getLatestOptionsFileName(directory.toString(), Env.getDefault()));
+        assertTrue(Files.readString(file).contains("max_manifest_space_amp_pct=100\n"));
     }
 }

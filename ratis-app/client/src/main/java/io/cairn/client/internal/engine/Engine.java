@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
 /** One consumer or worker, from its start until it has stopped. Thread-safe. */
 public final class Engine {
     /** How long stopping waits for the handler before interrupting it. This equals the grace period of Kubernetes. */
-    private static final Duration HANDLER_GRACE = Duration.ofSeconds(30);
+    public static final Duration HANDLER_GRACE = Duration.ofSeconds(30);
 
     /** How long stopping takes at most. After the handler, the records are returned and the lease is revoked. */
     public static final Duration STOP_TIMEOUT = HANDLER_GRACE.plusSeconds(25);
@@ -89,7 +89,7 @@ public final class Engine {
             }
         } catch (CairnException unusable) {
             failure = unusable;
-            enter(Mode.STOPPING);
+            beginToStop(HANDLER_GRACE);
         } catch (RuntimeException | Error unexpected) {
             failure = unexpected;
             finish();
@@ -125,10 +125,6 @@ public final class Engine {
         if (!mode.leadsTo(next)) {
             return false;
         }
-        if (next == Mode.STOPPING && mode != next) {
-            interruptAt = loop.after(HANDLER_GRACE);
-            giveUpAt = loop.after(STOP_TIMEOUT);
-        }
         mode = next;
         loop.wake();
         return true;
@@ -143,7 +139,20 @@ public final class Engine {
     }
 
     public void stop() {
-        loop.locked(() -> enter(Mode.STOPPING));
+        stop(HANDLER_GRACE);
+    }
+
+    /** @param grace how long the handlers may still run. Only the first call counts. */
+    public void stop(Duration grace) {
+        loop.locked(() -> beginToStop(grace));
+    }
+
+    private boolean beginToStop(Duration grace) {
+        if (mode != Mode.STOPPING) {
+            interruptAt = loop.after(grace);
+            giveUpAt = loop.after(grace.plus(STOP_TIMEOUT).minus(HANDLER_GRACE));
+        }
+        return enter(Mode.STOPPING);
     }
 
     /** Completes under the engine's lock, so callbacks must not block. */

@@ -1,9 +1,11 @@
 package io.cairn.client.internal.engine;
 
 import io.cairn.api.etcd.RequestOp;
+import io.cairn.api.log.CursorName;
 import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
 import io.cairn.client.LogRecord;
+import io.cairn.client.Tracing;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.GoDuration;
@@ -207,15 +209,19 @@ public final class HandlerCalls {
             });
         }
 
+        private Tracing.Subscription subscription() {
+            CursorName cursor = context.cursor();
+            return new Tracing.Subscription(
+                    cursor.getName(), cursor.hasLog() ? cursor.getLog() : cursor.getPrefix(), !cursor.hasLog());
+        }
+
         /** Runs outside the lock, and returns what to do under it. Even an {@link OutOfMemoryError} fails only this record. */
         private Runnable invoke() {
             try {
                 List<LogRecord> records = records();
                 List<RequestOp> operations = records.isEmpty()
                         ? List.of()
-                        : environment
-                                .tracing()
-                                .process(context.cursor().getName(), records, () -> handler.handle(records, this));
+                        : environment.tracing().process(subscription(), records, () -> handler.handle(records, this));
                 return () -> task.end(Ending.complete(task, operations));
             } catch (Throwable thrown) {
                 return () -> failed(thrown);

@@ -98,4 +98,24 @@ class CursorCommandsIT {
                     .doesNotContain("waits");
         }
     }
+
+    @Test
+    void shouldSayWhatWasAssumedOrNotChecked() {
+        endpoint = "127.0.0.1:"
+                + clusters.of(1, directory).start().peer(1).address().clientPort();
+        cairn(0, "log append orders one");
+        for (String command : List.of("log read orders", "log cursor reset orders billing")) {
+            assertThat(cairn(0, command + " --since=2020-01-02T03:04")).contains("assuming the zone");
+            assertThat(cairn(0, command + " --since=2020-01-02T03:04Z")).doesNotContain("assuming");
+        }
+
+        Stream.of("user add root:secret", "user add monitor:secret", "auth enable")
+                .forEach(words -> cairn(0, words));
+        assertThat(CliInProcess.run(0, arguments("--user=monitor:secret doctor")))
+                .contains("Not checked: the cursors")
+                .doesNotContain("no problems found:");
+        assertThat(CliInProcess.run(0, arguments("--user=root:secret doctor")))
+                .contains("no problems found:")
+                .doesNotContain("Not checked");
+    }
 }
