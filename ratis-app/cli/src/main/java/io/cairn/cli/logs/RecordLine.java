@@ -7,11 +7,15 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
 import com.google.gson.Strictness;
+import com.google.gson.stream.JsonReader;
+import com.google.gson.stream.JsonToken;
 import io.cairn.cli.text.Json;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
 import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
+import java.io.IOException;
+import java.io.StringReader;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -19,6 +23,7 @@ import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.util.Base64;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -86,12 +91,27 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
     private static JsonObject object(String line) {
         try {
             JsonObject json = STRICT.fromJson(line, JsonObject.class);
+            requireDistinctNames(new JsonReader(new StringReader(line)));
             json.entrySet().removeIf(field -> field.getValue().isJsonNull());
             return json;
-        } catch (JsonParseException e) {
+        } catch (JsonParseException | IOException e) {
             throw new IllegalArgumentException(
                     "it is not a JSON object; each record must be on one line, as `jq -c` writes it", e);
         }
+    }
+
+    /** A {@link JsonObject} keeps only the last value of a repeated name. */
+    private static void requireDistinctNames(JsonReader in) throws IOException {
+        if (in.peek() != JsonToken.BEGIN_OBJECT) {
+            in.skipValue();
+            return;
+        }
+        Set<String> names = new HashSet<>();
+        for (in.beginObject(); in.hasNext(); requireDistinctNames(in)) {
+            String name = in.nextName();
+            require(names.add(name), "the field or header \"" + name + "\" appears twice");
+        }
+        in.endObject();
     }
 
     private static long position(JsonObject json) {

@@ -102,6 +102,7 @@ final class Consumers {
         link.pageRecordsMax = own.of(1, 3, 100);
         link.fates =
                 () -> losesMessages && own.chance(0.15) ? own.of(List.of(Link.Fate.values())) : Link.Fate.DELIVERED;
+        finalizeFor(group.options.cursor.getTag());
         group.instances.add(new Instance(
                 group.kind,
                 group.options,
@@ -160,6 +161,7 @@ final class Consumers {
         CursorId id = new CursorId(
                 dice.chance(0.6) ? LogSelector.prefix("in/") : LogSelector.log("in/0"), ModelCursors.MANUAL);
         String tag = run.setup.seed % 2 == 0 ? "" : "t0";
+        finalizeFor(tag);
         if (run.peer.apply(new AcquireCursor(id, OptionalLong.empty(), tag)) instanceof Outcome.Cursor acquired) {
             dice.any(run.model().cursors.all.get(id).owed.stream())
                     .filter(_ -> dice.chance(0.7))
@@ -275,5 +277,11 @@ final class Consumers {
                 .ifPresent(failure -> {
                     throw new Violation(Check.NOTHING_THROWS, "an engine has failed", failure);
                 });
+    }
+
+    private void finalizeFor(String tag) {
+        if (!tag.isEmpty()) {
+            run.operator.finalizeUpgrade();
+        }
     }
 }

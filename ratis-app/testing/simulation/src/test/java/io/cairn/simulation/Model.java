@@ -96,11 +96,7 @@ final class Model {
         }
         cursors.commit();
         trimTo(after);
-        List<ModelRecord> appended = records.subList(known, records.size());
-        learnSequences(appended, after);
-        if (!isFinalized) {
-            cursors.overlook(appended, after.cursors());
-        }
+        learnSequences(records.subList(known, records.size()), after);
         compare(after);
     }
 

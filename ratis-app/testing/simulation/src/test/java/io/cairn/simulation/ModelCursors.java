@@ -171,21 +171,6 @@ final class ModelCursors {
                 results.isEmpty(), () -> "these results belong to a record that is done or redacted: " + results);
     }
 
-    /**
-     * At cluster version 9, the cursor of a tag may not notice a record that one entry appends and trims. A peer must
-     * apply such entries as 2.0 does.
-     */
-    void overlook(List<ModelRecord> appended, List<LogView.Cursor> stored) {
-        for (LogView.Cursor shard : stored) {
-            ModelCursor cursor = all.get(shard.id().with(Shard.ALL));
-            if (cursor != null && !cursor.tag.isEmpty() && shard.gap() == null) {
-                appended.stream()
-                        .filter(record -> !record.exists() && shard.id().logs().matches(record.log))
-                        .forEach(cursor.owed::remove);
-            }
-        }
-    }
-
     void compare(List<LogView.Cursor> stored) {
         Check.READS_EQUAL_THE_MODEL.requireEqual(
                 all.keySet(),

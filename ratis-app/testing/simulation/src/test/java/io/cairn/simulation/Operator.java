@@ -94,7 +94,7 @@ final class Operator {
         peer.apply(new InheritRetention(log()));
     }
 
-    /** Promises about redaction and skipping hold from cluster version 10 on. */
+    /** Promises about redaction, skipping and the cursors of tags hold from cluster version 10 on. */
     void finalizeUpgrade() {
         if (!run.model().isFinalized) {
             peer.apply(new Upgrade(ClusterVersion.latest(), null));

@@ -55,7 +55,11 @@ final class Writers {
                 : LogSelector.prefix(dice.word("in/", "in/", "in/1", "ro/", ""));
     }
 
+    /** A client that named a purged secret again would bring it back itself. */
     String tag() {
+        if (run.model().purged.contains(Dice.secret(person))) {
+            forgetPerson();
+        }
         return dice.word("t0", "t0", "t1", Dice.secret(person));
     }
 

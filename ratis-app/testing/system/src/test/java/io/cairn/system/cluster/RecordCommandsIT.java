@@ -78,6 +78,8 @@ class RecordCommandsIT {
         assertThat(cairn(10, "log import " + file("other", rest))).contains("already has another record at position 1");
         assertThat(cairn(3, "log import " + file("bad", "\n{\"log\": \"x\", \"value\": \"a b\"}")))
                 .contains("line 2", "not base64");
+        String twice = "{\"log\": \"x\", \"text\": \"\", \"headers\": {\"h\": \"1\", \"h\": \"2\"}}";
+        assertThat(cairn(3, "log import " + file("twice", twice))).contains("\"h\" appears twice");
 
         cairn(0, "snapshot create");
         assertThat(filesWith(peer.data(), secret)).hasSizeGreaterThan(1);
