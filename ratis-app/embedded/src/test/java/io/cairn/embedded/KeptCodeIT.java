@@ -196,7 +196,7 @@ class KeptCodeIT {
         String before = client.machineAdmin().reload().previous();
         submit("moved/a 1");
         assertTrue(failure(Kind.FAILED_PRECONDITION, () -> client.machineAdmin().activate(before))
-                .contains("no TypedKeys field for the prefix moved/"));
+                .contains("no TypedKeys field for the prefix \"moved/\""));
         write("100");
         client.machineAdmin().forceReload();
     }

@@ -265,16 +265,29 @@ class MachineTesterTest {
         }
     }
 
+    private static final class StoresEverything implements StateMachine {
+        private static final TypedKeys<String, String> ALL = new TypedKeys<>("", Codec.STRING, Codec.STRING);
+
+        @Override
+        public Bytes apply(Bytes command, Transaction transaction) {
+            ALL.put(transaction, "first", command.text());
+            return DONE;
+        }
+    }
+
     @Test
     void shouldRejectCodeThatCannotReadOrHidesTheStoredKeys() {
         try (MachineTester notes = MachineTester.of(StoresText::new)) {
             notes.submit("not a number");
-            for (MachineFactory next : List.<MachineFactory>of(StoresNumbers::new, Scripted::new)) {
+            for (MachineFactory next :
+                    List.<MachineFactory>of(StoresNumbers::new, StoresEverything::new, Scripted::new)) {
                 String message = assertThrows(IllegalArgumentException.class, () -> notes.deploy(next))
                         .getMessage();
                 assertTrue(message.contains("cannot read the key note/first"), message);
             }
             notes.deploy(StoresText::new);
+            notes.forceDeploy(StoresEverything::new);
+            notes.deploy(StoresEverything::new);
             notes.forceDeploy(StoresNumbers::new);
             notes.submit("");
             assertEquals(Optional.of(1L), notes.get(StoresNumbers.NOTES, "first"));

@@ -5,6 +5,7 @@ import io.cairn.cli.command.CommandGroup;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.Cursor;
 import io.cairn.client.LogSource;
 import java.util.List;
@@ -80,9 +81,20 @@ final class CursorCommand extends CommandGroup {
             if (start.onlySkipsRemoved()) {
                 source.in(client).skipRemoved(name);
             } else {
-                source.forCursor(client, name, console()).resetCursor(name, start.value());
+                reset(client);
             }
             return ExitCode.OK;
+        }
+
+        private void reset(CairnClient client) {
+            try {
+                source.forCursor(client, name, console()).resetCursor(name, start.value());
+            } catch (CairnException e) {
+                if (e.kind() == CairnException.Kind.TRIMMED || e.kind() == CairnException.Kind.DELETED) {
+                    console().error("To start at the records that remain, use --after or --since with --skip-removed");
+                }
+                throw e;
+            }
         }
     }
 

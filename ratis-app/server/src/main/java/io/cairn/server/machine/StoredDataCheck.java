@@ -132,20 +132,26 @@ public final class StoredDataCheck {
         return List.copyOf(unchecked);
     }
 
-    /** Rejects code that hides keys, as the old code does after a migration has moved them to a new prefix. */
+    /**
+     * Rejects code that hides keys, as the old code does after a migration has moved them to a new prefix. A shorter prefix
+     * does not count, because it gives the keys other names.
+     */
     private void requireView(Bytes covered, List<Bytes> prefixes) {
         KeyRange range = KeyRange.prefix(covered);
+        List<Bytes> inside = prefixes.stream().filter(range::contains).toList();
         AtomicInteger left = new AtomicInteger(FOREIGN_KEYS_MAX);
-        firstKeyOutside(prefixes, range)
+        firstKeyOutside(inside, range)
                 .ifPresent(first -> stored.scan(new KeyRange(first, range.end()), (key, value) -> {
-                    if (next.keys().covering(key).isEmpty()
+                    if (inside.stream()
+                                    .noneMatch(prefix -> KeyRange.prefix(prefix).contains(key))
                             && runningKeys(key).stream()
+                                    .filter(keys -> Bytes.utf8(keys.prefix()).equals(covered))
                                     .anyMatch(keys -> DeclaredKeys.problem(keys, key, value)
                                             .isEmpty())) {
                         throw unreadable(
                                 "the key " + shown(key),
-                                "it has no TypedKeys field for the prefix " + shown(covered)
-                                        + ", which the running code has");
+                                "it has no TypedKeys field for the prefix \"" + shown(covered)
+                                        + "\", which the running code has");
                     }
                     return left.decrementAndGet() > 0;
                 }));
