@@ -26,7 +26,7 @@ final class CursorDiagnosis {
     /** Returns whether there may be cursors that the user cannot see. */
     static boolean isPartial(CairnClient client) {
         try {
-            client.logs("").read(Start.last(0), 1).findAny();
+            var _ = client.logs("").read(Start.last(0), 1).findAny();
             return false;
         } catch (CairnException e) {
             return e.kind() == CairnException.Kind.PERMISSION_DENIED;

@@ -49,9 +49,10 @@ final class PeerPropertiesTest {
         String text = Files.readString(ROOT.resolve("conf/peer.properties"));
         // Leave listen-metrics-urls commented out. Setting it, even to its default, disables the fallback that applies
         // when the default port is in use.
+        // Likewise, a retention that is set also applies to a cluster from etcd.
         Path file = Files.writeString(
                 directory.resolve("all.properties"),
-                text.replaceAll("(?m)^#(?!listen-metrics-urls)(?=[a-z][a-z-]*=)", ""));
+                text.replaceAll("(?m)^#(?!listen-metrics-urls|auto-compaction-retention)(?=[a-z][a-z-]*=)", ""));
 
         assertEquals(
                 PeerConfigReader.read(new String[0], Map.of(), warning -> {}),

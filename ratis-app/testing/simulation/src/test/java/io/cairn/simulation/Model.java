@@ -87,6 +87,7 @@ final class Model {
         facts = after;
         if (afterTimers != null) {
             runTimers(afterTimers, calls);
+            learnSequences(records.subList(known, records.size()), afterTimers);
         }
         Check.NOTHING_THROWS.require(
                 !(outcome instanceof Outcome.Rejected rejected && rejected.reason() == Outcome.Reason.INTERNAL),

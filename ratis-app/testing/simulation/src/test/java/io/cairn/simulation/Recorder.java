@@ -80,8 +80,8 @@ final class Recorder implements Peer.Observer {
     public void beforeCommand(Scope scope) {
         TableOverlay rows = scope.rows().userData();
         timerRows = rows.accesses();
-        afterTimers =
-                peer.hasDueTimers() ? Facts.of(new LogView(() -> rows), rows, scope.timeMillis(), List.of()) : null;
+        LogView logs = new LogView(() -> rows);
+        afterTimers = peer.hasDueTimers() ? Facts.of(logs, rows, scope.timeMillis(), newRecords(logs)) : null;
         commandRows = -rows.accesses();
     }
 
@@ -153,14 +153,20 @@ final class Recorder implements Peer.Observer {
     }
 
     private Facts facts(boolean withRecords) {
-        return peer.read(view -> {
-            List<LogView.LogRecord> appended = new ArrayList<>();
-            LogReader reader = view.logs().reader(LogSelector.prefix(""));
-            Bookmark at = new Bookmark(withRecords ? model.facts.lastSequence() : reader.end(), reader.end());
-            while (at.after() < reader.end()) {
-                at = reader.read(at, appended::add);
-            }
-            return Facts.of(view.logs(), view.machine().table(), view.timeMillis(), appended);
-        });
+        return peer.read(view -> Facts.of(
+                view.logs(),
+                view.machine().table(),
+                view.timeMillis(),
+                withRecords ? newRecords(view.logs()) : List.of()));
+    }
+
+    private List<LogView.LogRecord> newRecords(LogView logs) {
+        List<LogView.LogRecord> appended = new ArrayList<>();
+        LogReader reader = logs.reader(LogSelector.prefix(""));
+        Bookmark at = new Bookmark(model.facts.lastSequence(), reader.end());
+        while (at.after() < reader.end()) {
+            at = reader.read(at, appended::add);
+        }
+        return appended;
     }
 }

@@ -15,6 +15,7 @@ import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Tenant;
 import io.cairn.store.model.Versions;
 import io.cairn.store.row.UserDataRows;
+import io.cairn.store.timer.Timers;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -536,19 +537,31 @@ final class CursorRules {
                 .min(Comparator.comparingLong(Progress::passed));
     }
 
+    /**
+     * Call before records are removed. A request to skip does not cover them, so it ends if they include an open job. The
+     * queue then reports the jobs that it has not dropped yet.
+     */
+    void endSkips(String log, LongSupplier through, List<Progress> cursors) {
+        Timers sweeps = rows.timers(UserDataRows.QUEUE_SWEEP);
+        for (Progress each : cursors) {
+            CursorId id = each.cursor().id();
+            if (versions.get().hasV21()
+                    && id.logs().matches(log)
+                    && sweeps.dueMillis(JobQueue.name(id)) != Timers.NEVER) {
+                JobQueue queue = JobQueue.load(rows.table(), id);
+                if (queue != null && queue.mayHaveJobIn(rows.table(), log, through.getAsLong())) {
+                    sweeps.cancel(JobQueue.name(id));
+                }
+            }
+        }
+    }
+
     /** Records the removal in each cursor that had not consumed the removed records. */
     void removed(LogRemoval removal, List<Progress> cursors) {
         for (Progress each : charged(cursors)) {
             CursorRow marked = each.cursor().missing(removal.upTo(each.needed()), each.passed());
             if (!marked.equals(each.cursor())) {
                 save(marked);
-            }
-            // An earlier request to skip does not cover this removal, so the queue reports the jobs that it has not
-            // dropped yet.
-            if (versions.get().hasV21()
-                    && removal.stops(each.cursor().id().logs(), each.cursor().after())) {
-                rows.timers(UserDataRows.QUEUE_SWEEP)
-                        .cancel(JobQueue.name(each.cursor().id()));
             }
         }
     }

@@ -8,6 +8,7 @@ import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.JobLoss;
+import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.UserDataUsage;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
@@ -15,6 +16,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -39,6 +41,9 @@ final class JobQueue {
 
     /** The maximum number of jobs that are in flight or wait for another attempt. */
     static final int OPEN_MAX = 100_000;
+
+    /** Each step of a search passes at least one job and one chunk. */
+    private static final int SEARCH_STEPS_MAX = 256;
 
     private static final long WAITING_JOB_BYTES = 80;
     private static final long NONE = Long.MAX_VALUE;
@@ -245,6 +250,28 @@ final class JobQueue {
                 .filter(sequence -> !ChunkIndex.hasRecord(table, sequence))
                 .forEach(skipped::add);
         sweepFrom = waiting == 0 ? null : new Waiting(0, 0, JobLoss.NONE, nextDueMillis);
+    }
+
+    /** Returns whether a log's records up to a sequence number include an open job, or if that takes too long to tell. */
+    boolean mayHaveJobIn(RowTable table, String log, long through) {
+        LogReader records = LogReader.of(table, LogSelector.log(log), "", ShardIndex.NONE);
+        long job = firstOpen(table, 0);
+        for (int step = 0; job <= through && step < SEARCH_STEPS_MAX; step++) {
+            long record = records.skip(job - 1) + 1;
+            if (record == job) {
+                return true;
+            }
+            job = firstOpen(table, record);
+        }
+        return job <= through;
+    }
+
+    private long firstOpen(RowTable table, long from) {
+        long first = Objects.requireNonNullElse(running.ceilingKey(from), NONE);
+        return table.first(new KeyRange(sequenceKey(Math.max(from, oldestWaiting)), sequenceKey(NONE)), 1).stream()
+                .mapToLong(row -> Math.min(first, LogRows.suffix(row.getKey())))
+                .findFirst()
+                .orElse(first);
     }
 
     /** Examines the next waiting jobs, and returns whether there are more. */

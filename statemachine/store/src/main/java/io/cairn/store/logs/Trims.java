@@ -25,6 +25,7 @@ record Trims(
      */
     LogHead trim(LogHead log, long before) {
         List<CursorRules.Progress> progress = cursors.progress(log.name(), () -> sequenceBefore(log, before));
+        cursors.endSkips(log.name(), () -> sequenceBefore(log, before), progress);
         Chunks.Cut cut = chunks.remove(log, before);
         LogRemoval trim =
                 new LogRemoval(cut.through(), new LogGap(LogGap.Kind.TRIMMED, log.name(), before), timeOf(cut));
@@ -43,6 +44,7 @@ record Trims(
     /** @param forced false to reject the command if a cursor that holds the retention has not consumed the log */
     void delete(LogHead log, boolean forced) {
         List<CursorRules.Progress> progress = cursors.progress(log.name(), log::lastSequence);
+        cursors.endSkips(log.name(), log::lastSequence, progress);
         LogGap gap = new LogGap(LogGap.Kind.DELETED, log.name(), 0);
         long lastMillis = Removals.lastTrimmedMillis(rows.table(), log);
         if (!log.isEmpty()) {
