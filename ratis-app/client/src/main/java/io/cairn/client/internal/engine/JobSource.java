@@ -36,6 +36,9 @@ final class JobSource implements Source, Committer.Target {
     /** How long the cluster may take to revoke a lease that has expired. */
     private static final Duration EXPIRY_DELAY = Duration.ofSeconds(2);
 
+    /** How long after a take the worker waits for its jobs, so that short ones share a commit and the next take. */
+    private static final Duration LINGER = Duration.ofMillis(2);
+
     private final Context context;
     private final EventLoop loop;
     private final Settings settings;
@@ -50,6 +53,7 @@ final class JobSource implements Source, Committer.Target {
     private boolean exists;
     private boolean isTaking;
     private long takeAt;
+    private long lingerUntil;
     private long lastReceipt;
 
     JobSource(Context context) {
@@ -71,13 +75,13 @@ final class JobSource implements Source, Committer.Target {
         } else {
             leave();
         }
-        // The jobs of one take share a commit, as far as they end before the last one starts.
-        if (ready.isEmpty() || ready.getFirst().runsAlone) {
+        boolean lingers = jobs.stream().anyMatch(job -> job.phase() == Task.Phase.RUNNING) && !loop.isDue(lingerUntil);
+        if (!lingers && (ready.isEmpty() || ready.getFirst().runsAlone)) {
             committer.flush();
         }
         committer.advance(stops);
         jobs.forEach(Job::keep);
-        if (mode == Engine.Mode.RUNNING && mayTake() && room() > 0) {
+        if (mode == Engine.Mode.RUNNING && !lingers && mayTake() && room() > 0) {
             take(room());
         }
     }
@@ -159,6 +163,7 @@ final class JobSource implements Source, Committer.Target {
     private void taken(TakeJobsResponse taken, TakeJobsRequest request, Hold hold) {
         isTaking = false;
         exists = true;
+        lingerUntil = loop.after(LINGER);
         takeOutage.ended();
         lastReceipt = taken.getReceipt() == 0 ? lastReceipt : taken.getReceipt();
         admit(taken.getJobsList().stream()
