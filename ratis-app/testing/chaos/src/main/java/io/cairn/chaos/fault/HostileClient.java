@@ -21,8 +21,8 @@ record HostileClient(Attack attack, Target target, Duration duration) implements
         PeerUnderTest victim = context.peer(target);
         try (QuietClient quiet = new QuietClient(victim);
                 Attacker attacker = new Attacker(victim)) {
-            attacker.begin(attack);
-            quiet.run(duration).ifPresent(failure -> context.violations().accept("starvation: " + failure));
+            quiet.run(() -> attacker.begin(attack), duration)
+                    .ifPresent(failure -> context.violations().accept("starvation: " + failure));
             context.log("hostile client of " + victim.name() + ": " + attacker.summary());
             context.log("quiet client: " + quiet.summary());
         }

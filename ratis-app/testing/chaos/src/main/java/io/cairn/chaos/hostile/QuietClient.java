@@ -8,6 +8,8 @@ import io.cairn.testkit.Await;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BooleanSupplier;
 
 /** A client with one small request at a time, which a peer under attack must serve without an error. Not thread-safe. */
 public final class QuietClient implements AutoCloseable {
@@ -28,17 +30,28 @@ public final class QuietClient implements AutoCloseable {
         Await.until("the quiet client is connected", connection::connected);
     }
 
-    /** Writes and reads for this long, then once more on a new connection. Returns the first failure, if any. */
-    public Optional<String> run(Duration duration) {
+    /**
+     * Writes and reads while an attack begins and for this long afterwards, then once more on a new connection. Returns the
+     * first failure, if any. A client that waited for the beginning would be idle, and a peer closes such connections first.
+     */
+    public Optional<String> run(Runnable beginning, Duration duration) {
+        CompletableFuture<Void> begun = CompletableFuture.runAsync(beginning, Thread::startVirtualThread);
+        Optional<String> early = roundsUntil(begun::isDone);
+        begun.join();
         long deadline = System.nanoTime() + duration.toNanos();
+        Optional<String> failure = early.or(() -> roundsUntil(() -> System.nanoTime() - deadline >= 0));
+        try (PeerClient fresh = peer.connect()) {
+            return failure.or(() -> round(fresh, "a new connection"));
+        }
+    }
+
+    private Optional<String> roundsUntil(BooleanSupplier isOver) {
         Optional<String> failure;
         do {
             failure = round(connection, "its connection");
             Await.pause(PACE);
-        } while (failure.isEmpty() && System.nanoTime() - deadline < 0);
-        try (PeerClient fresh = peer.connect()) {
-            return failure.or(() -> round(fresh, "a new connection"));
-        }
+        } while (failure.isEmpty() && !isOver.getAsBoolean());
+        return failure;
     }
 
     private Optional<String> round(PeerClient client, String which) {
