@@ -13,8 +13,12 @@ import io.cairn.store.command.RequestId;
 import io.cairn.store.command.Scope;
 import io.cairn.store.logs.AcquireCursor;
 import io.cairn.store.logs.Append;
+import io.cairn.store.logs.ClaimCursor;
 import io.cairn.store.logs.DeleteCursor;
 import io.cairn.store.logs.RetainPrefix;
+import io.cairn.store.logs.SettleJobs;
+import io.cairn.store.logs.TakeJobs;
+import io.cairn.store.logs.Trim;
 import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
@@ -36,6 +40,8 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** Covers what the simulation reaches too rarely, at the standard limits. */
 @Tag("thorough")
@@ -126,5 +132,41 @@ class RareCasesTest {
         peer.apply(new ForgetResults());
         peer.runTimers();
         assertEquals("(purged)", ((Outcome.TagConflict) peer.apply(second)).tag());
+    }
+
+    private Outcome.Taken take(CursorId queue) {
+        return (Outcome.Taken)
+                peer.apply(new TakeJobs(queue, "", OptionalLong.of(0), TakeJobs.COUNT_MAX, 60_000, 0, 0));
+    }
+
+    private void settle(CursorId queue, Outcome.Taken taken, SettleJobs.Verdict verdict, long millis) {
+        peer.apply(new SettleJobs(
+                queue,
+                taken.jobs().stream()
+                        .map(job -> new SettleJobs.Settlement(job.sequence(), taken.receipt(), verdict, millis))
+                        .toList()));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"COMPLETE", "RETRY"})
+    void shouldEndASkipOnlyIfAJobThatWasRemovedLaterNeedsItsRecord(SettleJobs.Verdict verdict) {
+        CursorId queue = new CursorId(LogSelector.prefix("in/"), "q");
+        fill(10_000, _ -> append("in/old", "t"));
+        for (Outcome.Taken taken = take(queue); !taken.jobs().isEmpty(); taken = take(queue)) {
+            settle(queue, taken, SettleJobs.Verdict.RETRY, 1000);
+        }
+        peer.apply(append("in/new", "t"));
+        Outcome.Taken running = take(queue);
+        peer.apply(new Trim("in/old", 10_001));
+        peer.apply(new ClaimCursor.SkipRemoved(queue, 0));
+
+        peer.apply(new Trim("in/new", 2));
+        settle(queue, running, verdict, 1001);
+        time.advance(Duration.ofSeconds(2));
+        take(queue);
+
+        assertEquals(
+                verdict == SettleJobs.Verdict.RETRY,
+                peer.read(view -> view.logs().shards(queue).getFirst().gap()) != null);
     }
 }

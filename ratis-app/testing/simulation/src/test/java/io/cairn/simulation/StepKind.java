@@ -15,6 +15,7 @@ enum StepKind {
     CANCEL(2, run -> run.writers.cancel()),
     SUBMIT(8, run -> run.writers.submit()),
     RETRY(5, run -> run.writers.retry()),
+    HANG(2, run -> run.writers.hang()),
     WAIT(14, run -> run.advance(run.dice.of(5, 50, 500, 1500, 4000))),
     TRIM(6, run -> run.operator.trim()),
     DELETE_LOG(2, run -> run.operator.deleteLog()),

@@ -68,7 +68,10 @@ final class Writers {
     }
 
     private NewRecord record() {
-        String kind = dice.chance(run.setup.badShare) ? dice.of(Consumers.BAD_KINDS) : "ok";
+        return record(dice.chance(run.setup.badShare) ? dice.of(Consumers.BAD_KINDS) : "ok");
+    }
+
+    private NewRecord record(String kind) {
         NewRecord record =
                 NewRecord.of(kind + " " + Dice.secret(++number) + " ".repeat(dice.of(0, 0, 0, 0, 0, 0, 30, 1100)));
         for (int tags = dice.of(0, 1, 1, 2); tags > 0; tags--) {
@@ -125,6 +128,12 @@ final class Writers {
 
     void append() {
         send(plain());
+    }
+
+    /** Gives a handler the time to pass its deadline and to ignore the interrupt. */
+    void hang() {
+        send(new Append("in/0", Records.labelled(List.of(record("hung"))), 0));
+        run.advance(4500);
     }
 
     void conditionalAppend() {

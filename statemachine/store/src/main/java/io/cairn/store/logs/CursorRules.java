@@ -538,7 +538,7 @@ final class CursorRules {
     }
 
     /**
-     * Call before records are removed. A request to skip does not cover them, so it ends if they include an open job. The
+     * Call before records are removed. A request to skip does not cover them, so it ends if they include a waiting job. The
      * queue then reports the jobs that it has not dropped yet.
      */
     void endSkips(String log, LongSupplier through, List<Progress> cursors) {
@@ -549,7 +549,7 @@ final class CursorRules {
                     && id.logs().matches(log)
                     && sweeps.dueMillis(JobQueue.name(id)) != Timers.NEVER) {
                 JobQueue queue = JobQueue.load(rows.table(), id);
-                if (queue != null && queue.mayHaveJobIn(rows.table(), log, through.getAsLong())) {
+                if (queue != null && queue.mayHaveWaitingJobIn(rows.table(), log, through.getAsLong())) {
                     sweeps.cancel(JobQueue.name(id));
                 }
             }

@@ -16,7 +16,6 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
-import java.util.Objects;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeMap;
@@ -252,26 +251,26 @@ final class JobQueue {
         sweepFrom = waiting == 0 ? null : new Waiting(0, 0, JobLoss.NONE, nextDueMillis);
     }
 
-    /** Returns whether a log's records up to a sequence number include an open job, or if that takes too long to tell. */
-    boolean mayHaveJobIn(RowTable table, String log, long through) {
+    /** Returns whether a log's records up to a sequence number include a waiting job, or if that takes too long to tell. */
+    boolean mayHaveWaitingJobIn(RowTable table, String log, long through) {
         LogReader records = LogReader.of(table, LogSelector.log(log), "", ShardIndex.NONE);
-        long job = firstOpen(table, 0);
+        long job = firstWaiting(table, 0);
         for (int step = 0; job <= through && step < SEARCH_STEPS_MAX; step++) {
             long record = records.skip(job - 1) + 1;
             if (record == job) {
                 return true;
             }
-            job = firstOpen(table, record);
+            job = firstWaiting(table, record);
         }
         return job <= through;
     }
 
-    private long firstOpen(RowTable table, long from) {
-        long first = Objects.requireNonNullElse(running.ceilingKey(from), NONE);
+    private long firstWaiting(RowTable table, long from) {
+
         return table.first(new KeyRange(sequenceKey(Math.max(from, oldestWaiting)), sequenceKey(NONE)), 1).stream()
-                .mapToLong(row -> Math.min(first, LogRows.suffix(row.getKey())))
+                .mapToLong(row -> LogRows.suffix(row.getKey()))
                 .findFirst()
-                .orElse(first);
+                .orElse(NONE);
     }
 
     /** Examines the next waiting jobs, and returns whether there are more. */
@@ -293,6 +292,10 @@ final class JobQueue {
     void park(LogRows rows, Waiting job) {
         if (skipped.remove(job.sequence())) {
             return;
+        }
+        if (sweepFrom != null && !ChunkIndex.hasRecord(rows.table(), job.sequence())) {
+            // The request to skip is older than this removal, and must not drop the job.
+            rows.timers(UserDataRows.QUEUE_SWEEP).cancel(name(cursor));
         }
         ByteWriter row = new ByteWriter(Long.BYTES).writeVarint(job.attempts());
         rows.put(

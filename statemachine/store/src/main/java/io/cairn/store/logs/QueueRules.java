@@ -88,6 +88,8 @@ record QueueRules(
         before.accept(queue);
         if (queue.sweep(rows)) {
             rows.timers(UserDataRows.QUEUE_SWEEP).schedule(JobQueue.name(id), 0);
+        } else {
+            rows.timers(UserDataRows.QUEUE_SWEEP).cancel(JobQueue.name(id));
         }
         return save(queue, cursor);
     }
