@@ -102,15 +102,11 @@ final class LiveDatabase {
 
     /** Deletes a database once its last view is closed. */
     private void retire(Database previous, Path directory) {
-        try {
-            retiring.incrementAndGet();
-            previous.retire(() -> {
-                delete(directory);
-                retiring.decrementAndGet();
-            });
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
-        }
+        retiring.incrementAndGet();
+        previous.retire(() -> {
+            delete(directory);
+            retiring.decrementAndGet();
+        });
     }
 
     private static void delete(Path directory) {

@@ -589,8 +589,6 @@ public final class Store implements ReplicatedState {
     public void skipLastFlush() {
         try (PinnedView view = pinned()) {
             view.database().skipLastFlush();
-        } catch (RocksDBException e) {
-            throw RocksFailures.writing(e);
         }
     }
 

@@ -19,7 +19,6 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
-import org.rocksdb.MutableDBOptions;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
 import org.rocksdb.RocksDB;
@@ -236,16 +235,14 @@ public final class Database {
      *
      * @param action run after the database closes, by the thread that releases the last reference
      */
-    public void retire(Runnable action) throws RocksDBException {
+    public void retire(Runnable action) {
         skipLastFlush();
         afterClose = action;
         release();
     }
 
     /** Makes closing discard the memtables. */
-    public void skipLastFlush() throws RocksDBException {
+    public void skipLastFlush() {
         flushOnClose = false;
-        rocks.setDBOptions(
-                MutableDBOptions.builder().setAvoidFlushDuringShutdown(true).build());
     }
 }

@@ -133,6 +133,8 @@ public final class RocksTuning implements AutoCloseable {
         database.setCreateIfMissing(create)
                 .setCreateMissingColumnFamilies(true)
                 .setAtomicFlush(true)
+                // Database decides whether to flush before it closes.
+                .setAvoidFlushDuringShutdown(true)
                 .setDbWriteBufferSize(options.memtableBytes())
                 .setMaxBackgroundJobs(BACKGROUND_JOBS)
                 .setMaxOpenFiles(MAX_OPEN_FILES)
