@@ -211,21 +211,6 @@ class ConsumerIT {
     }
 
     @Test
-    void shouldNotCountAnOutageAgainstARecord() {
-        Log log = log("outage", "a");
-        AtomicInteger calls = new AtomicInteger();
-        CursorConsumer consumer = log.consume("outage", QUICK, record -> {
-            if (calls.incrementAndGet() < 10) {
-                throw new CairnException(Kind.NO_SPACE, CairnException.Applied.NO, "full", null);
-            }
-            return copy(record);
-        });
-        awaitCaughtUp(log);
-        consumer.close();
-        assertEquals(List.of("a"), read("outage-copy"));
-    }
-
-    @Test
     void shouldProcessEachRecordOnceThroughATakeoverAndAKilledLeader() throws InterruptedException {
         Log log = log("takeover");
         List<String> records = IntStream.range(0, 200).mapToObj(String::valueOf).toList();

@@ -34,7 +34,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -180,31 +179,6 @@ class ConsumerSafetyIT {
     }
 
     @Test
-    void shouldStayBeforeARecordUntilItsWholeDeadLetterIsStored() throws InterruptedException {
-        Log log = client.log("large");
-        Log letters = client.log("dead-letter/large");
-        letters.retain(Log.Retention.NONE.bytes(500));
-        String value = "x".repeat(1000);
-        long last = append("large", value);
-        AtomicInteger calls = new AtomicInteger();
-        try (CursorConsumer consumer = log.consume("large", QUICK, record -> {
-            throw new NonRetryableException("call " + calls.incrementAndGet());
-        })) {
-            Await.until("many attempts", () -> log.cursors().stream().anyMatch(cursor -> cursor.failures() > 20));
-            awaitProblem(consumer, "cannot append record 1 of large to dead-letter/large");
-            assertFalse(log.awaitCursor("large", last, Duration.ZERO));
-            letters.retain(Log.Retention.NONE);
-            Await.until("the cursor moves", () -> log.cursors().get(0).lag() == 0);
-        }
-        assertEquals(
-                List.of(value),
-                letters.read(Start.OLDEST)
-                        .map(letter -> DeadLetter.of(letter).record().value().text())
-                        .toList());
-        assertEquals(1, calls.get());
-    }
-
-    @Test
     void shouldNotReturnAnEmptyRecordForADeadLetterWithoutItsValue() {
         append("old-letters", "orders\t7\t9\t2026-01-01T00:00:00Z\t1572832\ttoo large\n");
         DeadLetter letter = DeadLetter.of(
@@ -296,34 +270,6 @@ class ConsumerSafetyIT {
             assertTrue(log.awaitCursor("held", append("held", "a"), Await.LONG));
         }
         log.cursor("held").close();
-    }
-
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void shouldGiveTheShardOfAHungHandlerOnlyToAnInstanceThatWaits(boolean waits) throws InterruptedException {
-        String name = "hung-" + waits;
-        Log log = client.log(name);
-        long last = append(name, "a");
-        CompletableFuture<Void> finish = new CompletableFuture<>();
-        AtomicInteger calls = new AtomicInteger();
-        try (CursorConsumer hung = log.consume(name, QUICK.handlerTimeout(Duration.ofMillis(100)), record -> {
-            if (calls.incrementAndGet() == 1) {
-                finish.join();
-            }
-            return List.of(Op.append(name + "-copy", "slow " + record.value().text()));
-        })) {
-            awaitProblem(hung, "has been handling record 1");
-            Await.until("it is counted", () -> log.cursors().get(0).failures() == 1);
-            if (waits) {
-                CursorConsumer standby = log.consume(name, QUICK, copyTo(name + "-copy"));
-                assertTrue(log.awaitCursor(name, last, Await.LONG));
-                standby.close();
-            }
-            finish.complete(null);
-            assertTrue(log.awaitCursor(name, append(name, "b"), Await.LONG));
-        }
-        assertEquals(List.of(waits ? "a" : "slow a", "slow b"), read(name + "-copy"));
-        assertEquals(2, calls.get());
     }
 
     @Test

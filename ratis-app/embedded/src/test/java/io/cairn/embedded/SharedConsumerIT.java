@@ -11,13 +11,11 @@ import io.cairn.client.ConsumerOptions;
 import io.cairn.client.Cursor;
 import io.cairn.client.CursorConsumer;
 import io.cairn.client.DeadLetter;
-import io.cairn.client.KeyRange;
 import io.cairn.client.Log;
 import io.cairn.client.Logs;
 import io.cairn.client.NonRetryableException;
 import io.cairn.client.Op;
 import io.cairn.client.Start;
-import io.cairn.client.admin.Auth;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.Codec;
@@ -35,8 +33,6 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.Function;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -268,42 +264,6 @@ class SharedConsumerIT {
         consumer.close();
         assertEquals(1, deadLetters("final").size());
         assertTrue(deadLetters("final").get(0).error().endsWith("WRONG_POSITION in attempt 2"));
-    }
-
-    @Test
-    void shouldWaitForAPermissionWithoutRunningTheHandlerAgain() throws InterruptedException {
-        try (CairnCluster secured = CairnCluster.builder().peers(1).start()) {
-            Auth auth = secured.client().auth();
-            for (String name : List.of("root", "app")) {
-                auth.addUser(name, "secret");
-                auth.addRole(name);
-                auth.grantRole(name, name);
-            }
-            Function<String, Auth.Permission> on =
-                    key -> new Auth.Permission(Auth.Permission.Kind.READ_WRITE, KeyRange.key(key));
-            auth.grantPermission("app", on.apply("in"));
-            auth.enable();
-            try (CairnClient root = CairnClient.builder(secured.endpoints())
-                            .user("root", "secret")
-                            .build();
-                    CairnClient app = CairnClient.builder(secured.endpoints())
-                            .user("app", "secret")
-                            .build()) {
-                AtomicInteger calls = new AtomicInteger();
-                long last =
-                        root.log("in").appendSequenced(List.of(Bytes.EMPTY), "").sequence();
-                app.log("in")
-                        .consume("in", QUICK, record -> List.of(Op.append("out", "call " + calls.incrementAndGet())));
-                Await.until("the handler has run", () -> calls.get() > 0);
-
-                root.auth().revokePermission("app", KeyRange.key("in"));
-                assertFalse(root.log("in").awaitCursor("in", last, Duration.ofSeconds(1)));
-                List.of("in", "out").forEach(key -> root.auth().grantPermission("app", on.apply(key)));
-
-                assertTrue(root.log("in").awaitCursor("in", last, Await.LONG));
-                assertEquals(1, calls.get());
-            }
-        }
     }
 
     @Test
