@@ -8,7 +8,7 @@
 # its Raft log, installs a snapshot and serves requests. The archive contains the classes that this peer loaded and the
 # profiles of the methods that it compiled. With the archive, startup takes less than half of the CPU time.
 #
-# The peer also serves two minutes of writes, so that later peers reach their full speed sooner.
+# The peer also serves two minutes of writes, jobs and reads, so that later peers reach their full speed sooner.
 # --quick shortens that part. start-cluster.sh runs the script with --quick if there is no archive.
 #
 # dev/image.sh passes --image ROOT to create the archive of the image whose root file system is ROOT.
@@ -26,7 +26,7 @@ readonly APPEND_LAG_SECONDS=30
 readonly LOAD=(--clients=16 --warmup=0s --val-size=256 --key-space=1000)
 # This many appends make the JVM record the append path as code to compile.
 readonly APPENDS=150
-# For how many seconds the peer serves single writes in each role, with and without --quick. The optimizing compiler
+# For how many seconds the peer serves single requests in each role, with and without --quick. The optimizing compiler
 # needs about 15,000 calls of a method.
 readonly TRAINING_SECONDS=60 QUICK_TRAINING_SECONDS=15
 # The first peer writes the archive. The other two form a majority while it is down.
@@ -218,9 +218,10 @@ print_for() {
 # append_for SECONDS RECORDS
 append_for() { append "$1" print_for "$@"; }
 
-# train: mostly sends one write at a time, which runs the code of each Raft log entry most often.
+# train: mostly sends one request at a time, which runs the code of each Raft log entry most often.
 train() {
-  append_for $((training * 3 / 5)) 1
+  append_for $((training / 5)) 1
+  attempt train "127.0.0.1:${clients[0]}" $((training * 2 / 5))
   append_for $((training / 15)) 1000
   on 0 bench put --duration=$((training / 3))s --warmup=0s
 }

@@ -2,6 +2,7 @@ package io.cairn.cli;
 
 import io.cairn.cli.text.Console;
 import io.cairn.cli.text.ExitCode;
+import io.cairn.client.CairnException;
 import io.cairn.common.concurrent.DaemonThreads;
 import java.io.BufferedReader;
 import java.io.FileInputStream;
@@ -11,6 +12,7 @@ import java.io.InputStreamReader;
 import java.io.OutputStream;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 
 /**
  * Runs a sequence of commands in one JVM for {@code scripts/prepare.sh}, which would otherwise spend much of its time on
@@ -18,7 +20,7 @@ import java.nio.charset.StandardCharsets;
  *
  * <p>Each line of standard input holds the arguments of one command, separated by tabs. The response is a line with the
  * command's exit code. If a line ends with {@code &}, the command runs in the background, and the response is 0. The
- * output of the commands is discarded, and their errors go to standard error.
+ * output of the commands is discarded, and their errors go to standard error. The line {@code train ENDPOINT SECONDS} runs the {@link Training}.
  */
 final class CommandLoop {
     private static final String BACKGROUND = "\t&";
@@ -54,6 +56,19 @@ final class CommandLoop {
             DaemonThreads.start("background-command", () -> execute(console, command));
             return ExitCode.OK;
         }
-        return Cairn.run(console, line.split("\t"));
+        String[] words = line.split("\t");
+        return words[0].equals("train")
+                ? train(console, words[1], Duration.ofSeconds(Long.parseLong(words[2])))
+                : Cairn.run(console, words);
+    }
+
+    private static int train(Console console, String endpoint, Duration time) {
+        try {
+            Training.run(endpoint, time);
+            return ExitCode.OK;
+        } catch (CairnException | InterruptedException e) {
+            console.err().println("the training has failed: " + e);
+            return ExitCode.ERROR;
+        }
     }
 }
