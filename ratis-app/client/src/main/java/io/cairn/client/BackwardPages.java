@@ -3,6 +3,7 @@ package io.cairn.client;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.client.internal.Errors;
+import io.cairn.client.internal.Wire;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -43,6 +44,7 @@ final class BackwardPages {
         if (!page.hasBackwardsFrom()) {
             throw Errors.ignored("read backwards");
         }
-        return page.getRecordsList().stream().map(record -> LogRecord.of(record, source.text(), source.tag()));
+        return page.getRecordsList().stream()
+                .map(record -> Wire.record(record, source.text()).requireTag(source.tag()));
     }
 }

@@ -18,7 +18,7 @@ import java.util.Optional;
  * }</pre>
  *
  * <p>Only one thread may read from a subscriber, but any thread may close it. All subscribers of a client share one
- * stream. Up to 16 of them buffer five pages of 256 KiB each, and any others two pages.
+ * stream. Up to 16 of them buffer about 4 MiB each, and any others 512 KiB.
  *
  * <p>A subscriber fails permanently with a {@link CairnException} of one of these kinds:
  *

@@ -14,6 +14,9 @@ import io.cairn.api.etcd.RangeResponse;
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.etcd.TxnResponse;
+import io.cairn.api.log.LogGrpc;
+import io.cairn.api.log.ReadRequest;
+import io.cairn.api.log.ReadResponse;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.api.machine.QueryRequest;
 import io.cairn.api.machine.QueryResponse;
@@ -64,6 +67,10 @@ final class KvCalls {
             (query, due) -> read(MachineGrpc.getQueryMethod(), query, due),
             BatchedRequest.Builder::setQuery,
             BatchedResult::getQuery);
+    private final Protocol<ReadRequest, ReadResponse> pages = new SingleRequests<>(
+            (page, due) -> read(LogGrpc.getReadMethod(), page, due),
+            BatchedRequest.Builder::setRead,
+            BatchedResult::getRead);
     private final Protocol<PutRequest, PutResponse> puts = new SingleRequests<>(
             (put, due) -> write(KVGrpc.getPutMethod(), SessionGrpc.getPutMethod(), put, due),
             BatchedRequest.Builder::setPut,
@@ -125,6 +132,13 @@ final class KvCalls {
 
     <Q, A> CompletableFuture<A> read(MethodDescriptor<Q, A> method, Q request, Supplier<Metadata> headers) {
         return reads.submit(deadline -> calls.anywhere(method, request, headers, Effect.NONE, deadline.left()));
+    }
+
+    /** Only a read of one whole log may share a batch, because the others scan. */
+    CompletableFuture<ReadResponse> read(ReadRequest request) {
+        return request.hasLog() && request.getTag().isEmpty()
+                ? readPipeline.add(pages, request)
+                : read(LogGrpc.getReadMethod(), request);
     }
 
     CompletableFuture<RangeResponse> read(KeyRange range, GetOptions options) {

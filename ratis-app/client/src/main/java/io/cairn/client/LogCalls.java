@@ -94,7 +94,11 @@ final class LogCalls implements AutoCloseable {
     }
 
     CompletableFuture<ReadResponse> readAsync(ReadRequest.Builder request) {
-        return keys.read(LogGrpc.getReadMethod(), request.build());
+        return keys.read(request.build());
+    }
+
+    FollowStream.Subscription continueRead(ReadRequest request, long clusterId, long limit) {
+        return subscribers.continueRead(request, clusterId, limit);
     }
 
     Follower follow(LogSource source, Start start) {

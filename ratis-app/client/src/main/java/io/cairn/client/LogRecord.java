@@ -1,8 +1,6 @@
 package io.cairn.client;
 
-import io.cairn.api.log.StoredRecord;
 import io.cairn.client.internal.Errors;
-import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
 import java.time.Instant;
@@ -49,16 +47,15 @@ public record LogRecord(
     }
 
     /**
-     * Converts a stored record.
+     * Returns this record, unless the peer has ignored the tag of a read.
      *
-     * @param log the log that was read, which is used unless the record names its own log
      * @param tag the tag that was requested, or empty
      */
-    static LogRecord of(StoredRecord wire, String log, String tag) {
-        if (!tag.isEmpty() && !wire.getTagsList().contains(tag)) {
+    LogRecord requireTag(String tag) {
+        if (!tag.isEmpty() && !tags.contains(tag)) {
             throw Errors.ignored("read by tag");
         }
-        return Wire.record(wire, log);
+        return this;
     }
 
     /** Returns the value, decoded with {@code codec}. See also {@link Log#typed}. */

@@ -45,8 +45,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
 
     /**
      * Reads the records from {@code start} to the current end, which includes every append that was acknowledged before
-     * this call. The stream fetches further pages as it is consumed. If records are removed in the meantime, the stream
-     * fails as a {@link Follower} does. The stream is not thread-safe.
+     * this call. After its first page, the stream reads ahead as a {@link Follower} does, and counts as a subscriber until it ends, is closed, or is no longer reachable. It fails like one if records are removed in the meantime, and also if no peer serves it for the request timeout. The stream is not thread-safe.
      */
     public final Stream<LogRecord> read(Start start) {
         return read(start, Long.MAX_VALUE);

@@ -1,11 +1,9 @@
 package io.cairn.client;
 
-import io.cairn.api.log.StoredRecord;
 import io.cairn.client.internal.FollowStream;
+import io.cairn.client.internal.PageRecords;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
-import java.util.Collections;
-import java.util.Iterator;
 import java.util.Optional;
 
 /**
@@ -16,7 +14,7 @@ final class LogSubscriber implements Follower {
     private final FollowStream.Subscription subscription;
     private final String log;
     private final String tag;
-    private Iterator<StoredRecord> page = Collections.emptyIterator();
+    private PageRecords page = PageRecords.NONE;
     private long checked;
 
     /** The sequence number of the last record that was returned, or 0. */
@@ -42,10 +40,10 @@ final class LogSubscriber implements Follower {
             if (taken.records().isEmpty()) {
                 return Optional.empty();
             }
-            page = taken.records().iterator();
+            page = new PageRecords(taken.records(), log);
             checked = taken.checked();
         }
-        LogRecord record = LogRecord.of(page.next(), log, tag);
+        LogRecord record = page.next().requireTag(tag);
         last = record.sequence();
         return Optional.of(record);
     }

@@ -106,6 +106,9 @@ public record NewRecord(Bytes value, Map<String, String> headers, Set<String> ta
 
     private static Set<String> checkTags(Set<String> tags) {
         require(tags.size() <= TAGS_MAX, "a record can have at most " + TAGS_MAX + " tags");
+        if (tags.size() == 1) {
+            return Collections.singleton(checkTag(tags.iterator().next()));
+        }
         Set<String> sorted = new TreeSet<>();
         tags.forEach(tag -> sorted.add(checkTag(tag)));
         return Collections.unmodifiableSet(sorted);
@@ -144,11 +147,22 @@ public record NewRecord(Bytes value, Map<String, String> headers, Set<String> ta
     }
 
     private static long utf8Length(String text) {
+        if (isAscii(text)) {
+            return text.length();
+        }
         Bytes encoded = Bytes.utf8(text);
         require(
                 encoded.text().equals(text),
                 "a header or a tag has half of a surrogate pair, which UTF-8 cannot store");
         return encoded.length();
+    }
+
+    private static boolean isAscii(String text) {
+        int bits = 0;
+        for (int i = 0; i < text.length(); i++) {
+            bits |= text.charAt(i);
+        }
+        return bits < 0x80;
     }
 
     private static void require(boolean valid, String rule) {

@@ -32,6 +32,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -143,6 +144,28 @@ class WorkQueueIT {
             log.deleteCursor("q");
             Await.until("the deletion stops the worker", () -> worker.stopped().isCompletedExceptionally());
         }
+    }
+
+    @Test
+    void shouldWakeFewOfManyIdleWorkersForAJob() {
+        Log log = client.log("herd");
+        List<CursorConsumer> workers = Stream.generate(() -> log.work("q", QUICK, WorkQueueIT::copy))
+                .limit(40)
+                .toList();
+
+        Await.until("all wait", () -> workers.stream().allMatch(CursorConsumer::isActive));
+        log.append("first");
+        results("herd-done", 1);
+        long before = takes.get();
+        for (int job = 2; job <= 11; job++) {
+            log.append("job");
+            results("herd-done", job);
+        }
+
+        // Some workers may still have been starting.
+        assertTrue(takes.get() - before < workers.size() + 10 * 10, takes.get() - before + " takes");
+        workers.forEach(CursorConsumer::stop);
+        workers.forEach(CursorConsumer::close);
     }
 
     @Test

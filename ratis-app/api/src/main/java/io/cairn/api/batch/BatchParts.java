@@ -22,6 +22,7 @@ public final class BatchParts {
             case APPEND -> LogGrpc.getAppendMethod();
             case SUBMIT -> MachineGrpc.getSubmitMethod();
             case QUERY -> MachineGrpc.getQueryMethod();
+            case READ -> LogGrpc.getReadMethod();
             case REQUEST_NOT_SET -> null;
         };
     }
@@ -36,6 +37,7 @@ public final class BatchParts {
             case APPEND -> request.getAppend();
             case SUBMIT -> request.getSubmit();
             case QUERY -> request.getQuery();
+            case READ -> request.getRead();
             case REQUEST_NOT_SET -> request;
         };
     }
@@ -50,6 +52,7 @@ public final class BatchParts {
             case APPEND -> result.getAppend();
             case SUBMIT -> result.getSubmit();
             case QUERY -> result.getQuery();
+            case READ -> result.getRead();
             case ERROR, RESULT_NOT_SET -> BatchedResult.getDefaultInstance();
         };
     }

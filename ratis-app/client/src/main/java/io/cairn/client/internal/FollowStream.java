@@ -54,8 +54,11 @@ public final class FollowStream implements AutoCloseable {
 
     private static final Executor AFTER_SECOND = Delays.after(1, TimeUnit.SECONDS);
 
-    /** How many pages a peer may send ahead of the reader. With fewer, the peer and the reader wait for each other. */
-    private static final int PAGES_AHEAD = 4;
+    /** How many units of 256 KiB a peer may send ahead of the reader. With fewer, the peer and the reader wait for each other. */
+    private static final int PAGES_AHEAD = 8;
+
+    /** The size of the pages that are sent ahead. */
+    private static final int PAGE_BYTES = 1 << 20;
 
     /** How many subscriptions get {@link #PAGES_AHEAD} pages. The others get one, which bounds the client's memory. */
     private static final int READ_AHEAD_SUBSCRIPTIONS_MAX = 16;
@@ -84,7 +87,16 @@ public final class FollowStream implements AutoCloseable {
 
     /** Subscribes to the records that the request selects. Does not block. */
     public Subscription subscribe(ReadRequest request) {
-        return add(FollowRequest.newBuilder().setCreate(request).setWindowed(true), () -> {});
+        return add(creation(request.toBuilder()), 0, () -> {});
+    }
+
+    /** Subscribes to at most {@code limit} further records of a read that this cluster has begun. Does not block. */
+    public Subscription continueRead(ReadRequest request, long clusterId, long limit) {
+        return add(creation(request.toBuilder()).setLimit(limit), clusterId, () -> {});
+    }
+
+    private static FollowRequest.Builder creation(ReadRequest.Builder request) {
+        return FollowRequest.newBuilder().setCreate(request.setRuns(true)).setWindowed(true);
     }
 
     /**
@@ -99,14 +111,13 @@ public final class FollowStream implements AutoCloseable {
                 .setAfter(acquired.getAfter())
                 .setChecked(acquired.getEpoch());
         return add(
-                FollowRequest.newBuilder()
-                        .setCreate(
+                creation(
                                 cursor.hasPrefix()
                                         ? request.setPrefix(cursor.getPrefix()).setShard(cursor.getShard())
                                         : request.setLog(cursor.getLog()))
-                        .setWindowed(true)
                         .setCursor(cursor.getName())
                         .setEpoch(acquired.getEpoch()),
+                0,
                 listener);
     }
 
@@ -116,23 +127,25 @@ public final class FollowStream implements AutoCloseable {
      * @param listener runs when a peer accepts the watch, after each change and after a failure, on any thread, and must not block
      */
     public Subscription watch(CursorName cursor, Runnable listener) {
-        return add(FollowRequest.newBuilder().setWatchCursor(cursor), listener);
+        return add(FollowRequest.newBuilder().setWatchCursor(cursor), 0, listener);
     }
 
     /** Like {@link #watch}, but the listener runs once, when a work queue may have a job. */
     public Subscription awaitJobs(CursorName queue, Runnable listener) {
-        return add(FollowRequest.newBuilder().setAwaitJobs(queue), listener);
+        return add(FollowRequest.newBuilder().setAwaitJobs(queue), 0, listener);
     }
 
-    private Subscription add(FollowRequest.Builder creation, Runnable listener) {
+    /** @param clusterId the only cluster that may serve the subscription, or 0 for the first that accepts it */
+    private Subscription add(FollowRequest.Builder creation, long clusterId, Runnable listener) {
         lock.lock();
         try {
             if (creation.hasCreate() && readingAhead < READ_AHEAD_SUBSCRIPTIONS_MAX) {
                 readingAhead++;
-                creation.setPagesAhead(PAGES_AHEAD);
+                creation.setPagesAhead(PAGES_AHEAD).setPageBytes(PAGE_BYTES);
             }
             Subscription subscription =
                     new Subscription(creation.setId(++lastId).build(), listener);
+            subscription.clusterId = clusterId;
             subscriptions.put(subscription.id, subscription);
             if (call != null) {
                 subscription.create(call);
@@ -220,6 +233,9 @@ public final class FollowStream implements AutoCloseable {
 
         private @Nullable CairnException failure;
 
+        /** The last transient failure. */
+        private @Nullable CairnException interruption;
+
         private Subscription(FollowRequest creation, Runnable listener) {
             this.id = creation.getId();
             this.creation = creation;
@@ -240,6 +256,37 @@ public final class FollowStream implements AutoCloseable {
                     left = changed.awaitNanos(left);
                 }
                 return poll();
+            } finally {
+                lock.unlock();
+            }
+        }
+
+        /**
+         * Waits for the next page of a read, and returns no records once the subscription has passed a sequence number.
+         *
+         * @throws CairnException also if no peer has served the subscription for the request timeout, or the thread is interrupted
+         */
+        public List<StoredRecord> takeThrough(long end) {
+            lock.lock();
+            try {
+                Deadline deadline = Deadline.after(requestTimeout);
+                while (pages.isEmpty() && request.getAfter() < end && failure == null) {
+                    if (isConnected()) {
+                        deadline = Deadline.after(requestTimeout);
+                    } else if (deadline.left().isZero()) {
+                        end(
+                                interruption != null
+                                        ? interruption
+                                        : new CairnException(
+                                                Kind.TIMEOUT, Applied.NO, "no peer has continued the read", null));
+                        break;
+                    }
+                    changed.awaitNanos(Math.min(deadline.left().toNanos(), HEARTBEAT_INTERVAL.toNanos()));
+                }
+                return pages.isEmpty() && request.getAfter() >= end ? List.of() : poll().records();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                throw new CairnException(Kind.CANCELLED, Applied.NO, "interrupted while waiting", e);
             } finally {
                 lock.unlock();
             }
@@ -324,6 +371,7 @@ public final class FollowStream implements AutoCloseable {
          */
         private void onRejected(CairnException why) {
             if (clusterId != 0 && why.isTransient()) {
+                interruption = why;
                 created = null;
             } else {
                 end(why);
@@ -335,6 +383,7 @@ public final class FollowStream implements AutoCloseable {
          * like an idle log.
          */
         private void endUnlessAccepted(CairnException why) {
+            interruption = why;
             if (clusterId == 0
                     && ++failedCalls >= connections.endpoints().size()
                     && acceptedBy.left().isZero()) {

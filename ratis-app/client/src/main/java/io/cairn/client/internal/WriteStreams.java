@@ -16,16 +16,18 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BiConsumer;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Sends the consecutive appends or commands of a session over one long-lived stream (see {@code session.proto}). Starting a
- * call for each write would account for a tenth of its latency. To its caller, each write is still a unary call. There
+ * call for each write would account for a tenth of its latency. Reads of logs share a few such streams, each of which has one read in flight. To its caller, each request is still a unary call. There
  * is one instance per connection. Thread-safe.
  */
 final class WriteStreams implements ClientInterceptor {
@@ -53,11 +55,24 @@ final class WriteStreams implements ClientInterceptor {
     private static final Status INTERRUPTED = Status.UNAVAILABLE.withDescription("the stream of writes was closed");
 
     private static final Map<MethodDescriptor<?, ?>, MethodDescriptor<?, ?>> STREAM_METHODS = Map.of(
-            LogGrpc.getAppendMethod(), LogGrpc.getAppendStreamMethod(),
-            MachineGrpc.getSubmitMethod(), MachineGrpc.getSubmitStreamMethod());
+            LogGrpc.getAppendMethod(),
+            LogGrpc.getAppendStreamMethod(),
+            LogGrpc.getReadMethod(),
+            LogGrpc.getReadStreamMethod(),
+            MachineGrpc.getSubmitMethod(),
+            MachineGrpc.getSubmitStreamMethod());
 
-    /** The streams that accept writes, by session ID. */
+    /** The keys of the streams of reads. Further concurrent reads wait for a batch. */
+    private static final List<String> READ_KEYS =
+            IntStream.range(0, Pipeline.EAGER_MAX).mapToObj(i -> "read " + i).toList();
+
+    /** How long reads have calls of their own after the peer has refused their stream. */
+    private static final Duration REFUSAL_TIME = Duration.ofSeconds(10);
+
+    /** The streams that accept requests, by session ID or by one of {@link #READ_KEYS}. */
     private final Map<String, Stream<?, ?>> open = new ConcurrentHashMap<>();
+
+    private volatile Deadline refusesReadsUntil = Deadline.after(Duration.ZERO);
 
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
@@ -104,6 +119,32 @@ final class WriteStreams implements ClientInterceptor {
 
         @Override
         public void halfClose() {
+            if (isRead()) {
+                sendRead();
+            } else {
+                sendWrite();
+            }
+        }
+
+        private boolean isRead() {
+            return method.equals(LogGrpc.getReadMethod());
+        }
+
+        private void sendRead() {
+            for (String key : refusesReadsUntil.left().isZero() ? READ_KEYS : List.<String>of()) {
+                Stream<?, ?> stream = open.get(key);
+                if (stream == null) {
+                    new Stream<>(this, key, null).start(this);
+                    return;
+                }
+                if (stream.join(this, null)) {
+                    return;
+                }
+            }
+            sendAlone();
+        }
+
+        private void sendWrite() {
             Session session = Session.of(headers);
             if (session == null || isOversized()) {
                 sendAlone();
@@ -117,7 +158,7 @@ final class WriteStreams implements ClientInterceptor {
                 listener.onClose(INTERRUPTED, new Metadata());
             } else {
                 Optional.ofNullable(stream).ifPresent(Stream::retire);
-                new Stream<>(this, session).start(this);
+                new Stream<>(this, session.id(), session).start(this);
             }
         }
 
@@ -157,8 +198,12 @@ final class WriteStreams implements ClientInterceptor {
         /** The writes that have no response yet, oldest first. */
         private final Queue<Write<Q, A>> running = new ArrayDeque<>();
 
-        /** The session, with the sequence number of the next write. */
-        private Session next;
+        private final String key;
+
+        /** The session, with the sequence number of the next write. Null in a stream of reads. */
+        private @Nullable Session next;
+
+        private boolean accepted;
 
         private boolean pipelined;
         private boolean retired;
@@ -171,7 +216,8 @@ final class WriteStreams implements ClientInterceptor {
         private @Nullable Deadline nextCheck;
 
         @SuppressWarnings("unchecked") // A stream has the messages of its unary method.
-        Stream(Write<Q, A> first, Session session) {
+        Stream(Write<Q, A> first, String key, @Nullable Session session) {
+            this.key = key;
             this.method = first.method;
             this.call = first.channel.newCall(
                     (MethodDescriptor<Q, A>) STREAM_METHODS.get(method), first.options.withDeadline(null));
@@ -179,9 +225,9 @@ final class WriteStreams implements ClientInterceptor {
         }
 
         synchronized void start(Write<Q, A> first) {
-            Metadata headers = next.headers();
+            Metadata headers = next == null ? new Metadata() : next.headers();
             headers.put(PIPELINE, "true");
-            open.put(next.id(), this);
+            open.put(key, this);
             // The write is added first, because gRPC may close the call while it starts.
             running.add(first);
             call.start(this, headers);
@@ -191,15 +237,15 @@ final class WriteStreams implements ClientInterceptor {
             }
         }
 
-        synchronized boolean canPipeline(Session write) {
-            return pipelined && !retired && next.equals(write);
+        synchronized boolean canPipeline(@Nullable Session write) {
+            return pipelined && !retired && Objects.equals(next, write);
         }
 
         @SuppressWarnings("unchecked") // A write with this stream's method has its messages.
-        synchronized boolean join(Write<?, ?> write, Session session) {
+        synchronized boolean join(Write<?, ?> write, @Nullable Session session) {
             boolean joins = method.equals(write.method)
                     && (running.isEmpty()
-                            ? !retired && next.equals(session)
+                            ? !retired && Objects.equals(next, session)
                             : write.options.getOption(PIPELINED) && canPipeline(session));
             if (joins) {
                 running.add((Write<Q, A>) write);
@@ -210,7 +256,7 @@ final class WriteStreams implements ClientInterceptor {
         }
 
         private void send(Write<Q, A> write) {
-            next = next.plus(1);
+            next = next == null ? null : next.plus(1);
             used = true;
             checkWithin(write.remainingNanos());
             write.canceller = (message, cause) ->
@@ -263,11 +309,12 @@ final class WriteStreams implements ClientInterceptor {
 
         private void stopAccepting() {
             retired = true;
-            open.remove(next.id(), this);
+            open.remove(key, this);
         }
 
         @Override
         public synchronized void onHeaders(Metadata headers) {
+            accepted = true;
             pipelined = headers.containsKey(PIPELINE);
         }
 
@@ -288,7 +335,12 @@ final class WriteStreams implements ClientInterceptor {
         public void onClose(Status status, Metadata trailers) {
             List<Write<Q, A>> writes;
             Status ofOldest;
+            boolean isRefused;
             synchronized (this) {
+                isRefused = next == null
+                        && !accepted
+                        && (status.getCode() == Status.Code.UNIMPLEMENTED
+                                || status.getCode() == Status.Code.RESOURCE_EXHAUSTED);
                 stopAccepting();
                 writes = List.copyOf(running);
                 running.clear();
@@ -296,6 +348,11 @@ final class WriteStreams implements ClientInterceptor {
                 ofOldest = cancelled != null
                         ? cancelled
                         : writes.size() == 1 || trailers.containsKey(PIPELINE) ? status : INTERRUPTED;
+            }
+            if (isRefused) {
+                refusesReadsUntil = Deadline.after(REFUSAL_TIME);
+                writes.forEach(Write::sendAlone);
+                return;
             }
             for (int i = 0; i < writes.size(); i++) {
                 writes.get(i)

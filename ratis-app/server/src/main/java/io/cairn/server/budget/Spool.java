@@ -36,8 +36,8 @@ public final class Spool extends OutputStream {
     private final BooleanSupplier awaitSpace;
     private final AtomicInteger references = new AtomicInteger(1);
 
-    /** The full chunks on the heap. The list is empty once the spool has moved to a file. */
-    private final List<byte[]> chunks = new ArrayList<>();
+    /** The chunks before the tail, whose positions never change. The list is empty once the spool has moved to a file. */
+    private final List<ByteBuffer> chunks = new ArrayList<>();
 
     private byte[] tail = {};
     private int tailBytes;
@@ -88,6 +88,24 @@ public final class Spool extends OutputStream {
         }
     }
 
+    /** Adds the remaining bytes of a heap buffer, without a copy if memory allows. Nobody may change them afterwards. */
+    public void share(ByteBuffer bytes) {
+        int retained = bytes.array().length;
+        if (file != null
+                || memoryShort
+                || size + retained > spools.memoryBytesOfOne()
+                || !spools.memory().tryAcquire(retained)) {
+            write(bytes.array(), bytes.arrayOffset() + bytes.position(), bytes.remaining());
+            return;
+        }
+        memoryCharged += retained;
+        chunks.add(ByteBuffer.wrap(tail, 0, tailBytes));
+        chunks.add(bytes.slice());
+        size += bytes.remaining();
+        tail = new byte[0];
+        tailBytes = 0;
+    }
+
     private void growTail(int wanted) {
         int length = (int) Math.min(CHUNK_BYTES, Math.max(2L * tail.length, (long) tailBytes + wanted));
         int more = length - tail.length;
@@ -106,7 +124,7 @@ public final class Spool extends OutputStream {
                 && spools.memory().tryAcquire(CHUNK_BYTES);
         if (staysInMemory) {
             memoryCharged += CHUNK_BYTES;
-            chunks.add(tail);
+            chunks.add(ByteBuffer.wrap(tail));
             tail = new byte[CHUNK_BYTES];
             tailBytes = 0;
         } else {
@@ -120,8 +138,8 @@ public final class Spool extends OutputStream {
         try {
             FileChannel to = file == null ? spools.openFile() : file;
             file = to;
-            for (byte[] chunk : chunks) {
-                writeFully(to, ByteBuffer.wrap(chunk));
+            for (ByteBuffer chunk : chunks) {
+                writeFully(to, chunk.duplicate());
             }
             writeFully(to, ByteBuffer.wrap(tail, 0, tailBytes));
         } catch (IOException e) {
@@ -147,7 +165,9 @@ public final class Spool extends OutputStream {
 
     private static void writeFully(FileChannel to, ByteBuffer bytes) throws IOException {
         while (bytes.hasRemaining()) {
-            to.write(bytes);
+            // The JDK writes through a direct buffer that is as large as the write, and then caches that buffer.
+            int written = to.write(bytes.slice(bytes.position(), Math.min(bytes.remaining(), CHUNK_BYTES)));
+            bytes.position(bytes.position() + written);
         }
     }
 
@@ -191,6 +211,8 @@ public final class Spool extends OutputStream {
     /** Reads a spool once. Not thread-safe. */
     public final class Reader extends InputStream {
         private long position;
+        private int chunkIndex;
+        private int chunkOffset;
         private boolean closed;
 
         private Reader() {}
@@ -215,10 +237,15 @@ public final class Spool extends OutputStream {
         }
 
         private int readChunk(ByteBuffer into) {
-            int index = (int) (position / CHUNK_BYTES);
-            int offset = (int) (position % CHUNK_BYTES);
-            int length = Math.min(into.remaining(), CHUNK_BYTES - offset);
-            into.put(index < chunks.size() ? chunks.get(index) : tail, offset, length);
+            ByteBuffer chunk =
+                    chunkIndex < chunks.size() ? chunks.get(chunkIndex) : ByteBuffer.wrap(tail, 0, tailBytes);
+            int length = Math.min(into.remaining(), chunk.limit() - chunkOffset);
+            into.put(chunk.array(), chunk.arrayOffset() + chunkOffset, length);
+            chunkOffset += length;
+            if (chunkOffset == chunk.limit()) {
+                chunkIndex++;
+                chunkOffset = 0;
+            }
             return length;
         }
 

@@ -3,6 +3,7 @@ package io.cairn.server.logs;
 import com.google.protobuf.ByteString;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.log.AppendCondition;
+import io.cairn.api.log.AppendEntry;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.common.NewRecord;
 import io.cairn.common.TagCondition;
@@ -28,8 +29,39 @@ public final class AppendRequests {
 
     private AppendRequests() {}
 
+    /** The result of {@link #convert}. */
+    public sealed interface Converted {
+        record Valid(LogWrite command) implements Converted {}
+
+        record Invalid(ApiError error) implements Converted {}
+    }
+
+    /** Does what {@link #check} and {@link #operation} do, but handles the labels of each record only once. */
+    public static Converted convert(AppendRequest request, Supplier<Versions> versions) {
+        ApiError error = checkAllButLabels(request);
+        try {
+            return error == null ? new Converted.Valid(operation(request, versions)) : new Converted.Invalid(error);
+        } catch (IllegalArgumentException invalid) {
+            return new Converted.Invalid(ApiError.HEADERS_OR_TAGS);
+        }
+    }
+
     /** Returns null for a valid request. */
     public static @Nullable ApiError check(AppendRequest request) {
+        ApiError error = checkAllButLabels(request);
+        if (error != null || (isPlain(request) && request.getConditionsCount() == 0)) {
+            return error;
+        }
+        try {
+            records(request);
+            conditions(request);
+            return null;
+        } catch (IllegalArgumentException invalid) {
+            return ApiError.HEADERS_OR_TAGS;
+        }
+    }
+
+    private static @Nullable ApiError checkAllButLabels(AppendRequest request) {
         if (request.getIdempotencyKeyBytes().size() > IdempotencyKeys.KEY_BYTES_MAX) {
             return ApiError.IDEMPOTENCY_KEY;
         }
@@ -43,10 +75,10 @@ public final class AppendRequests {
         if (isDelayed(request) && (error = checkDelay(request)) != null) {
             return error;
         }
-        return isPlain(request) && request.getConditionsCount() == 0 ? null : checkLabels(request);
+        return checkConditions(request);
     }
 
-    private static @Nullable ApiError checkLabels(AppendRequest request) {
+    private static @Nullable ApiError checkConditions(AppendRequest request) {
         if (request.getConditionsCount() > TagCondition.COUNT_MAX) {
             return ApiError.CONDITIONS;
         }
@@ -58,13 +90,7 @@ public final class AppendRequests {
                 return ApiError.NEGATIVE;
             }
         }
-        try {
-            records(request);
-            conditions(request);
-            return null;
-        } catch (IllegalArgumentException invalid) {
-            return ApiError.HEADERS_OR_TAGS;
-        }
+        return null;
     }
 
     private static boolean isDelayed(AppendRequest request) {
@@ -127,8 +153,8 @@ public final class AppendRequests {
         List<NewRecord> records = new ArrayList<>();
         request.getRecordsList().forEach(value -> records.add(NewRecord.of(WireBytes.fromWire(value))));
         request.getEntriesList()
-                .forEach(entry -> records.add(new NewRecord(
-                        WireBytes.fromWire(entry.getValue()), entry.getHeadersMap(), Set.copyOf(entry.getTagsList()))));
+                .forEach(entry -> records.add(
+                        new NewRecord(WireBytes.fromWire(entry.getValue()), entry.getHeadersMap(), tags(entry))));
         request.getTracesMap().forEach((index, trace) -> {
             if (index >= 0 && index < records.size()) {
                 NewRecord traced = records.get(index).header(NewRecord.TRACE_PARENT, trace.getTraceparent());
@@ -140,6 +166,10 @@ public final class AppendRequests {
             }
         });
         return records;
+    }
+
+    private static Set<String> tags(AppendEntry entry) {
+        return entry.getTagsCount() == 1 ? Set.of(entry.getTags(0)) : Set.copyOf(entry.getTagsList());
     }
 
     private static List<TagCondition> conditions(AppendRequest request) {

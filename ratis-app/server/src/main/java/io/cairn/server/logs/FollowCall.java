@@ -73,6 +73,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
 
     private final ServiceContext context;
     private final Subscriptions subscriptions;
+    private final JobDispatch dispatch;
     private final ServerCallStreamObserver<FollowResponse> call;
     private final Caller caller = Caller.ofCall();
 
@@ -98,7 +99,12 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private boolean watchCheckScheduled;
     private boolean ended;
 
-    FollowCall(ServiceContext context, Subscriptions subscriptions, StreamObserver<FollowResponse> call) {
+    FollowCall(
+            ServiceContext context,
+            Subscriptions subscriptions,
+            JobDispatch dispatch,
+            StreamObserver<FollowResponse> call) {
+        this.dispatch = dispatch;
         this.context = context;
 
         this.subscriptions = subscriptions;
@@ -281,7 +287,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             reject(id, (invalid != null ? invalid : ApiError.TOO_MANY_SUBSCRIBERS).exception());
             return;
         }
-        jobWatches.put(id, new JobWatch(LogRequests.cursor(queue), subscription));
+        jobWatches.put(id, new JobWatch(LogRequests.cursor(queue), subscription, dispatch));
         checkJobs(id, 0);
         scheduleWatchCheck();
     }

@@ -1,5 +1,6 @@
 package io.cairn.server.logs;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.AppendRequest;
 import io.cairn.api.log.AppendResponse;
@@ -37,11 +38,10 @@ import io.cairn.api.log.TakeJobsResponse;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Bytes;
 import io.cairn.common.Shard;
+import io.cairn.common.concurrent.Clock;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.ReadAttempt;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.RequestIds;
-import io.cairn.server.rpc.ResponseWriter;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Workers.Lane;
 import io.cairn.statemachine.KeyRange;
@@ -49,9 +49,8 @@ import io.cairn.store.command.Command;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.logs.DeleteCursor;
 import io.cairn.store.logs.InheritRetention;
-import io.cairn.store.logs.LogReader;
-import io.cairn.store.logs.LogView;
-import io.cairn.store.model.Bookmark;
+import io.cairn.store.logs.LogWrite;
+import io.cairn.store.logs.TakeJobs;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
@@ -71,6 +70,7 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     private final ServiceContext context;
     private final Subscriptions subscriptions;
     private final CursorLags lags;
+    private final JobDispatch dispatch = new JobDispatch(Clock.SYSTEM);
 
     /**
      * Creates the service.
@@ -90,8 +90,14 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
 
     @Override
     public void append(AppendRequest request, StreamObserver<AppendResponse> call) {
-        if (!context.rejectIfInvalid(call, AppendRequests.check(request), request)) {
-            write(AppendRequests.operation(request, context.reads()::versions), call, LogResponses::appended);
+        switch (AppendRequests.convert(request, context.reads()::versions)) {
+            case AppendRequests.Converted.Invalid(ApiError error) -> context.rejectIfInvalid(call, error, request);
+            case AppendRequests.Converted.Valid(LogWrite command) -> {
+                if (!context.rejectIfInvalid(call, null, request)) {
+                    write(command, call, LogResponses::appended);
+                    dispatch.proposed(request.getLog());
+                }
+            }
         }
     }
 
@@ -207,7 +213,9 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     @Override
     public void takeJobs(TakeJobsRequest request, StreamObserver<TakeJobsResponse> call) {
         if (!context.rejectIfInvalid(call, QueueRequests.check(request), request)) {
-            new QueueCalls(context).take(QueueRequests.operation(request, context.reads()::versions), call);
+            TakeJobs take = QueueRequests.operation(request, context.reads()::versions);
+            long millis = Integer.toUnsignedLong(request.getAwaitMs());
+            new QueueCalls(context).take(take, DelayedTake.turn(context, subscriptions, dispatch, take, millis), call);
         }
     }
 
@@ -250,35 +258,18 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
     @Override
     public void read(ReadRequest request, StreamObserver<ReadResponse> call) {
         if (!context.rejectIfInvalid(call, LogRequests.check(request), request)) {
-            Caller caller = Caller.ofCall();
-            LogSelector logs = LogRequests.selector(request);
-            context.replies().encode(context.reads().linearizable(), call, (view, attempt, out) -> {
-                caller.check(view, LogRequests.toRead(logs));
-                read(view.logs(), logs, request, attempt, out);
-            });
+            LogRead read = new LogRead(context, Caller.ofCall(), request);
+            context.replies()
+                    .encode(
+                            context.reads().linearizable(),
+                            call,
+                            (view, attempt, out) -> read.encode(view, attempt::count, out));
         }
-    }
-
-    private void read(LogView view, LogSelector logs, ReadRequest request, ReadAttempt attempt, ResponseWriter out) {
-        LogReader reader = view.reader(logs, request.getTag());
-        RecordPage page = new RecordPage(logs, request.getLimit(), attempt::count, out);
-        Runnable examined = () -> attempt.count(0);
-        ReadResponse.Builder rest = ReadResponse.newBuilder()
-                .setClusterId(context.peer().clusterId())
-                .setEnd(reader.end());
-        if (request.hasBackwardsFrom()) {
-            long from = request.getBackwardsFrom() == 0 ? reader.end() : request.getBackwardsFrom();
-            rest.setBackwardsFrom(reader.readBackwards(from, examined, page));
-        } else {
-            Bookmark reached = reader.read(reader.seek(LogRequests.start(request), examined), page);
-            rest.setAfter(reached.after()).setChecked(reached.checked());
-        }
-        out.merge((logs.isPrefix() ? rest : rest.setLog(LogResponses.summary(view.info(logs.text())))).build());
     }
 
     @Override
     public StreamObserver<FollowRequest> follow(StreamObserver<FollowResponse> call) {
-        return new FollowCall(context, subscriptions, call).start();
+        return new FollowCall(context, subscriptions, dispatch, call).start();
     }
 
     @Override

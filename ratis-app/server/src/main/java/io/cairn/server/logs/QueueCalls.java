@@ -16,6 +16,7 @@ import io.cairn.store.model.JobLoss;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Records;
+import io.grpc.Context;
 import io.grpc.stub.StreamObserver;
 import java.util.List;
 import java.util.Map;
@@ -28,10 +29,13 @@ record QueueCalls(ServiceContext context) {
     private static final int DELAYED_PER_PAGE_MAX = 1000;
 
     /** The outcome names only the jobs. Their records are read afterwards, from the state that this peer has applied. */
-    void take(TakeJobs command, StreamObserver<TakeJobsResponse> call) {
+    void take(TakeJobs command, CompletableFuture<Void> turn, StreamObserver<TakeJobsResponse> call) {
+        Caller caller = Caller.ofCall();
         TakeJobsResponse.Builder response = TakeJobsResponse.newBuilder();
-        CompletableFuture<Outcome> read = Caller.ofCall()
-                .propose(context.proposals(), command)
+        // The proposal takes the ID of the request from the context of the call.
+        CompletableFuture<Outcome> read = turn.thenComposeAsync(
+                        _ -> caller.propose(context.proposals(), command),
+                        Context.current().fixedContextExecutor(Runnable::run))
                 .thenCompose(outcome -> {
                     if (!(outcome instanceof Outcome.Taken taken)) {
                         return CompletableFuture.completedFuture(outcome);

@@ -93,15 +93,19 @@ public final class QueueRequests {
     }
 
     static TakeJobs operation(TakeJobsRequest request, Supplier<Versions> versions) {
+        int count = Math.max(1, request.getCount());
+        boolean isExtended = (request.getRunningCount() > 0 || request.getAhead() != 0)
+                && versions.get().hasV21();
         return new TakeJobs(
                 LogRequests.cursor(request.getQueue()),
                 request.getQueue().getTag(),
                 request.getMustExist() ? OptionalLong.empty() : OptionalLong.of(request.getCreateAfter()),
-                Math.max(1, request.getCount()),
+                count,
                 request.getTimeoutMs() == 0 ? DEFAULT_TIMEOUT_MILLIS : request.getTimeoutMs(),
                 request.getLease(),
                 request.hasLastReceipt() ? request.getLastReceipt() : Long.MAX_VALUE,
-                request.getRunningCount() > 0 && versions.get().hasV21() ? request.getRunningList() : List.of());
+                isExtended ? request.getRunningList() : List.of(),
+                isExtended ? Math.clamp(Integer.toUnsignedLong(request.getAhead()), 0, TakeJobs.COUNT_MAX - count) : 0);
     }
 
     public static SettleJobs operation(SettleJobsRequest request, Supplier<Versions> versions) {

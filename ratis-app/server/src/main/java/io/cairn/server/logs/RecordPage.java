@@ -1,19 +1,20 @@
 package io.cairn.server.logs;
 
 import com.google.protobuf.CodedOutputStream;
+import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.StoredRecord;
 import io.cairn.server.rpc.ResponseWriter;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.logs.RunVisitor;
 import io.cairn.store.model.Labels;
-import io.cairn.store.model.LogSelector;
+import io.cairn.store.model.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.util.function.LongConsumer;
-import java.util.function.Predicate;
 
 /** Writes the records of one response until the page is full. Not thread-safe. */
-final class RecordPage implements Predicate<LogView.LogRecord> {
+final class RecordPage implements RunVisitor {
     /**
      * The size limit of a page. A page within this limit and {@link #RECORDS_MAX} counts as a small read. A record that
      * exceeds this limit gets a page of its own.
@@ -22,8 +23,21 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
 
     static final int RECORDS_MAX = 4096;
 
-    private final LogSelector logs;
+    /** The size limit that a subscriber may ask for instead. */
+    private static final int LARGE_BYTES_MAX = 1 << 20;
+
+    /** A client must copy the values of a run once more, which outweighs the gain for larger records. */
+    private static final int RUN_VALUE_BYTES_MAX = 2 << 10;
+
+    /** The size of a chunk. This much of a page may stay unused, so that no chunk is read for two pages. */
+    private static final int UNUSED_BYTES_MAX = 32 << 10;
+
+    private static final ByteBuffer NO_VALUES = ByteBuffer.allocate(0);
+
+    private final boolean namesLogs;
+    private final boolean hasRuns;
     private final long limit;
+    private final int bytesMax;
     private final LongConsumer counter;
     private final ResponseWriter out;
     private long notBeforeMillis;
@@ -35,11 +49,15 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
      * Creates an empty page.
      *
      * @param limit the maximum number of records, or 0 for as many as fit
-     * @param counter receives the size of each record before it is written, and may throw an exception
+     * @param pageBytes the unsigned size that the client has asked for
+     * @param counter receives the size of each record or run before it is written, and may throw an exception
      */
-    RecordPage(LogSelector logs, long limit, LongConsumer counter, ResponseWriter out) {
-        this.logs = logs;
-        this.limit = limit == 0 ? RECORDS_MAX : Math.min(limit, RECORDS_MAX);
+    RecordPage(ReadRequest request, long limit, int pageBytes, LongConsumer counter, ResponseWriter out) {
+        this.namesLogs = request.hasPrefix();
+        this.hasRuns = request.getRuns();
+        this.bytesMax = Math.clamp(Integer.toUnsignedLong(pageBytes), BYTES_MAX, LARGE_BYTES_MAX);
+        long recordsMax = (long) RECORDS_MAX * bytesMax / BYTES_MAX;
+        this.limit = limit == 0 ? recordsMax : Math.min(limit, recordsMax);
         this.counter = counter;
         this.out = out;
     }
@@ -55,28 +73,79 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
 
     @Override
     public boolean test(LogView.LogRecord record) {
-        String name = logs.isPrefix() ? record.log() : "";
-        long size =
-                (long) record.bytes().remaining() + record.labels().encoded().remaining() + name.length();
+        long size = size(record);
         int seen = records + skipped;
-        if (seen == limit || seen > 0 && bytes + size > BYTES_MAX) {
+        if (seen == limit || (seen > 0 && bytes + size > bytesMax)) {
             return false;
         }
-        bytes += size;
         if (record.timeMillis() < notBeforeMillis) {
+            bytes += size;
             skipped++;
-            return true;
+        } else {
+            add(record, NO_VALUES, 1);
         }
-        counter.accept(size);
-        StoredRecord labels = labels(record.labels());
-        out.add(ReadResponse.RECORDS_FIELD_NUMBER, encodedSize(record, name) + labels.getSerializedSize(), fields -> {
-            encode(record, name, fields);
-            if (!record.labels().isEmpty()) {
-                labels.writeTo(fields);
-            }
-        });
-        records++;
         return true;
+    }
+
+    private long size(LogView.LogRecord record) {
+        return (long) record.bytes().remaining()
+                + record.labels().encoded().remaining()
+                + (namesLogs ? record.log().length() : 0);
+    }
+
+    @Override
+    public int offer(LogView.LogRecord first, Records following) {
+        boolean isRun = hasRuns
+                && first.timeMillis() >= notBeforeMillis
+                && following.size() / following.count() <= RUN_VALUE_BYTES_MAX
+                && records + skipped + following.count() < limit
+                && bytes + size(first) + following.size() <= bytesMax;
+        if (isRun) {
+            add(first, following.unsafePacked(), 1 + following.count());
+            return 1 + following.count();
+        }
+        int taken = 0;
+        Records.Reader rest = following.reader();
+        for (ByteBuffer value = first.bytes(); test(later(first, taken, value)); value = rest.value()) {
+            taken++;
+            if (!rest.next()) {
+                break;
+            }
+        }
+        return taken;
+    }
+
+    private static LogView.LogRecord later(LogView.LogRecord first, int steps, ByteBuffer value) {
+        return new LogView.LogRecord(
+                first.log(),
+                first.position() + steps,
+                first.sequence() + steps,
+                first.timeMillis(),
+                value,
+                Labels.NONE);
+    }
+
+    @Override
+    public boolean isFull() {
+        return records + skipped == limit || (hasRuns && bytes > bytesMax - UNUSED_BYTES_MAX);
+    }
+
+    private void add(LogView.LogRecord record, ByteBuffer following, int count) {
+        long size = size(record) + following.remaining();
+        counter.accept(size);
+        String name = namesLogs ? record.log() : "";
+        StoredRecord labels = labels(record.labels());
+        out.add(
+                ReadResponse.RECORDS_FIELD_NUMBER,
+                encodedSize(record, name, following) + labels.getSerializedSize(),
+                fields -> {
+                    encode(record, name, following, fields);
+                    if (!record.labels().isEmpty()) {
+                        labels.writeTo(fields);
+                    }
+                });
+        bytes += size;
+        records += count;
     }
 
     static StoredRecord labels(Labels labels) {
@@ -90,30 +159,36 @@ final class RecordPage implements Predicate<LogView.LogRecord> {
     }
 
     /** Writes a {@link StoredRecord} without building one, straight from the bytes of its chunk. */
-    private static void encode(LogView.LogRecord record, String name, CodedOutputStream out) throws IOException {
-        out.writeInt64(StoredRecord.POSITION_FIELD_NUMBER, record.position());
-        out.writeInt64(StoredRecord.TIME_MS_FIELD_NUMBER, record.timeMillis());
-        ByteBuffer value = record.bytes();
-        out.writeByteArray(
-                StoredRecord.VALUE_FIELD_NUMBER,
-                value.array(),
-                value.arrayOffset() + value.position(),
-                value.remaining());
-        out.writeInt64(StoredRecord.SEQUENCE_FIELD_NUMBER, record.sequence());
+    private void encode(LogView.LogRecord record, String name, ByteBuffer following, CodedOutputStream fields)
+            throws IOException {
+        fields.writeInt64(StoredRecord.POSITION_FIELD_NUMBER, record.position());
+        fields.writeInt64(StoredRecord.TIME_MS_FIELD_NUMBER, record.timeMillis());
+        out.share(StoredRecord.VALUE_FIELD_NUMBER, record.bytes());
+        fields.writeInt64(StoredRecord.SEQUENCE_FIELD_NUMBER, record.sequence());
         if (!name.isEmpty()) {
-            out.writeString(StoredRecord.LOG_FIELD_NUMBER, name);
+            fields.writeString(StoredRecord.LOG_FIELD_NUMBER, name);
+        }
+        if (following.hasRemaining()) {
+            out.share(StoredRecord.FOLLOWING_FIELD_NUMBER, following);
         }
     }
 
-    private static int encodedSize(LogView.LogRecord record, String name) {
+    private static int encodedSize(LogView.LogRecord record, String name, ByteBuffer following) {
         return CodedOutputStream.computeInt64Size(StoredRecord.POSITION_FIELD_NUMBER, record.position())
                 + CodedOutputStream.computeInt64Size(StoredRecord.TIME_MS_FIELD_NUMBER, record.timeMillis())
                 + CodedOutputStream.computeByteBufferSize(StoredRecord.VALUE_FIELD_NUMBER, record.bytes())
                 + CodedOutputStream.computeInt64Size(StoredRecord.SEQUENCE_FIELD_NUMBER, record.sequence())
-                + (name.isEmpty() ? 0 : CodedOutputStream.computeStringSize(StoredRecord.LOG_FIELD_NUMBER, name));
+                + (name.isEmpty() ? 0 : CodedOutputStream.computeStringSize(StoredRecord.LOG_FIELD_NUMBER, name))
+                + (following.hasRemaining()
+                        ? CodedOutputStream.computeByteBufferSize(StoredRecord.FOLLOWING_FIELD_NUMBER, following)
+                        : 0);
     }
 
     boolean isEmpty() {
         return records == 0;
+    }
+
+    int records() {
+        return records;
     }
 }

@@ -45,6 +45,7 @@ final class SubscriberState {
 
     private boolean atEnd;
     private long bytesInWindow;
+    private long recordsLeft;
 
     SubscriberState(FollowRequest created, LogSelector logs, Subscriptions.Subscription subscription) {
         this.created = created;
@@ -52,6 +53,7 @@ final class SubscriberState {
         this.logs = logs;
         this.subscription = subscription;
         this.unacknowledged = new PageWindow(created.getPagesAhead());
+        this.recordsLeft = created.getLimit() > 0 ? created.getLimit() : Long.MAX_VALUE;
     }
 
     long id() {
@@ -83,14 +85,14 @@ final class SubscriberState {
 
     /** Returns whether {@link #next} has work to do. */
     boolean isDue() {
-        return bookmark != null && !unacknowledged.isFull() && !isIdle();
+        return bookmark != null && recordsLeft > 0 && !unacknowledged.isFull() && !isIdle();
     }
 
     /** Writes the next response, and returns whether it is worth sending. Throws if the subscriber has failed. */
     boolean next(ServiceContext context, Caller caller, ResponseWriter out) {
         long quiet = subscription.rearm();
         Bookmark from = Objects.requireNonNull(bookmark);
-        RecordPage page = new RecordPage(logs, 0, bytes -> {}, out)
+        RecordPage page = new RecordPage(created.getCreate(), recordsLeft, created.getPageBytes(), _ -> {}, out)
                 .notBefore(Math.max(
                         created.getCreate().getSinceMs(), created.getCreate().getNotBeforeMs()));
         Bookmark reached;
@@ -101,6 +103,7 @@ final class SubscriberState {
             atEnd = reached.after() >= reader.end();
         }
         bookmark = reached;
+        recordsLeft -= page.records();
         bytesInWindow += out.finish().size();
         boolean continues = created.getWindowed() && bytesInWindow < WINDOW_BYTES;
         out.merge(FollowResponse.newBuilder()

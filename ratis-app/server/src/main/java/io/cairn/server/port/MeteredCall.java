@@ -2,6 +2,7 @@ package io.cairn.server.port;
 
 import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.LeaseGrpc;
+import io.cairn.api.log.LogGrpc;
 import io.cairn.server.budget.Spool;
 import io.cairn.server.budget.Spools;
 import io.cairn.server.rpc.SpooledStream;
@@ -85,7 +86,9 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
     }
 
     private boolean isWriteStream() {
-        return WriteStreamHandlers.isWriteStream(getMethodDescriptor().getFullMethodName());
+        String name = getMethodDescriptor().getFullMethodName();
+        return WriteStreamHandlers.isWriteStream(name)
+                && !name.equals(LogGrpc.getReadStreamMethod().getFullMethodName());
     }
 
     private void resume() {

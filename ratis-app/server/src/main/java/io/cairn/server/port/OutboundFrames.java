@@ -60,7 +60,7 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     private static final int SCARCE_SMALL_MESSAGES = 128;
 
     /** How much of its spooled messages a connection sends before it yields to the other connections. */
-    private static final int TURN_BYTES = 64 << 10;
+    private static final int TURN_BYTES = 256 << 10;
 
     /** The index of this handler's user-defined writability flag. Netty's traffic shapers use 1 to 3. */
     private static final int WRITABILITY_INDEX = 4;

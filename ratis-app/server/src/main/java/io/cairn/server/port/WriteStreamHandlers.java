@@ -21,9 +21,11 @@ final class WriteStreamHandlers {
     /** Maps the full name of each write stream method to that of the unary method that handles its requests. */
     private static final Map<String, String> UNARY_METHODS = Map.of(
             LogGrpc.getAppendStreamMethod().getFullMethodName(),
-                    LogGrpc.getAppendMethod().getFullMethodName(),
+            LogGrpc.getAppendMethod().getFullMethodName(),
+            LogGrpc.getReadStreamMethod().getFullMethodName(),
+            LogGrpc.getReadMethod().getFullMethodName(),
             MachineGrpc.getSubmitStreamMethod().getFullMethodName(),
-                    MachineGrpc.getSubmitMethod().getFullMethodName());
+            MachineGrpc.getSubmitMethod().getFullMethodName());
 
     private final PortBudgets budgets;
     private final Authorization authorization;

@@ -7,6 +7,7 @@ import com.google.protobuf.WireFormat;
 import io.cairn.server.budget.Spool;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.ByteBuffer;
 
 /**
  * Encodes a message field by field into a {@link Spool}, so that it never has to be on the heap as a whole. Exceptions
@@ -15,6 +16,9 @@ import java.io.UncheckedIOException;
 public final class ResponseWriter implements AutoCloseable {
     /** The size of the encoding buffer. Larger values bypass the buffer. */
     private static final int BUFFER_BYTES = 2 << 10;
+
+    /** A smaller value would keep too much of its array from being freed. */
+    private static final int SHARED_BYTES_MIN = 8 << 10;
 
     private interface Write {
         void run() throws IOException;
@@ -50,6 +54,18 @@ public final class ResponseWriter implements AutoCloseable {
             out.writeUInt32NoTag(bytes);
             value.writeTo(out);
         });
+    }
+
+    /** Adds the remaining bytes of a heap buffer, which nobody may change afterwards, because a large one is not copied. */
+    public void share(int field, ByteBuffer value) throws IOException {
+        if (value.remaining() < SHARED_BYTES_MIN) {
+            out.writeByteArray(field, value.array(), value.arrayOffset() + value.position(), value.remaining());
+            return;
+        }
+        out.writeTag(field, WireFormat.WIRETYPE_LENGTH_DELIMITED);
+        out.writeUInt32NoTag(value.remaining());
+        out.flush();
+        spool.share(value);
     }
 
     public void add(int field, ByteString value) {

@@ -11,6 +11,9 @@ import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.core.read.ListAppender;
 import com.google.protobuf.ByteString;
+import io.cairn.api.batch.BatchGrpc;
+import io.cairn.api.batch.BatchRequest;
+import io.cairn.api.batch.BatchedResult;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
@@ -44,6 +47,8 @@ import io.cairn.api.log.MoveCursorRequest;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.RetainRequest;
+import io.cairn.api.log.TakeJobsRequest;
+import io.cairn.api.log.TakeJobsResponse;
 import io.cairn.api.log.TrimRequest;
 import io.cairn.common.Bytes;
 import io.cairn.consensus.MemoryPlan;
@@ -61,6 +66,7 @@ import io.cairn.store.model.Records;
 import io.cairn.store.model.Tenant;
 import io.cairn.testkit.Await;
 import io.grpc.Metadata;
+import io.grpc.Status;
 import io.grpc.StatusException;
 import io.grpc.stub.ClientCallStreamObserver;
 import io.grpc.stub.ClientResponseObserver;
@@ -656,6 +662,85 @@ class LogServiceIT {
         assertEquals(
                 ApiError.INVALID_TOKEN.text(),
                 assertThrows(StatusException.class, stream::read).getStatus().getDescription());
+    }
+
+    @Test
+    void shouldCheckThePermissionForEachReadOfAStream() throws Exception {
+        var stream = LogGrpc.newBlockingV2Stub(run.server.channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(readerOfL()))
+                .withDeadlineAfter(1, TimeUnit.MINUTES)
+                .readStream();
+        stream.write(from(1).build());
+        assertEquals("l", stream.read().getLog().getName());
+        stream.write(from(1).setLog("other").build());
+
+        assertEquals(
+                Status.Code.PERMISSION_DENIED,
+                assertThrows(StatusException.class, stream::read).getStatus().getCode());
+    }
+
+    @Test
+    void shouldServeOnlySmallPermittedReadsInABatch() {
+        append("l", "a", "x".repeat(40_000), "c");
+        append("other", "secret");
+        BatchRequest.Builder batch = BatchRequest.newBuilder();
+        Stream.of(from(3), from(1), from(9), from(1).setLog("other"), from(1).setLimit(1))
+                .forEach(read -> batch.addRequestsBuilder().setRead(read));
+
+        List<BatchedResult> results = BatchGrpc.newBlockingStub(run.server.channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(readerOfL()))
+                .read(batch.build())
+                .getResultsList();
+
+        assertEquals(
+                List.of(true, false, false, false, true),
+                results.stream().map(BatchedResult::hasRead).toList());
+        assertEquals(List.of("3c"), texts(results.getFirst().getRead()));
+        assertEquals(List.of("1a"), texts(results.getLast().getRead()));
+    }
+
+    @Test
+    void shouldSendRunsOnlyOnRequestAndNoMoreRecordsThanTheLimit() {
+        append("l", "a", "", "ccc");
+
+        assertEquals(List.of("1a", "2", "3ccc"), texts(logs.read(from(1).build())));
+        assertEquals(
+                List.of("1a", "2"),
+                texts(logs.read(from(1).setRuns(true).setLimit(2).build())));
+        ReadResponse page = logs.read(from(1).setRuns(true).build());
+        assertEquals(List.of("1a"), texts(page));
+        assertEquals("\0\3ccc", page.getRecords(0).getFollowing().toStringUtf8());
+
+        Following following = new Following(new Metadata());
+        following.call.onNext(
+                FollowRequest.newBuilder().setCreate(from(1)).setLimit(2).build());
+        assertEquals(List.of("1a", "2"), texts(following.next()));
+        assertTrue(following.any().hasHeartbeat());
+    }
+
+    @Test
+    void shouldRecoverTheJobOfALostResponseInADelayedTake() {
+        run.grant(5);
+        append("l", "a");
+        TakeJobsRequest take = TakeJobsRequest.newBuilder()
+                .setQueue(CursorName.newBuilder().setLog("l").setName("q"))
+                .setLease(5)
+                .setLastReceipt(0)
+                .setAwaitMs(-1)
+                .build();
+        logs.takeJobs(take);
+
+        TakeJobsResponse again = logs.takeJobs(take);
+
+        assertEquals(
+                List.of(1, 1L), List.of(again.getJobsCount(), again.getJobs(0).getAttempt()));
+        assertEquals(
+                0,
+                logs.takeJobs(take.toBuilder()
+                                .setLastReceipt(again.getReceipt())
+                                .build())
+                        .getJobsCount());
+        Await.until("no take waits", () -> run.server.subscriptions.count() == 0);
     }
 
     @Test

@@ -99,7 +99,7 @@ class EveryMethodIT {
         server.peer.leader = 0;
         Metadata headers = header("hasleader", "true");
         // Each request on a write stream is handled as a separate call.
-        boolean writes = Set.of("AppendStream", "SubmitStream").contains(method.getBareMethodName());
+        boolean writes = Set.of("AppendStream", "ReadStream", "SubmitStream").contains(method.getBareMethodName());
         boolean waits = method.getType() == MethodType.BIDI_STREAMING && !writes;
         assertEquals(waits ? "OK" : wire(ApiError.NO_LEADER), end(method, headers, RawCalls.EMPTY));
     }

@@ -3,6 +3,7 @@ package io.cairn.simulation;
 import io.cairn.store.command.Command;
 import io.cairn.store.command.CommandWriter;
 import io.cairn.store.logs.SettleJobs;
+import io.cairn.store.logs.TakeJobs;
 import io.cairn.store.model.Outcome;
 import java.util.HashSet;
 import java.util.Set;
@@ -25,6 +26,11 @@ final class Coverage {
             action.write(out);
             saw("tag " + (out.toArray()[0] & 0xFF));
             saw(action.getClass().getName());
+            if (action instanceof TakeJobs take
+                    && outcome instanceof Outcome.Taken taken
+                    && taken.jobs().size() > take.count()) {
+                saw("jobs taken ahead");
+            }
             if (action instanceof SettleJobs settle) {
                 settle.settlements().forEach(job -> saw(job.verdict().name()));
             }

@@ -34,7 +34,6 @@ import io.cairn.store.model.Principal;
 import io.grpc.StatusRuntimeException;
 import java.time.Duration;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -67,12 +66,19 @@ final class Link implements Cluster {
     }
 
     private <T> CompletableFuture<T> call(Supplier<T> work) {
+        return call(Duration.ZERO, work);
+    }
+
+    private <T> CompletableFuture<T> call(Duration delay, Supplier<T> work) {
         calls++;
         CompletableFuture<T> response = new CompletableFuture<>();
         Fate fate = fates.get();
         int history = peer.history;
         peer.scheduler.schedule(
-                fate == Fate.LATE ? TIMEOUT.plus(latency.get().multipliedBy(100)) : latency.get(), () -> {
+                fate == Fate.LATE
+                        ? TIMEOUT.plus(latency.get().multipliedBy(100))
+                        : latency.get().plus(delay),
+                () -> {
                     if (peer.isDown || history != peer.history) {
                         respond(() -> response.completeExceptionally(
                                 failure(CairnException.Kind.NO_LEADER, CairnException.Applied.NO)));
@@ -137,11 +143,15 @@ final class Link implements Cluster {
 
     @Override
     public CompletableFuture<TakeJobsResponse> take(TakeJobsRequest request) {
-        return call(() -> {
-            TakeJobs command = LogWire.take(request, peer.versions());
-            Outcome.Taken taken = (Outcome.Taken) write(command);
-            return peer.read(view -> LogWire.taken(view, command, taken));
-        });
+        // A peer ends the delay at some time of its choice.
+        return call(
+                Duration.ofMillis(
+                        Math.min(request.getAwaitMs(), 3 * latency.get().toMillis())),
+                () -> {
+                    TakeJobs command = LogWire.take(request, peer.versions());
+                    Outcome.Taken taken = (Outcome.Taken) write(command);
+                    return peer.read(view -> LogWire.taken(view, command, taken));
+                });
     }
 
     @Override
@@ -183,11 +193,12 @@ final class Link implements Cluster {
                         || (isCaughtUp && bookmark.after() >= view.logs().lastSequence())) {
                     return false;
                 }
-                List<StoredRecord> page = new ArrayList<>();
+
                 LogReader reader = view.logs().reader(id.logs(), shard.getTag());
-                bookmark = reader.read(
-                        view.logs().pastOtherRemovals(id, acquired.getEpoch(), bookmark),
-                        record -> page.size() < pageRecordsMax && page.add(LogWire.record(record)));
+                ReadResponse response = LogWire.page(
+                        reader, view.logs().pastOtherRemovals(id, acquired.getEpoch(), bookmark), pageRecordsMax);
+                List<StoredRecord> page = response.getRecordsList();
+                bookmark = new Bookmark(response.getAfter(), response.getChecked());
                 boolean wasCaughtUp = isCaughtUp;
                 isCaughtUp = bookmark.after() >= reader.end();
                 if (!isCaughtUp) {

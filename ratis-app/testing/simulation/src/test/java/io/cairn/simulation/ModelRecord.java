@@ -1,5 +1,6 @@
 package io.cairn.simulation;
 
+import io.cairn.client.LogRecord;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Records;
@@ -46,6 +47,15 @@ final class ModelRecord {
 
     /** A record as a read returns it. */
     record LogPlace(String log, long position, long sequence, long timeMillis, Content content) {
+        static LogPlace of(LogRecord read) {
+            return new LogPlace(
+                    read.log(),
+                    read.position(),
+                    read.sequence(),
+                    read.time().toEpochMilli(),
+                    new Content(read.value().text(), read.headers(), read.tags(), read.isRedacted()));
+        }
+
         static LogPlace of(LogView.LogRecord read) {
             return new LogPlace(
                     read.log(),

@@ -2,6 +2,8 @@ package io.cairn.simulation;
 
 import io.cairn.api.log.CursorState;
 import io.cairn.api.log.CursorSummary;
+import io.cairn.api.log.ReadResponse;
+import io.cairn.client.internal.PageRecords;
 import io.cairn.common.Shard;
 import io.cairn.server.logs.LogWire;
 import io.cairn.store.View;
@@ -104,14 +106,21 @@ final class ReadChecks {
         }
     }
 
-    /** Reads to the end, in pages of random size. */
+    /** Reads to the end, in pages of random size, which the peer encodes and the client decodes. */
     private List<ModelRecord.LogPlace> read(LogReader reader, ReadStart start) {
         List<ModelRecord.LogPlace> read = new ArrayList<>();
         Bookmark at = reader.seek(start, () -> {});
         do {
-            int limit = read.size() + dice.of(1, 4, 1000, 1000);
+
             Bookmark from = at;
-            at = reader.read(from, record -> read.size() < limit && read.add(ModelRecord.LogPlace.of(record)));
+            ReadResponse page = LogWire.page(reader, from, dice.of(1, 4, 1000, 1000));
+            new PageRecords(page.getRecordsList(), "")
+                    .forEachRemaining(record -> read.add(ModelRecord.LogPlace.of(record)));
+            if (page.getRecordsList().stream()
+                    .anyMatch(record -> !record.getFollowing().isEmpty())) {
+                run.coverage.saw("run of records");
+            }
+            at = new Bookmark(page.getAfter(), page.getChecked());
             Check.PROGRESS.require(!at.equals(from) || at.after() >= reader.end(), () -> "a read stays at " + from);
         } while (at.after() < reader.end());
         return read;

@@ -134,7 +134,7 @@ final class Recorder implements Peer.Observer {
                             + 30L * append.records().count()
                             + 10L * append.conditions().size() * EntryBudget.SCANNED_ROWS_MAX.get();
                 case TakeJobs take ->
-                    40L * take.count()
+                    40L * (take.count() + take.ahead())
                             + 4
                                     * (setup.limit("prefix rows per read")
                                             + setup.limit("tag rows per read")

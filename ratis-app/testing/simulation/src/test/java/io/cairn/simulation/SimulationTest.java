@@ -28,6 +28,8 @@ class SimulationTest {
     private static final List<String> EVENTS = List.of(
             "read during a sweep",
             "gap of a reader",
+            "run of records",
+            "jobs taken ahead",
             "purged secrets",
             "purged files",
             "Gap",

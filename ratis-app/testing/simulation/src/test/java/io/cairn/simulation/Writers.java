@@ -81,8 +81,12 @@ final class Writers {
     }
 
     private Records records() {
-        return Records.labelled(
-                Stream.generate(this::record).limit(dice.of(1, 1, 1, 2, 3, 7)).toList());
+        List<NewRecord> records =
+                Stream.generate(this::record).limit(dice.of(1, 1, 1, 2, 3, 7)).toList();
+        // Only appends without any label are sent as runs.
+        return run.setup.seed % 4 == 3 && number % 2 == 0
+                ? Records.of(records.stream().map(NewRecord::value).toList())
+                : Records.labelled(records);
     }
 
     private String key() {

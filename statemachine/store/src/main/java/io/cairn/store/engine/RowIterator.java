@@ -43,9 +43,10 @@ public final class RowIterator implements AutoCloseable {
         this.family = family;
         bound = end == null ? null : new Slice(end);
         options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
-        // A scan of the history needs few rows of a block, or reads the block only once, so the block cache is left to
+        // A scan of the history or of the commit order needs few rows of a block, or reads the block only once, so the
+        // block cache is left to
         // point lookups.
-        options.setFillCache(cached && family != Family.HISTORY);
+        options.setFillCache(cached && family != Family.HISTORY && family != Family.COMMIT_ORDER);
         if (snapshot != null) {
             options.setSnapshot(snapshot);
         }

@@ -2,13 +2,16 @@ package io.cairn.store.logs;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
+import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.ByteReader;
 import io.cairn.store.model.ByteWriter;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.InternalLimit;
+import io.cairn.store.model.Labels;
 import io.cairn.store.model.Records;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import java.nio.ByteBuffer;
 import java.util.List;
 
 /**
@@ -109,6 +112,26 @@ record Chunk(long first, long sequence, long previous, long offset, long timeMil
                         in.readVarint(),
                         in.readVarint(),
                         records(in)));
+    }
+
+    /** Decodes a row that has one record. A reader of many short logs would spend most of its time in {@link #decode}. */
+    static LogRecord decodeSingle(String log, byte[] row) {
+        return ByteReader.parseRow(row, in -> {
+            long position = in.readVarint();
+            long sequence = in.readVarint();
+            in.readVarint();
+            in.readVarint();
+            long timeMillis = in.readVarint();
+            in.readCount();
+            ByteBuffer value = in.readSlice();
+            return new LogRecord(
+                    log,
+                    position,
+                    sequence,
+                    timeMillis,
+                    value,
+                    in.remaining() == 0 ? Labels.NONE : new Labels(in.readSlice()));
+        });
     }
 
     private static Records records(ByteReader in) {

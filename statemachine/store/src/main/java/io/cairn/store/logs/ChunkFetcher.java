@@ -31,12 +31,17 @@ final class ChunkFetcher {
 
     /** Returns the last sequence number that the visitor took, if it has stopped. */
     OptionalLong add(ChunkIndex row) {
-        if (waiting.isEmpty() && row.hasChunk() && !isSweeping()) {
+        if (isAtHand(row)) {
             long reached = visitor.applyAsLong(row, Chunk.decode(row.chunk().unsafeArray()));
             return reached == row.lastSequence() ? OptionalLong.empty() : OptionalLong.of(reached);
         }
         waiting.add(row);
         return waiting.size() < group ? OptionalLong.empty() : flush();
+    }
+
+    /** Returns whether the chunk in this row may be passed on at once. */
+    boolean isAtHand(ChunkIndex row) {
+        return waiting.isEmpty() && row.hasChunk() && !isSweeping();
     }
 
     /** Returns whether index rows may have outlived their records, so that only the row of the log shows that a chunk exists. */

@@ -66,7 +66,16 @@ final class JobQueue {
     record Running(long attempt, JobLoss loss, Hold hold, boolean isBlocked) {}
 
     /** @param attempts the number of attempts that have failed */
-    record Waiting(long sequence, long attempts, JobLoss loss, long dueMillis) {}
+    record Waiting(long sequence, long attempts, JobLoss loss, long dueMillis) {
+        /** Returns a job that its worker has given back at once, without a failed attempt. It keeps its place before all others. */
+        static Waiting unstarted(long sequence) {
+            return new Waiting(sequence, 0, JobLoss.NONE, 0);
+        }
+
+        boolean isUnstarted() {
+            return dueMillis == 0;
+        }
+    }
 
     private final CursorId cursor;
 

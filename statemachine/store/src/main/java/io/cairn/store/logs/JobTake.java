@@ -27,6 +27,9 @@ final class JobTake {
     /** The most new jobs that go before a retry that is due, as a power of two. */
     private static final int NEW_FIRST_DOUBLINGS = 8;
 
+    /** Leaves half of the jobs in flight to the workers that can start them at once. */
+    private static final int AHEAD_IN_FLIGHT_MAX = JobQueue.IN_FLIGHT_MAX / 2;
+
     private final QueueRules rules;
     private final LogRows rows;
     private final TakeJobs command;
@@ -53,12 +56,17 @@ final class JobTake {
         reclaim();
         int room = Math.min(
                 command.count(), JobQueue.IN_FLIGHT_MAX - queue.running().size());
-        List<JobQueue.Waiting> due = due(room);
-        if (rules.versions().get().hasV21()) {
-            takeInTurns(due, room);
-        } else {
-            takeDue(due, room);
+        int roomAhead = Math.max(
+                room,
+                Math.min(
+                        command.count() + command.ahead(),
+                        AHEAD_IN_FLIGHT_MAX - queue.running().size()));
+        if (!rules.versions().get().hasV21()) {
+            takeDue(due(room), room);
             takeNew(room);
+        } else if (!takeUnstarted(roomAhead)) {
+            takeInTurns(due(room), room);
+            takeAhead(room, roomAhead);
         }
         requireRoom();
         hold();
@@ -121,6 +129,22 @@ final class JobTake {
                         .filter(job -> !excluded.contains(job.sequence()))
                         .limit(room)
                         .toList();
+    }
+
+    /** Returns whether there were such jobs. No other job goes with them, so that jobs still begin in commit order. */
+    private boolean takeUnstarted(int room) {
+        if (queue.nextDueMillis() == 0) {
+            takeDue(due(room).stream().takeWhile(JobQueue.Waiting::isUnstarted).toList(), room);
+        }
+        return !retried.isEmpty();
+    }
+
+    /** A job that waits at its worker loses an attempt if that worker crashes, so only new jobs are taken ahead. */
+    private void takeAhead(int room, int roomAhead) {
+        if (jobs.size() == room && room < roomAhead) {
+            takeNew(roomAhead);
+            queue.newFirst(Math.max(0, queue.newFirst() - (jobs.size() - room)));
+        }
     }
 
     /** Takes the retries whose turn it is, then new jobs, and fills the remaining room with retries. */

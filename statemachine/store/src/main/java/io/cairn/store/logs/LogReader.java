@@ -218,21 +218,17 @@ public abstract sealed class LogReader permits SingleLogReader, PrefixReader, Ta
      * not accept.
      */
     static long offer(String log, Chunk chunk, long from, Predicate<LogRecord> visitor) {
+        Records offered = (from == chunk.first() ? chunk : chunk.from(from)).records();
         long position = from;
-        for (Records.Reader records = (from == chunk.first() ? chunk : chunk.from(from))
-                        .records()
-                        .reader();
-                records.next(); ) {
-            if (!visitor.test(new LogRecord(
-                    log,
-                    position,
-                    chunk.sequenceOf(position),
-                    chunk.timeMillis(),
-                    records.value(),
-                    records.labels()))) {
+        for (Records.Reader records = offered.reader(); records.next(); position++) {
+            LogRecord record = new LogRecord(
+                    log, position, chunk.sequenceOf(position), chunk.timeMillis(), records.value(), records.labels());
+            if (visitor instanceof RunVisitor runs && offered.count() > 1 && !offered.hasLabels()) {
+                return from + runs.offer(record, offered.after(offered.first(1, 0)));
+            }
+            if (!visitor.test(record)) {
                 break;
             }
-            position++;
         }
         return position;
     }

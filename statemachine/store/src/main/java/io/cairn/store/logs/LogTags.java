@@ -34,7 +34,7 @@ public final class LogTags {
     static final Tag CANCEL_APPEND = ALL.add(103, in -> new CancelAppend(in.readText(), in.readVarint()));
 
     static final Tag APPEND_COMBINED = ALL.add(104, Append::readCombined);
-    static final Tag TAKE_OTHER_JOBS = ALL.add(105, TakeJobs::readWithRunning);
+    static final Tag TAKE_JOBS_EXTENDED = ALL.add(105, TakeJobs::readExtended);
     static final Tag REDACT_KEEPING_TAGS = ALL.add(106, Redact::readWithKeptTags);
     static final Tag ERASE = ALL.add(107, Erase::read);
     static final Tag RESERVE_CURSOR = ALL.add(108, in -> new ReserveCursor(CursorId.read(in)));

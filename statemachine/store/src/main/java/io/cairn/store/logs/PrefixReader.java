@@ -185,8 +185,16 @@ final class PrefixReader extends LogReader {
         ChunkFetcher chunks = new ChunkFetcher(
                 table,
                 (row, chunk) -> chunk.sequenceOf(offer(row.name(), chunk, chunk.positionAfter(after), visitor)) - 1);
-        long scanned =
-                scan(after, ROWS_PER_READ_MAX.get(), row -> chunks.add(row).orElse(row.lastSequence()));
+        long scanned = scan(after, ROWS_PER_READ_MAX.get(), row -> {
+            if (row.count() == 1 && chunks.isAtHand(row)) {
+                return row.lastSequence()
+                        - (visitor.test(Chunk.decodeSingle(
+                                        row.name(), row.chunk().unsafeArray()))
+                                ? 0
+                                : 1);
+            }
+            return chunks.add(row).orElse(row.lastSequence());
+        });
         return chunks.flush().orElse(scanned);
     }
 

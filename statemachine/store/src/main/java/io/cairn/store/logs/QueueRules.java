@@ -130,7 +130,12 @@ record QueueRules(
                         new CursorClaim(0, 0, Math.max(job.attempt(), claim.failures()), claim.deadLetters()));
             }
             case RELEASE -> {
-                queue.park(rows, new JobQueue.Waiting(sequence, job.attempt() - 1, job.loss(), millis));
+                boolean isUnstarted = versions.get().hasV21() && job.attempt() == 1 && settlement.millis() == 0;
+                queue.park(
+                        rows,
+                        isUnstarted
+                                ? JobQueue.Waiting.unstarted(sequence)
+                                : new JobQueue.Waiting(sequence, job.attempt() - 1, job.loss(), millis));
                 yield cursor;
             }
             case EXTEND, BLOCKED -> {

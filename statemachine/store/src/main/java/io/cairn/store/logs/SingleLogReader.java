@@ -4,15 +4,20 @@ import io.cairn.statemachine.KeyRange;
 import io.cairn.store.logs.LogReader.Backlog;
 import io.cairn.store.logs.LogView.LogRecord;
 import io.cairn.store.model.Bookmark;
+import io.cairn.store.model.InternalLimit;
 import io.cairn.store.model.LogGap;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Reads one log. The cost does not depend on other logs. */
 final class SingleLogReader extends LogReader {
+    private static final InternalLimit FEW_RECORDS = new InternalLimit("few records", 16, 0);
+
     private final LogHead log;
 
     /** The next position to offer during a call of {@link #visit}. */
@@ -104,6 +109,16 @@ final class SingleLogReader extends LogReader {
     @Override
     long visit(long after, Predicate<LogRecord> visitor) {
         stoppedAfter = end();
+        List<ChunkIndex> few = fewChunksAfter(after);
+        if (!few.isEmpty()) {
+            position = Math.max(
+                    log.first(),
+                    few.getFirst().lastPosition() + 1 - few.getFirst().countAfter(after));
+            for (int i = 0; i < few.size() && visit(few.get(i).read(table), visitor); ) {
+                i++;
+            }
+            return stoppedAfter;
+        }
         Chunk last = onlyChunkAfter(after);
         if (last != null) {
             position = last.positionAfter(after);
@@ -120,6 +135,25 @@ final class SingleLogReader extends LogReader {
             throw Chunk.missing(log.name(), position);
         }
         return stoppedAfter;
+    }
+
+    /** Returns the index rows after a sequence number if the log is short. Following them back from its head costs less than a scan. */
+    private List<ChunkIndex> fewChunksAfter(long after) {
+        if (log.next() - 1 > FEW_RECORDS.get() || log.isEmpty()) {
+            return List.of();
+        }
+        List<ChunkIndex> rows = new ArrayList<>();
+        long sequence = log.lastSequence();
+        for (long next = log.next(); sequence > after && next > log.first(); ) {
+            ChunkIndex row = ChunkIndex.load(table, sequence);
+            if (row == null) {
+                throw Chunk.missing(log.name(), next - 1);
+            }
+            rows.add(row);
+            sequence = row.previous();
+            next -= row.count();
+        }
+        return rows.reversed();
     }
 
     /**
@@ -141,9 +175,11 @@ final class SingleLogReader extends LogReader {
             throw Chunk.missing(log.name(), position);
         }
         position = offer(log.name(), chunk, position, visitor);
-        if (position < chunk.next()) {
+        boolean stops = position < chunk.next()
+                || (position < log.next() && visitor instanceof RunVisitor runs && runs.isFull());
+        if (stops) {
             stoppedAfter = chunk.sequenceOf(position) - 1;
         }
-        return position == chunk.next();
+        return !stops;
     }
 }

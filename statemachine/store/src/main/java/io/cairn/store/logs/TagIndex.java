@@ -41,12 +41,19 @@ final class TagIndex {
         }
     }
 
+    /** Looking up the algorithm takes longer than hashing a tag. */
+    private static final ThreadLocal<MessageDigest> SHA_256 = ThreadLocal.withInitial(TagIndex::newDigest);
+
     private TagIndex() {}
 
     static long hash(String tag) {
+        return ByteBuffer.wrap(SHA_256.get().digest(tag.getBytes(StandardCharsets.UTF_8)))
+                .getLong();
+    }
+
+    private static MessageDigest newDigest() {
         try {
-            return ByteBuffer.wrap(MessageDigest.getInstance("SHA-256").digest(tag.getBytes(StandardCharsets.UTF_8)))
-                    .getLong();
+            return MessageDigest.getInstance("SHA-256");
         } catch (NoSuchAlgorithmException e) {
             throw new FaultException("this JDK has no SHA-256", e);
         }

@@ -26,6 +26,7 @@ import java.util.OptionalLong;
  * @param lease a lease whose end returns the jobs earlier, or 0
  * @param lastReceipt the last receipt that the holder of the lease has received. Its jobs with later receipts return, because their response was lost.
  * @param running the jobs that the worker still has after their deadline, and must not get again
+ * @param ahead how many more jobs the worker takes if they are first attempts, up to {@link #COUNT_MAX} in all
  */
 public record TakeJobs(
         CursorId cursor,
@@ -35,7 +36,8 @@ public record TakeJobs(
         long timeoutMillis,
         long lease,
         long lastReceipt,
-        List<Long> running)
+        List<Long> running,
+        int ahead)
         implements CursorWrite {
     /** A session can remember the outcome for this many jobs. */
     public static final int COUNT_MAX = 256;
@@ -52,10 +54,10 @@ public record TakeJobs(
             long timeoutMillis,
             long lease,
             long lastReceipt) {
-        this(cursor, tag, createAfter, count, timeoutMillis, lease, lastReceipt, List.of());
+        this(cursor, tag, createAfter, count, timeoutMillis, lease, lastReceipt, List.of(), 0);
     }
 
-    static TakeJobs readWithRunning(CommandReader in) throws UnknownCommandException {
+    static TakeJobs readExtended(CommandReader in) throws UnknownCommandException {
         TakeJobs take = read(in);
         return new TakeJobs(
                 take.cursor,
@@ -65,7 +67,8 @@ public record TakeJobs(
                 take.timeoutMillis,
                 take.lease,
                 take.lastReceipt,
-                in.readList(in::readVarint));
+                in.readList(in::readVarint),
+                (int) in.readVarint());
     }
 
     static TakeJobs read(CommandReader in) throws UnknownCommandException {
@@ -81,20 +84,25 @@ public record TakeJobs(
 
     @Override
     public void write(CommandWriter out) {
-        cursor.write(out.tag(running.isEmpty() ? LogTags.TAKE_JOBS : LogTags.TAKE_OTHER_JOBS))
+        cursor.write(out.tag(isExtended() ? LogTags.TAKE_JOBS_EXTENDED : LogTags.TAKE_JOBS))
                 .writeText(tag)
                 .writeFlag(createAfter.isPresent());
         createAfter.ifPresent(out::writeVarint);
         out.writeVarint(count).writeVarint(timeoutMillis).writeFixed64(lease).writeVarint(lastReceipt);
-        if (!running.isEmpty()) {
+        if (isExtended()) {
             out.writeVarint(running.size());
             running.forEach(out::writeVarint);
+            out.writeVarint(ahead);
         }
+    }
+
+    private boolean isExtended() {
+        return !running.isEmpty() || ahead > 0;
     }
 
     @Override
     public Terms terms() {
-        return new Terms(running.isEmpty() ? V2_0 : V2_1, new RequiredPermission.Execute(this), 0, STOPS);
+        return new Terms(isExtended() ? V2_1 : V2_0, new RequiredPermission.Execute(this), 0, STOPS);
     }
 
     @Override

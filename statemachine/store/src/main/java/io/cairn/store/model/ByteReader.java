@@ -89,7 +89,14 @@ public class ByteReader {
     }
 
     public String readText() {
-        return new String(readArray(), StandardCharsets.UTF_8);
+        if (!buffer.hasArray()) {
+            return new String(readArray(), StandardCharsets.UTF_8);
+        }
+        int length = readCount();
+        String text =
+                new String(buffer.array(), buffer.arrayOffset() + buffer.position(), length, StandardCharsets.UTF_8);
+        skip(length);
+        return text;
     }
 
     public List<String> readTexts() {

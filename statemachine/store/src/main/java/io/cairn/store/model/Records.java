@@ -187,6 +187,11 @@ public final class Records implements Iterable<Bytes> {
         return packed.asReadOnlyBuffer();
     }
 
+    /** Like {@link #packed}, but exposes the array, which must not be changed. */
+    public ByteBuffer unsafePacked() {
+        return packed.duplicate();
+    }
+
     public boolean hasLabels() {
         return labels.hasRemaining();
     }

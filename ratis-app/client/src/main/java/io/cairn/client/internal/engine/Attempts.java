@@ -5,7 +5,6 @@ import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.LogRecord;
 import io.cairn.client.NonRetryableException;
-import io.cairn.client.internal.Wire;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -79,7 +78,7 @@ final class Attempts {
             givenUp = new NonRetryableException(
                     "the last attempt has not ended, because its worker died or exceeded the deadline");
         }
-        if (givenUp == null || task.records.getFirst().getRedacted()) {
+        if (givenUp == null || task.records.getFirst().isRedacted()) {
             return true;
         }
         giveUp(task, givenUp);
@@ -121,8 +120,7 @@ final class Attempts {
     }
 
     private void giveUp(Task task, Throwable cause) {
-        LogRecord record =
-                Wire.record(task.records.getFirst(), settings.cursor().getLog());
+        LogRecord record = task.records.getFirst();
         Ending ending = Ending.deadLetter(
                 task, DeadLetters.append(settings.deadLetterLog(), record, Failure.describe(cause)), cause);
         if (record.log().equals(settings.deadLetterLog())) {

@@ -4,9 +4,9 @@ import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.etcd.TxnRequest;
 import io.cairn.api.log.AppendEntry;
 import io.cairn.api.log.AppendRequest;
-import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
+import io.cairn.client.LogRecord;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
@@ -137,8 +137,8 @@ final class Commit {
             runs += log.equals(lastLog) ? 0 : 1;
             lastLog = log;
         }
-        for (StoredRecord record : ending.task().records) {
-            recordBytes += record.getValue().size();
+        for (LogRecord record : ending.task().records) {
+            recordBytes += record.value().length();
         }
     }
 

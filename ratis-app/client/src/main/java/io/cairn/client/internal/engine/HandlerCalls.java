@@ -2,15 +2,12 @@ package io.cairn.client.internal.engine;
 
 import io.cairn.api.etcd.RequestOp;
 import io.cairn.api.log.CursorName;
-import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Tracing;
 import io.cairn.client.internal.Calls;
-import io.cairn.client.internal.Wire;
 import io.cairn.common.GoDuration;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -176,13 +173,14 @@ public final class HandlerCalls {
 
         /** Returns the records, without those that are redacted. */
         public List<LogRecord> records() {
-            List<LogRecord> records = new ArrayList<>(task.records.size());
-            for (StoredRecord stored : task.records) {
-                if (!stored.getRedacted()) {
-                    records.add(Wire.record(stored, context.cursor().getLog()));
+            for (LogRecord record : task.records) {
+                if (record.isRedacted()) {
+                    return task.records.stream()
+                            .filter(each -> !each.isRedacted())
+                            .toList();
                 }
             }
-            return records;
+            return task.records;
         }
 
         public int attempt() {

@@ -15,20 +15,23 @@ import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The jobs that one worker holds. It takes only as many as it can start, so that none waits behind a slow one. Repeating
+ * The jobs that one worker holds. While they are short it takes some ahead, and it gives those back as soon as they wait behind a slow one. Repeating
  * or dividing a commit is always safe, because the first success fences the others.
  */
 final class JobSource implements Source, Committer.Target {
     /** The limit of {@code log.proto}. */
-    private static final int TAKE_MAX = 256;
+    static final int TAKE_MAX = 256;
 
     /** From this attempt on, a job that was lost with its worker runs alone. One crash does not make a job a suspect. */
     private static final int ALONE_FROM_ATTEMPT = 3;
@@ -38,6 +41,12 @@ final class JobSource implements Source, Committer.Target {
 
     /** How long after a take the worker waits for its jobs, so that short ones share a commit and the next take. */
     private static final Duration LINGER = Duration.ofMillis(2);
+
+    /** How long completions without operations wait for each other while jobs arrive one by one. */
+    private static final Duration COMPLETION_DELAY = Duration.ofMillis(20);
+
+    /** How long a job that was taken ahead waits for a handler. */
+    private static final Duration AHEAD_WAIT = Duration.ofMillis(50);
 
     private final Context context;
     private final EventLoop loop;
@@ -49,6 +58,12 @@ final class JobSource implements Source, Committer.Target {
     private final Outage handlerOutage;
     private final Set<Job> jobs = new LinkedHashSet<>();
     private final Deque<Job> ready = new ArrayDeque<>();
+    /** The jobs that count against the concurrency, with the time at which each began. */
+    private final Map<Job, Long> started = new HashMap<>();
+
+    private final Pace pace = new Pace();
+    private long giveBackAt;
+    private long completeAt = EventLoop.NEVER;
     private boolean stops;
     private boolean exists;
     private boolean isTaking;
@@ -75,8 +90,17 @@ final class JobSource implements Source, Committer.Target {
         } else {
             leave();
         }
-        boolean lingers = jobs.stream().anyMatch(job -> job.phase() == Task.Phase.RUNNING) && !loop.isDue(lingerUntil);
-        if (!lingers && (ready.isEmpty() || ready.getFirst().runsAlone)) {
+        if (!ready.isEmpty() && ready.getLast().isAhead && loop.isDue(giveBackAt)) {
+            pace.reset();
+            giveBack(job -> job.isAhead);
+        }
+        boolean lingers = !pace.expectsJob()
+                && jobs.stream().anyMatch(job -> job.phase() == Task.Phase.RUNNING)
+                && !loop.isDue(lingerUntil);
+        boolean delaysCompletions =
+                mode == Engine.Mode.RUNNING && pace.expectsJob() && room() > 0 && !loop.isDue(completeAt);
+        if (!lingers && !delaysCompletions && (ready.isEmpty() || ready.getFirst().runsAlone)) {
+            completeAt = EventLoop.NEVER;
             committer.flush();
         }
         committer.advance(stops);
@@ -89,9 +113,7 @@ final class JobSource implements Source, Committer.Target {
     private void leave() {
         watch.stop();
         watch.dueIn(Duration.ZERO);
-        while (!ready.isEmpty()) {
-            ready.removeFirst().release(Duration.ZERO);
-        }
+        giveBack(_ -> true);
         if (jobs.isEmpty() && !isTaking) {
             lease.release();
         } else {
@@ -99,22 +121,39 @@ final class JobSource implements Source, Committer.Target {
         }
     }
 
+    private void giveBack(Predicate<Job> which) {
+        List<Job> unstarted = ready.stream().filter(which).toList();
+        ready.removeIf(which);
+        for (Job job : unstarted) {
+            job.isGivenBack = true;
+            job.release(Duration.ZERO);
+        }
+    }
+
+    /** With few attempts, a job cannot spare the one that it loses if its worker crashes before starting it. */
+    private int ahead() {
+        return settings.retries().maxAttempts() < ALONE_FROM_ATTEMPT ? 0 : pace.ahead(settings.concurrency());
+    }
+
+    private boolean isHealthy() {
+        return lease.isAlive() && !committer.isBlocked() && !handlerOutage.isDelaying();
+    }
+
     private boolean mayTake() {
         return !isTaking
                 && ready.isEmpty()
-                && lease.isAlive()
-                && !committer.isBlocked()
+                && isHealthy()
                 && !takeOutage.isDelaying()
-                && !handlerOutage.isDelaying()
                 && loop.isDue(takeAt)
                 && watch.isDue()
-                && jobs.stream().noneMatch(job -> job.runsAlone && job.phase() != Task.Phase.HUNG);
+                && jobs.stream().noneMatch(Job::holdsBackTakes);
     }
 
     /** The next jobs start while the appends of the last ones are committed. Any other operation is committed first. */
     private int room() {
         int gathered = (int) jobs.stream().filter(job -> job.isGathered).count();
-        return Math.min(TAKE_MAX, settings.concurrency() - jobs.size() + Math.min(gathered, settings.concurrency()));
+        return Math.min(
+                TAKE_MAX, settings.concurrency() - jobs.size() + Math.min(gathered, settings.concurrency() + ahead()));
     }
 
     /** The worker ends a job at its deadline. The cluster waits longer, so that it can tell a worker that has died by its lease. */
@@ -133,6 +172,8 @@ final class JobSource implements Source, Committer.Target {
                 .setLease(lease.id())
                 .setLastReceipt(lastReceipt)
                 .setCount(count)
+                .setAhead(Math.min(ahead(), TAKE_MAX - count))
+                .setAwaitMs(pace.expectsJob() ? (int) Pace.BUSY.toMillis() : 0)
                 .setTimeoutMs(Wire.millis(holdFor(settings.handlerTimeout())));
         jobs.stream().filter(job -> job.isOpen && job.isLate()).forEach(job -> request.addRunning(job.sequence()));
         Hold hold = new Hold(
@@ -166,13 +207,16 @@ final class JobSource implements Source, Committer.Target {
         lingerUntil = loop.after(LINGER);
         takeOutage.ended();
         lastReceipt = taken.getReceipt() == 0 ? lastReceipt : taken.getReceipt();
-        admit(taken.getJobsList().stream()
-                .map(wire -> new Job(wire, taken.getReceipt(), hold))
-                .toList());
+        pace.taken(taken.getJobsCount(), request.getCount() + request.getAhead(), loop.now());
+        admit(
+                taken.getJobsList().stream()
+                        .map(wire -> new Job(wire, taken.getReceipt(), hold))
+                        .toList(),
+                request.getCount());
         if (taken.getWaitMs() > 0) {
             watch.dueIn(Duration.ofMillis(taken.getWaitMs()));
         }
-        if (taken.getJobsCount() == request.getCount()) {
+        if (taken.getJobsCount() >= request.getCount() || pace.expectsJob()) {
             watch.dueIn(Duration.ZERO);
         } else {
             watch.start();
@@ -188,7 +232,8 @@ final class JobSource implements Source, Committer.Target {
     }
 
     /** Returns a job that this worker still runs, and all others if one must run alone. */
-    private void admit(List<Job> taken) {
+    private void admit(List<Job> taken, int count) {
+        giveBackAt = loop.after(AHEAD_WAIT);
         Set<Long> running =
                 jobs.stream().filter(job -> job.isOpen).map(Task::sequence).collect(Collectors.toSet());
         Job suspect = taken.stream()
@@ -201,6 +246,7 @@ final class JobSource implements Source, Committer.Target {
                 job.release(settings.retries().maxBackoff());
             } else if (suspect == null || job.equals(suspect)) {
                 job.runsAlone = suspect != null;
+                job.isAhead = ready.size() >= count;
                 ready.addLast(job);
             } else {
                 job.release(Duration.ZERO);
@@ -211,10 +257,18 @@ final class JobSource implements Source, Committer.Target {
     @Override
     public @Nullable Task next() {
         Job first = ready.peekFirst();
-        boolean waits = first != null
-                && first.runsAlone
-                && jobs.stream().anyMatch(job -> !job.equals(first) && job.phase() != Task.Phase.HUNG);
-        return waits ? null : ready.pollFirst();
+        return first == null || mustWait(first) ? null : ready.pollFirst();
+    }
+
+    private boolean mustWait(Job next) {
+        return next.isAhead
+                ? started.size() >= settings.concurrency() || !isHealthy()
+                : next.runsAlone && jobs.stream().anyMatch(job -> !job.equals(next) && job.phase() != Task.Phase.HUNG);
+    }
+
+    private void remove(Job job) {
+        jobs.remove(job);
+        job.makeRoom();
     }
 
     @Override
@@ -230,7 +284,7 @@ final class JobSource implements Source, Committer.Target {
 
     @Override
     public void committed(Ending ending) {
-        jobs.remove(job(ending));
+        remove(job(ending));
         context.attempts().committed(ending);
         if (ending.isFinal()) {
             handlerOutage.ended();
@@ -253,7 +307,7 @@ final class JobSource implements Source, Committer.Target {
         if (ending.isFinal() && Failure.isLasting(reason)) {
             job(ending).release(Duration.ZERO);
         } else {
-            jobs.remove(job(ending));
+            remove(job(ending));
             watch.dueIn(Duration.ZERO);
         }
     }
@@ -285,6 +339,8 @@ final class JobSource implements Source, Committer.Target {
         private final JobLoss loss;
         private Hold hold;
         private boolean runsAlone;
+        private boolean isAhead;
+        private boolean isGivenBack;
         private boolean isGathered;
         private boolean isReportedBlocked;
 
@@ -292,7 +348,7 @@ final class JobSource implements Source, Committer.Target {
         private boolean isOpen = true;
 
         Job(TakenJob wire, long receipt, Hold hold) {
-            super(List.of(wire.getRecord()), wire.getAttempt());
+            super(List.of(Wire.record(wire.getRecord(), context.cursor().getLog())), wire.getAttempt());
             this.receipt = receipt;
             this.loss = wire.getLoss();
             this.hold = hold;
@@ -316,12 +372,25 @@ final class JobSource implements Source, Committer.Target {
                     && !isExhausted();
         }
 
+        /** Later jobs must neither run beside a suspect, nor overtake a job that is being given back. */
+        boolean holdsBackTakes() {
+            return runsAlone ? phase() != Phase.HUNG : isGivenBack;
+        }
+
+        void makeRoom() {
+            Long since = started.remove(this);
+            if (since != null) {
+                pace.ended(loop.now() - since);
+            }
+        }
+
         boolean isLate() {
             return loop.now() >= hold.until() || hold.lease() != lease.id();
         }
 
         @Override
         void begin(Duration timeout) {
+            started.put(this, loop.now());
             if (loop.after(timeout) - hold.renewAt() > EXPIRY_DELAY.toNanos() / 2) {
                 extend(timeout);
             }
@@ -375,8 +444,13 @@ final class JobSource implements Source, Committer.Target {
                 stored = stops ? Ending.release(this, Duration.ZERO, null) : ending;
             }
             if (isGathered) {
+                makeRoom();
                 committer.gather(stored);
-                loop.wake();
+                boolean isUrgent = !ending.isFinal() || !ending.operations().isEmpty();
+                completeAt = Math.min(completeAt, isUrgent ? 0 : loop.after(COMPLETION_DELAY));
+                if (ready.size() <= 1) {
+                    loop.wake();
+                }
             } else {
                 committer.addAlone(stored);
             }

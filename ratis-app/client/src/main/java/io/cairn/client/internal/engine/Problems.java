@@ -1,9 +1,9 @@
 package io.cairn.client.internal.engine;
 
 import io.cairn.api.log.CursorName;
-import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.LogRecord;
 import io.cairn.common.GoDuration;
 import io.cairn.common.ShellWord;
 import io.cairn.common.concurrent.Clock;
@@ -45,7 +45,10 @@ public final class Problems {
 
     /** Drops the problem of a part that has not recovered, but has ended. */
     void forget(Object part) {
-        byPart.remove(part);
+        // This runs for each record, and the first hash of an object is slow.
+        if (!byPart.isEmpty()) {
+            byPart.remove(part);
+        }
     }
 
     void attemptFailed(Task task, Throwable cause) {
@@ -160,8 +163,7 @@ public final class Problems {
     }
 
     private String describe(Task task) {
-        StoredRecord record = task.records.getFirst();
-        return "record " + record.getPosition() + " of "
-                + (record.getLog().isEmpty() ? cursor.getLog() : record.getLog());
+        LogRecord record = task.records.getFirst();
+        return "record " + record.position() + " of " + record.log();
     }
 }

@@ -1,7 +1,8 @@
 package io.cairn.client.internal.engine;
 
-import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
+import io.cairn.client.LogRecord;
+import io.cairn.client.internal.PageRecords;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -9,15 +10,16 @@ import java.util.List;
 final class RecordBuffer {
     private final Cluster.Subscription subscription;
     private final EventLoop loop;
-    private List<StoredRecord> page = List.of();
-    private int next;
+    private final String log;
+    private PageRecords page = PageRecords.NONE;
 
     /** Whether the last poll found no page, so that the next page has only just arrived. */
     private boolean wasDrained;
 
     private long readAt;
 
-    RecordBuffer(Cluster.Subscription subscription, EventLoop loop) {
+    RecordBuffer(Cluster.Subscription subscription, String log, EventLoop loop) {
+        this.log = log;
         this.subscription = subscription;
         this.loop = loop;
         this.readAt = loop.now();
@@ -26,16 +28,15 @@ final class RecordBuffer {
     /** @throws CairnException if the subscription has failed */
     boolean hasNext() {
         if (isEmpty()) {
-            page = subscription.poll();
-            next = 0;
+            page = new PageRecords(subscription.poll(), log);
             readAt = wasDrained ? loop.now() : readAt;
-            wasDrained = page.isEmpty();
+            wasDrained = isEmpty();
         }
         return !isEmpty();
     }
 
     boolean isEmpty() {
-        return next == page.size();
+        return !page.hasNext();
     }
 
     boolean isCaughtUp() {
@@ -48,17 +49,17 @@ final class RecordBuffer {
     }
 
     long nextSequence() {
-        return page.get(next).getSequence();
+        return page.nextSequence();
     }
 
     /** Returns up to this many records. A failure of the subscription ends the batch, and the next poll reports it. */
-    List<StoredRecord> take(int countMax) {
+    List<LogRecord> take(int countMax) {
         if (countMax == 1) {
-            return List.of(page.get(next++));
+            return List.of(page.next());
         }
-        List<StoredRecord> batch = new ArrayList<>();
+        List<LogRecord> batch = new ArrayList<>();
         while (batch.size() < countMax && (!isEmpty() || hasMore())) {
-            batch.add(page.get(next++));
+            batch.add(page.next());
         }
         return batch;
     }

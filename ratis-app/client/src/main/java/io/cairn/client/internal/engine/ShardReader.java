@@ -9,10 +9,10 @@ import io.cairn.api.log.CursorShard;
 import io.cairn.api.log.DescribeCursorResponse;
 import io.cairn.api.log.JobSettlement;
 import io.cairn.api.log.MoveCursorRequest;
-import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
+import io.cairn.client.LogRecord;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Shard;
 import java.util.List;
@@ -150,7 +150,7 @@ final class ShardReader implements Committer.Target {
         failures = stored.getShardsCount() == shard.count()
                 ? stored.getShards(shard.index()).getFailures()
                 : 0;
-        records = new RecordBuffer(context.cluster().follow(name, acquired, loop::wake), loop);
+        records = new RecordBuffer(context.cluster().follow(name, acquired, loop::wake), name.getLog(), loop);
     }
 
     private void idle() {
@@ -334,7 +334,7 @@ final class ShardReader implements Committer.Target {
         /** Completes when the handler may call the cluster. Once it has failed, the outcome of the handler does not count. */
         private @Nullable CompletableFuture<Void> earlier;
 
-        ShardTask(List<StoredRecord> records, long attempt) {
+        ShardTask(List<LogRecord> records, long attempt) {
             super(records, attempt);
         }
 

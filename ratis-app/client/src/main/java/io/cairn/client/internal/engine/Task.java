@@ -1,6 +1,6 @@
 package io.cairn.client.internal.engine;
 
-import io.cairn.api.log.StoredRecord;
+import io.cairn.client.LogRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -27,21 +27,21 @@ abstract class Task {
         }
     }
 
-    final List<StoredRecord> records;
+    final List<LogRecord> records;
 
     /** Begins at 1. */
     final int attempt;
 
     private Phase phase = Phase.READY;
 
-    Task(List<StoredRecord> records, long attempt) {
+    Task(List<LogRecord> records, long attempt) {
         this.records = records;
         this.attempt = Math.clamp(attempt, 1, Integer.MAX_VALUE - 1);
     }
 
     /** Returns the sequence number of the last record. */
     final long sequence() {
-        return records.getLast().getSequence();
+        return records.getLast().sequence();
     }
 
     final Phase phase() {

@@ -8,11 +8,13 @@ import io.cairn.api.batch.BatchedRequest;
 import io.cairn.api.batch.BatchedResult;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.RangeRequest;
+import io.cairn.api.log.ReadRequest;
 import io.cairn.api.machine.QueryRequest;
+import io.cairn.server.logs.LogRead;
 import io.cairn.server.machine.MachineService;
 import io.cairn.server.metrics.KvCounts;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.Reads;
+import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.keys.Range;
@@ -29,12 +31,12 @@ final class BatchRead {
     /** The size from which a response takes no further result. It is the limit of a small read. */
     private static final int BYTES_MAX = 512 << 10;
 
-    /** How long a slow query may delay the other results. */
-    private static final long QUERY_WAIT_MILLIS = 100;
+    /** How long a slow query or the reads of logs may delay the other results. */
+    private static final long WAIT_MILLIS = 100;
 
     private final BatchRequest batch;
     private final Caller caller;
-    private final Reads reads;
+    private final ServiceContext context;
     private final MachineService.Querying machine;
     private final BatchResults converter;
     private final KvCounts counts;
@@ -49,13 +51,13 @@ final class BatchRead {
     BatchRead(
             BatchRequest batch,
             Caller caller,
-            Reads reads,
+            ServiceContext context,
             MachineService.Querying machine,
             BatchResults converter,
             KvCounts counts) {
         this.batch = batch;
         this.caller = caller;
-        this.reads = reads;
+        this.context = context;
         this.machine = machine;
         this.converter = converter;
         this.counts = counts;
@@ -63,22 +65,25 @@ final class BatchRead {
         Arrays.fill(results, BatchedResult.getDefaultInstance());
     }
 
-    /** Reads the keys and starts the queries. The view must be linearizable, and is not used after this call. */
+    /** Reads the keys and logs, and starts the queries. The view must be linearizable, and is not used after this call. */
     CompletableFuture<BatchResponse> start(View view) {
         caller.check(view, RequiredPermission.USER);
         if (view.versions().cluster() < ClusterVersion.V2_0) {
             throw ApiError.NOT_FINALIZED.exception();
         }
+        long deadline = System.nanoTime() + TimeUnit.MILLISECONDS.toNanos(WAIT_MILLIS);
         for (int i = 0; i < results.length && !finished.isDone(); i++) {
             BatchedRequest request = batch.getRequests(i);
             if (request.hasRange()) {
                 get(i, request.getRange(), view);
             } else if (request.hasQuery()) {
                 query(i, request.getQuery());
+            } else if (request.hasRead() && System.nanoTime() - deadline < 0) {
+                readLog(i, request.getRead(), view);
             }
         }
         ended();
-        return finished.completeOnTimeout(false, QUERY_WAIT_MILLIS, TimeUnit.MILLISECONDS)
+        return finished.completeOnTimeout(false, WAIT_MILLIS, TimeUnit.MILLISECONDS)
                 .thenApply(complete -> response());
     }
 
@@ -94,11 +99,18 @@ final class BatchRead {
         }
     }
 
+    private void readLog(int index, ReadRequest request, View view) {
+        new LogRead(context, caller, request)
+                .ifSmall(view)
+                .ifPresent(page ->
+                        add(index, BatchedResult.newBuilder().setRead(page).build()));
+    }
+
     private void query(int index, QueryRequest request) {
         running.incrementAndGet();
         machine.query(
                         fromWire(request.getQuery()),
-                        CompletableFuture.completedFuture(reads.local()),
+                        CompletableFuture.completedFuture(context.reads().local()),
                         caller.client(),
                         this::checkQuery)
                 .whenComplete((outcome, failure) -> {

@@ -86,14 +86,15 @@ public final class BatchService implements BatchGrpc.AsyncService, BindableServi
                         : null;
             case TXN -> transaction(request.getTxn());
             case APPEND ->
-                AppendRequests.check(request.getAppend()) == null
-                        ? AppendRequests.operation(request.getAppend(), context.reads()::versions)
+                AppendRequests.convert(request.getAppend(), context.reads()::versions)
+                                instanceof AppendRequests.Converted.Valid valid
+                        ? valid.command()
                         : null;
             case SUBMIT ->
                 MachineService.check(List.of(request.getSubmit())) == null
                         ? MachineService.operation(request.getSubmit())
                         : null;
-            case RANGE, QUERY, REQUEST_NOT_SET -> null;
+            case RANGE, QUERY, READ, REQUEST_NOT_SET -> null;
         };
     }
 
@@ -113,7 +114,7 @@ public final class BatchService implements BatchGrpc.AsyncService, BindableServi
             return;
         }
         Replies replies = context.replies();
-        BatchRead read = new BatchRead(batch, Caller.ofCall(), context.reads(), machine, results, counts);
+        BatchRead read = new BatchRead(batch, Caller.ofCall(), context, machine, results, counts);
         replies.later(
                 replies.query(context.reads().linearizable(), read::start).thenCompose(response -> response),
                 call,

@@ -49,6 +49,7 @@ final class RecordEvents {
         FieldDescriptor field = ReadRequest.getDescriptor().findFieldByName(name);
         if (field == null
                 || field.getNumber() == ReadRequest.LIMIT_FIELD_NUMBER
+                || field.getNumber() == ReadRequest.RUNS_FIELD_NUMBER
                 || field.getJavaType() == FieldDescriptor.JavaType.MESSAGE) {
             throw invalid(
                     "unsupported query parameter; use log or prefix, and optionally tag, and from, after, since_ms or last");

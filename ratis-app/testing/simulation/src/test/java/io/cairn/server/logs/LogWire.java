@@ -7,18 +7,27 @@ import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.CursorSummary;
 import io.cairn.api.log.DescribeCursorResponse;
+import io.cairn.api.log.ReadRequest;
+import io.cairn.api.log.ReadResponse;
 import io.cairn.api.log.StoredRecord;
 import io.cairn.api.log.TakeJobsRequest;
 import io.cairn.api.log.TakeJobsResponse;
+import io.cairn.server.budget.MemorySpools;
+import io.cairn.server.budget.Spool;
+import io.cairn.server.rpc.ResponseWriter;
 import io.cairn.store.View;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.logs.CursorWrite;
+import io.cairn.store.logs.LogReader;
 import io.cairn.store.logs.LogView;
 import io.cairn.store.logs.TakeJobs;
+import io.cairn.store.model.Bookmark;
 import io.cairn.store.model.CursorId;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Versions;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.List;
 
 /** The server's own conversions between the messages of {@code log.proto} and the store. */
@@ -71,6 +80,23 @@ public final class LogWire {
                 .setTimeMs(record.timeMillis())
                 .setValue(ByteString.copyFrom(record.bytes().duplicate()))
                 .build();
+    }
+
+    /** Returns a page as the Java client gets it, with runs of records. */
+    public static ReadResponse page(LogReader reader, Bookmark from, int limit) {
+        ReadRequest request =
+                ReadRequest.newBuilder().setPrefix("").setRuns(true).build();
+        try (ResponseWriter out = new ResponseWriter(MemorySpools.create())) {
+            Bookmark reached = reader.read(from, new RecordPage(request, limit, 0, _ -> {}, out));
+            try (Spool.Reader encoded = out.finish().open()) {
+                return ReadResponse.parseFrom(encoded).toBuilder()
+                        .setAfter(reached.after())
+                        .setChecked(reached.checked())
+                        .build();
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     public static CursorResponse cursor(Outcome outcome) {
