@@ -69,7 +69,7 @@ class LogCommandIT {
             }
             ReadResponse.Builder page = ReadResponse.newBuilder().setLog(summary());
             LongStream.range(from, page.getLog().getNext())
-                    .limit(2)
+                    .limit(request.getLimit())
                     .forEach(position -> page.setAfter(position)
                             .addRecordsBuilder()
                             .setPosition(position)

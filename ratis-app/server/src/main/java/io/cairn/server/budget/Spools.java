@@ -73,7 +73,7 @@ public final class Spools {
     }
 
     /** Returns the memory limit for one spool; a larger spool moves to a file. */
-    long memoryBytesOfOne() {
+    public long memoryBytesOfOne() {
         return memory.limit() / SHARE_OF_ONE;
     }
 

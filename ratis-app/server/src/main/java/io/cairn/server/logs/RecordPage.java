@@ -49,13 +49,13 @@ final class RecordPage implements RunVisitor {
      * Creates an empty page.
      *
      * @param limit the maximum number of records, or 0 for as many as fit
-     * @param pageBytes the unsigned size that the client has asked for
+     * @param pageBytes the size limit, if it should be above {@link #BYTES_MAX}
      * @param counter receives the size of each record or run before it is written, and may throw an exception
      */
-    RecordPage(ReadRequest request, long limit, int pageBytes, LongConsumer counter, ResponseWriter out) {
+    RecordPage(ReadRequest request, long limit, long pageBytes, LongConsumer counter, ResponseWriter out) {
         this.namesLogs = request.hasPrefix();
         this.hasRuns = request.getRuns();
-        this.bytesMax = Math.clamp(Integer.toUnsignedLong(pageBytes), BYTES_MAX, LARGE_BYTES_MAX);
+        this.bytesMax = Math.clamp(pageBytes, BYTES_MAX, LARGE_BYTES_MAX);
         long recordsMax = (long) RECORDS_MAX * bytesMax / BYTES_MAX;
         this.limit = limit == 0 ? recordsMax : Math.min(limit, recordsMax);
         this.counter = counter;

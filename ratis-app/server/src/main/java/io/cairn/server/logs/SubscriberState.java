@@ -92,7 +92,11 @@ final class SubscriberState {
     boolean next(ServiceContext context, Caller caller, ResponseWriter out) {
         long quiet = subscription.rearm();
         Bookmark from = Objects.requireNonNull(bookmark);
-        RecordPage page = new RecordPage(created.getCreate(), recordsLeft, created.getPageBytes(), _ -> {}, out)
+        // A large page must stay in memory, where shared arrays can take twice its size.
+        long pageBytes = Math.min(
+                Integer.toUnsignedLong(created.getPageBytes()),
+                context.replies().spools().memoryBytesOfOne() / 2);
+        RecordPage page = new RecordPage(created.getCreate(), recordsLeft, pageBytes, _ -> {}, out)
                 .notBefore(Math.max(
                         created.getCreate().getSinceMs(), created.getCreate().getNotBeforeMs()));
         Bookmark reached;

@@ -61,6 +61,8 @@ import io.cairn.server.rpc.TestServer;
 import io.cairn.store.keys.Txn;
 import io.cairn.store.logs.Append;
 import io.cairn.store.logs.Trim;
+import io.cairn.store.machine.Upgrade;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Records;
 import io.cairn.store.model.Tenant;
@@ -683,6 +685,7 @@ class LogServiceIT {
     void shouldServeOnlySmallPermittedReadsInABatch() {
         append("l", "a", "x".repeat(40_000), "c");
         append("other", "secret");
+        run.apply(new Upgrade(ClusterVersion.latest(), null));
         BatchRequest.Builder batch = BatchRequest.newBuilder();
         Stream.of(from(3), from(1), from(9), from(1).setLog("other"), from(1).setLimit(1))
                 .forEach(read -> batch.addRequestsBuilder().setRead(read));

@@ -11,6 +11,7 @@ import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -89,8 +90,8 @@ final class SingleLogReader extends LogReader {
     }
 
     /**
-     * Returns the position of the log's first record after a sequence number. One index lookup is enough if the next
-     * record in commit order belongs to this log, as it does when a paginated read continues. Otherwise the chunks are
+     * Returns the position of the log's first record after a sequence number. The index is enough if the next
+     * record in commit order belongs to this log, or if the number ends one of its chunks, as when a paginated read continues. Otherwise the chunks are
      * searched.
      */
     private long positionAfter(long sequence) {
@@ -102,6 +103,7 @@ final class SingleLogReader extends LogReader {
         }
         return ChunkIndex.first(table, sequence)
                 .filter(row -> row.log() == log.id())
+                .or(() -> Optional.ofNullable(ChunkIndex.load(table, sequence)).filter(row -> row.log() == log.id()))
                 .map(row -> Math.max(log.first(), row.lastPosition() + 1 - row.countAfter(sequence)))
                 .orElseGet(() -> ChunkSearch.FROM_NEWEST.find(table, log, chunk -> chunk.positionAfter(sequence)));
     }
