@@ -4,6 +4,7 @@
 # `bench.sh publish` writes the results into README.md and docs/internals/benchmarks.md.
 # Each group starts its own clusters and takes a few minutes. Where possible, the clusters of all systems run at the same
 # time and take turns of a few seconds, so that the noise of the machine affects them equally.
+# Before the turns of a row, each system is warmed up until its rate is level; see warm_up in bench/turns.sh.
 # The default groups, whose results are published:
 #   failover   the pause of writes when the leader is killed or frozen, compared with etcd, ZooKeeper, Kafka and JetStream
 #   lasting    the pause of writes during each lasting fault (needs root, nftables and strace)
@@ -17,10 +18,12 @@
 #   zookeeper  puts and gets, compared with ZooKeeper
 #   small      puts, transactions and gets with 1 to 1,000 clients, compared with etcd (as are the following groups)
 #   size       large values
-#   start      the first 15,000 puts after startup, and the first 10 s of a single writer
+#   start      puts in the first minute, compared with ZooKeeper too (logs, queue and embedded measure their own)
 #   million    a million keys: disk usage, reads, a snapshot and recovery
 #   flood      the latency of a quiet client while another client floods the leader
 # Further groups, which run only if you name them:
+#   variants   reads, queues and tags with TLS and users, on a follower, with JSON and with ten times the data, for --only
+#   lone       the appends and puts of one client, for --only
 #   wide       the jobs with a million entities and keys, and records of 64 B
 #   bulky      the jobs with 10,000 entities and keys, and records of 4 KiB
 #   distance   puts and a follower's catch-up, with a round-trip time of 50 ms between peers, compared with etcd
@@ -32,8 +35,6 @@
 #   terabytes  snapshots, recovery, a check, backups and a restore of a store of 4 TiB, imitated likewise
 #   expiry     disk usage while 10 GB are appended, of which nine tenths expire
 #   idle       memory usage after a load, the threads and CPU time of idle peers, and one CLI call
-#   warmup     one writer in the first minute and after three minutes, and a restart then
-#   steady     throughput after five minutes of writes, when the JIT compiler has finished
 # Options:
 #   --with=COMMIT  add a build of another commit to the systems that are compared
 #   --only=COMMIT  compare only with a build of that commit
@@ -122,9 +123,6 @@ group_flood() {
 
 group_zookeeper() {
   each start_cluster
-  # On two cores, the JVMs of three servers optimize their code for a minute.
-  seconds=$((30 / shrink)) each own_client put 64
-  seconds=$((40 / shrink)) each own_client put 1
   row "put, 1 client" rate own_client put 1
   row "put, 64 clients" rate own_client put 64
   row "linearizable get (sync and get in ZooKeeper), 64 clients" rate own_client get 64
@@ -134,14 +132,8 @@ group_zookeeper() {
 
 group_logs() {
   local rounds=$((2 * rounds - 1))
-  each start_log_server
-  each append 256 4096 "$warm_seconds"
-  each append 256 64 "$warm_seconds"
-  # Warm up with single records, because large batches rarely run the code that executes once per Raft log entry. Each
-  # subscriber connects to the next server.
-  for _ in first second third; do
-    each follow $((warm_seconds * 5 / 2))
-  done
+  export CAIRN_QUOTA_BACKEND_BYTES=32GiB
+  first_minute "append of 256 B, one at a time," start_log_server append 256 1
   row "append of 256 B, one at a time" rate append 256 1
   row "append of 256 B, until a subscriber receives it" rate follow
   row "append of 256 B, 64 in flight" rate append 256 64
@@ -149,9 +141,6 @@ group_logs() {
   row "append of 256 B of JSON, 4,096 in flight" rate append_json 256 4096
   row "append of 16 KiB, 256 in flight" rate append 16384 256
   row "append of 16 KiB of JSON, 256 in flight" rate append_json 16384 256
-  take_turns
-  without base
-  each append_labelled 256 4096 "$warm_seconds"
   row "append of 256 B with two headers and a tag, 64 in flight" rate append_labelled 256 64
   row "append of 256 B with two headers and a tag, 4,096 in flight" rate append_labelled 256 4096
   take_turns
@@ -161,11 +150,9 @@ group_logs() {
 compare_jobs() {
   each start_jobs
   each fill_jobs $(($1 / shrink)) "$2" $(($3 / shrink))
-  each job append "$warm_seconds"
+  each job fill-large
   row "append to one of the entities, 1,000 in flight" rate job append
-  row "replay of one log" rate job replay
-  row "replay of all entities in commit order" rate job replay-entities
-  row "consume with a stored position" rate job consume
+  read_rows
   take_turns
   (
     without nats
@@ -173,33 +160,89 @@ compare_jobs() {
     take_turns
   )
   without kafka
-  each job load "$warm_seconds"
   row "load one entity, one at a time" rate job load
   take_turns
   without nats
   each job fill-keys
+  row "read of one log" rate job read
   row "command that reads and writes a key, 1,000 in flight" rate job command
   row "query that reads a key, 1,000 in flight" rate job query
   row "asynchronous put, 1,000 in flight" rate job put
   row "asynchronous get, 1,000 in flight" rate job get
+  row "p99 latency of a quiet writer beside a replay" p99 job quiet
   take_turns
 }
 
-group_jobs() { compare_jobs 100000 256 1000000; }
+# read_rows [SUFFIX]
+read_rows() {
+  row "replay of one log${1:-}" rate job replay
+  row "replay of one log with records of 16 KiB${1:-}" rate job replay-large
+  row "replay of all entities in commit order${1:-}" rate job replay-entities
+  row "consume with a stored position${1:-}" rate job consume
+}
+
+group_jobs() {
+  export CAIRN_QUOTA_BACKEND_BYTES=32GiB
+  compare_jobs 100000 256 1000000
+}
 
 group_queue() {
-  without base
-  each start_queue
-  each queue drain $((40000 / shrink)) 64
-  each queue latency $((warm_seconds * 2))
-  row "empty job, 8 at a time" rate queue drain $((4000 / shrink)) 8
-  row "empty job, 64 at a time" rate queue drain $((20000 / shrink)) 64
-  row "empty job, 256 at a time" rate queue drain $((20000 / shrink)) 256
-  row "from an append to the start of its job" p50 queue latency "$seconds"
+  first_minute "append of a job until it starts, in a loop," start_queue start_each_job 0
+  row "append of a job until it starts, in a loop" rate start_each_job 0
+  row "from an append to the start of its job, with idle workers" p50 start_each_job 5
+  row "empty job, 8 at a time" rate drain_queue 2000 8
+  row "empty job, 64 at a time" rate drain_queue 10000 64
+  row "empty job, 256 at a time" rate drain_queue 10000 256
   take_turns
 }
 
-group_wide() { report_seconds=900 compare_jobs 1000000 64 1000000; }
+# variant NAME TIMES_THE_DATA: the warm-up is short, because this only looks for a loss.
+variant() {
+  local period_max=$seconds
+  each start_cluster
+  [[ -z $certificates ]] || each enable_root
+  each start_job_client
+  each start_queue_client
+  each start_log_client
+  each fill_jobs $((100000 * $2 / shrink)) 256 $((1000000 * $2 / shrink))
+  each job fill-large
+  read_rows ", $1"
+  row "read of one log, $1" rate job read
+  row "load one entity, $1" rate job load
+  row "empty job, 8 at a time, $1" rate drain_queue 1000 8
+  row "append of a job until it starts, $1" rate start_each_job 0
+  row "append with two headers and a tag, $1" rate append_labelled 256 4096
+  take_turns
+  drop_clusters
+}
+
+enable_root() {
+  local root=(own_cli "$1" --cacert="$certificates/ca.pem" --cert="$certificates/client.pem" --key="$certificates/client.key" --{dial,command}-timeout=30s)
+  "${root[@]}" user add root --no-password
+  "${root[@]}" auth enable
+}
+
+group_variants() {
+  local seconds=1
+  export CAIRN_QUOTA_BACKEND_BYTES=32GiB
+  cairn cert ca --dir="$DIR/tls" >&2
+  cairn cert peer --dir="$DIR/tls" --hosts=127.0.0.1 >&2
+  cairn cert client --dir="$DIR/tls" --for-user=root >&2
+  BENCH_CERTIFICATES=$DIR/tls certificates=$DIR/tls variant "TLS and users" 1
+  on_follower=yes variant "on a follower" 1
+  BENCH_RECORDS=json variant "JSON" 1
+  variant "ten times the data" 10
+}
+
+group_lone() {
+  local rounds=$((3 * rounds))
+  each start_log_server
+  row "put, 1 client*" rate generate 500 put --clients=1 --conns=1
+  row "append of 256 B, one at a time" rate append 256 1
+  take_turns
+}
+
+group_wide() { compare_jobs 1000000 64 1000000; }
 
 group_bulky() { compare_jobs 10000 4096 50000; }
 
@@ -217,8 +260,6 @@ group_distance() {
   require_toxiproxy
   delay_peers 50
   each start_cluster
-  # With network latency, the peers commit fewer entries per second, so the JIT warm-up takes longer.
-  warm_seconds=$((warm_seconds * 2)) warm put --clients=256
   row "put, 64 clients*" rate generate 2000 put --clients=64
   row "put, 16 clients at 50 per second: p50*" p50 generate 150 put --clients=16 --rate=50
   take_turns
@@ -231,7 +272,6 @@ group_distance() {
 
 group_size() {
   each start_cluster
-  warm put --clients=64
   row "put of 8 KiB, 64 clients*" rate generate 5000 put --clients=64 --val-size=8192
   row "put of 128 KiB, 16 clients*" rate generate 500 put --clients=16 --val-size=131072
   take_turns
@@ -259,7 +299,6 @@ group_age() {
   local seconds=3
   local fresh="first key of a new prefix*" deleted="first key after 100,000 were deleted*" compacted="the same after a compaction*"
   each start_cluster
-  warm put --clients=64
   row "range of 1,000 overwritten keys, 16 clients" rate cairn_bench range --clients=16
   row "put, then list of 10,000 keys in pages of 500, 4 clients" rate cairn_bench list --clients=4
   take_turns
@@ -267,7 +306,6 @@ group_age() {
   seconds=1
   each drain new/ 0
   each drain old/ $((100000 / shrink))
-  each generate_exactly $((30000 / shrink)) range new/ --prefix --limit=1 --clients=8
   row "$fresh" p50 generate 30 range new/ --prefix --limit=1
   row "$deleted" p50 generate 30 range old/ --prefix --limit=1
   take_turns
@@ -281,12 +319,7 @@ group_age() {
 group_small() {
   local rounds=$((2 * rounds - 1)) stm=(stm --clients=32 --keys=1000 --keys-per-txn=2 --isolation=s)
   each start_cluster
-  warm put --clients=64
-  # Warm up with one client, because large batches rarely run the code that executes once per Raft log entry.
-  warm_seconds=$((warm_seconds * 4)) warm put --clients=1 --conns=3
   each control put key "$(printf '%256s' '')"
-  each generate_exactly $((200000 / shrink)) range key --clients=64
-  each generate_exactly $((10000 / shrink)) "${stm[@]}"
   row "put, 1,000 clients*" rate generate 15000 put --clients=1000
   row "put, 64 clients*" rate generate 8000 put --clients=64
   row "put, 8 clients*" rate generate 3000 put --clients=8
@@ -298,75 +331,7 @@ group_small() {
   once "memory of one server after these loads" mb memory
 }
 
-group_start() {
-  local words="the first 15,000 puts, 64 clients*" single="appends of 256 B in the first 10 s, one at a time" round system
-  for ((round = 1; round <= rounds; round++)); do
-    for system in $(in_order "$round"); do
-      start_cluster "$system"
-      turn "$words" "$system" "$round" generate_exactly $((15000 / shrink)) put --clients=64
-      drop_clusters
-    done
-  done
-  show "$words" rate
-  show "$words" p99 "p99 latency of these puts*"
-  without etcd
-  # The client's JIT compilers would otherwise use half of the CPU for minutes.
-  driver_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05)
-  for system in "${systems[@]}"; do
-    start_log_server "$system"
-    append "$system" 256 1 "$warm_seconds" >/dev/null
-    for ((round = 1; round <= rounds; round++)); do
-      # The client keeps running, so that only the peers are cold.
-      kill_all "$system"
-      rm -rf "${DIR:?}/$system"/n[123]
-      start_cluster "$system"
-      turn "$single" "$system" "$round" append 256 1 10
-    done
-    drop_clusters
-  done
-  show "$single" rate
-}
-
-group_steady() {
-  local system minutes=5 single="append of 256 B, one at a time" many="put, 64 clients*" round
-  # Run one system at a time. Otherwise the idle system would get extra time for JIT compilation.
-  for system in "${systems[@]}"; do
-    start_log_server "$system"
-    for ((round = 1; round <= minutes; round++)); do
-      append "$system" 256 1 $((30 / shrink)) >/dev/null
-      warm_seconds=$((30 / shrink)) warm_one "$system" put --clients=64 >/dev/null
-    done
-    for ((round = 1; round <= 5; round++)); do
-      turn "$single" "$system" "$round" append 256 1
-      turn "$many" "$system" "$round" generate_exactly $((15000 / shrink)) put --clients=64
-    done
-    drop_clusters
-  done
-  show "$single" rate
-  show "$many" rate
-}
-
-group_warmup() {
-  local first="appends of one writer in a new cluster's first minute" warm="the same after three minutes" system
-  local killed="all three peers killed then, until a write succeeds" minute=$((60 / shrink))
-  # The client's JIT compilers would otherwise use half of the CPU for minutes.
-  driver_flags=(-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.05)
-  # Warm up one system at a time, and keep it running, so that the warm systems can take turns.
-  for system in "${systems[@]}"; do
-    start_log_server "$system"
-    turn "$first" "$system" 1 append 256 1 "$minute"
-    append "$system" 256 1 "$minute" >/dev/null
-    append "$system" 256 1 "$minute" >/dev/null
-  done
-  show "$first" rate
-  rounds=$((2 * rounds - 1))
-  row "$warm" cpu append 256 1
-  take_turns
-  for system in "${systems[@]}"; do
-    outage "$killed" "$system" 1 killed_while_appending
-  done
-  show "$killed" ms
-}
+group_start() { first_minute "put, 64 clients," start_cluster own_client put 64; }
 
 group_restart() {
   local everyone="all three servers killed, until a write succeeds" one="one follower killed, until it serves a linearizable read"
@@ -425,11 +390,10 @@ group_huge() {
 }
 
 group_embedded() {
-  each start_embedded
-  each submit 64 "$warm_seconds"
-  each submit 1 $((warm_seconds * 5))
-  row "command, 1 caller" rate submit 1 "$seconds"
-  row "command, 64 callers" rate submit 64 "$seconds"
+  first_minute "command, 1 caller," start_embedded submit callers 1
+  row "command, 1 caller" rate submit callers 1
+  row "command, 64 callers" rate submit callers 64
+  row "command, 1,000 in flight" rate submit in-flight 1000
   take_turns
 }
 
@@ -451,7 +415,6 @@ group_idle() {
 
 group_api() {
   each start_cluster
-  warm put --clients=64
   row "serializable get, 64 clients" rate cairn_bench get --clients=64 --consistency=s
   row "transaction, 64 clients" rate cairn_bench txn --clients=64
   row "put seen by 100 watchers, 16 clients" rate cairn_bench watch --clients=16
@@ -467,7 +430,7 @@ run_group() (
   trap 'exit 130' INT TERM
   local -A others=([failover]="etcd zookeeper kafka nats" [zookeeper]=zookeeper [logs]="kafka nats" [bytes]=" " [embedded]="SOFAJRaft Aeron" [restart]="etcd zookeeper"
     [jobs]="kafka nats" [queue]=nats [wide]="kafka nats" [bulky]="kafka nats"
-    [transfer]=" " [idle]=" " [steady]=" " [warmup]=" ")
+    [transfer]=" " [idle]=" " [variants]=" " [lone]=" " [start]="etcd zookeeper")
   read -r -a systems <<<"cairn ${base:+base} $([[ -n $only ]] || say "${others[$1]:-etcd}")"
   begin_table "$1"
   "group_$1"
@@ -476,7 +439,7 @@ run_group() (
 groups=() base='' only=''
 for argument; do
   case $argument in
-    --short) rounds=1 seconds=1 warm_seconds=3 shrink=20 ;;
+    --short) rounds=1 seconds=1 warm_seconds=3 shrink=20 period_max=1 ;;
     --rounds=[1-9]) rounds=${argument#*=} ;;
     --with=*) base=${argument#*=} ;;
     --only=*) base=${argument#*=} only=yes ;;
@@ -513,4 +476,4 @@ done
 warn "all took $SECONDS s"
 [[ ! -e $FAILURES ]] || die "these failed: $(paste -sd ';' "$FAILURES")"
 # Only a run with this line can be published.
-((shrink > 1)) || printf 'run\t%s\n' "Cairn $(sed 's/^cairn //; s/+.*//' <<<"$version"), $run." >>"$RESULTS"
+[[ $shrink -gt 1 || -n $only ]] || printf 'run\t%s\t%s\n' "Cairn $(sed 's/^cairn //; s/+.*//' <<<"$version"), $run" "${groups[*]}" >>"$RESULTS"

@@ -34,6 +34,8 @@ settle_seconds=5
 own_home=$CAIRN_HOME
 # The pids of the processes that start_process has started.
 processes=()
+# The directory with the certificates of the peers that are started later, or nothing for plaintext.
+certificates=
 
 # require_clusters: builds everything in advance, so that starting a server never triggers a build.
 require_clusters() {
@@ -95,16 +97,20 @@ client_port_of() {
 }
 
 # initial_cluster cairn|base [ADVERTISED_HOST]
-initial_cluster() { peer_ports "$1" | awk -v host="${2:-127.0.0.1}" '{ printf "%sn%d=http://%s:%d", (NR > 1 ? "," : ""), NR, host, $1 }'; }
+initial_cluster() {
+  peer_ports "$1" | awk -v host="http${certificates:+s}://${2:-127.0.0.1}" '{ printf "%sn%d=%s:%d", (NR > 1 ? "," : ""), NR, host, $1 }'
+}
 
 # launch_peer cairn|base SERVER [ADVERTISED_HOST]: starts the peer without waiting for it to be ready.
 launch_peer() {
-  local path=$DIR/$1/n$(($2 + 1)) port own=http://127.0.0.1 host=${3:-127.0.0.1}
+  local path=$DIR/$1/n$(($2 + 1)) port own=http${certificates:+s}://127.0.0.1 host=${3:-127.0.0.1} tls=()
+  [[ -z $certificates ]] || tls=(--{,peer-}{cert-file="$certificates/peer.pem",key-file="$certificates/peer.key"}
+    --{,peer-}trusted-ca-file="$certificates/ca.pem" --client-cert-auth --peer-cert-allowed-cn=cairn-peer)
   port=$(client_port_of "$1" "$2")
   CAIRN_LOG_FILE=$path.log start_process "$path" "$(home_of "$1")/scripts/start-peer.sh" --name="${path##*/}" --data-dir="$path" \
-    --listen-client-urls="$own:$port" --advertise-client-urls="$own:$port" --listen-metrics-urls="$own:$((port + 2))" \
-    --listen-peer-urls="$own:$((port + 1))" --initial-advertise-peer-urls="http://$host:$((port + 1))" \
-    --initial-cluster="$(initial_cluster "$1" "$host")"
+    --listen-client-urls="$own:$port" --advertise-client-urls="$own:$port" --listen-metrics-urls="http://127.0.0.1:$((port + 2))" \
+    --listen-peer-urls="$own:$((port + 1))" --initial-advertise-peer-urls="${own%%:*}://$host:$((port + 1))" \
+    --initial-cluster="$(initial_cluster "$1" "$host")" "${tls[@]}"
 }
 
 # start_peers cairn|base DIR ADVERTISED_HOST
@@ -139,7 +145,7 @@ drop_clusters() {
     kill_process "$pid"
   done
   stop_delay
-  rm -rf "${DIR:?}"/{cairn,base,etcd,zookeeper,kafka,nats,SOFAJRaft,Aeron}{,-client}
+  rm -rf "${DIR:?}"/{cairn,base,etcd,zookeeper,kafka,nats,SOFAJRaft,Aeron}{,-client,-jobs,-queue}
 }
 
 # process_cpu_ms PID...: prints the total CPU time that the processes have used.
@@ -154,6 +160,12 @@ process_cpu_ms() {
 cpu_ms() {
   # shellcheck disable=SC2046 # one word for each pid
   process_cpu_ms $(pids "$1") || die "a server of $1 has ended; its output: $(tail -n 5 "$DIR/$1"/*.out)"
+}
+
+# compiler_ms SYSTEM: prints the part of that time that the threads of JIT compilers have used.
+compiler_ms() {
+  pids "$1" | while read -r pid; do cat "/proc/$pid"/task/*/stat 2>/dev/null || true; done | sed -n 's/.*(C[12] Compiler.*) //p' \
+    | awk -v hz="$(getconf CLK_TCK)" '{ ticks += $12 + $13 } END { printf "%d", ticks * 1000 / hz }'
 }
 
 # memory_mb SYSTEM: prints the average proportional set size (PSS) of the system's servers.

@@ -16,7 +16,7 @@ start_driver() {
   local dir=$DIR/$1 class=${4##*/}
   mkdir -p "$dir"
   mkfifo "$dir/orders" "$dir/reports"
-  "$JAVA_HOME/bin/javac" -proc:none -cp "$2" -d "$dir" "$3" "$4"
+  "$JAVA_HOME/bin/javac" -proc:none -cp "$2" -d "$dir" -sourcepath "$BENCH/client" "$3" "$4"
   # Without a configuration, Logback would print every HTTP/2 frame.
   "$JAVA_HOME/bin/java" "${driver_flags[@]}" -Xmx2g --add-opens=java.base/{java.lang,java.nio,java.util,java.util.zip,jdk.internal.misc}=ALL-UNNAMED -Duser.home="$dir" \
     -Dlogback.configurationFile="$CAIRN_HOME/conf/logback-cli.xml" \
@@ -43,18 +43,25 @@ order() {
 
 require_log_libraries() { [[ -d $LOG_LIBRARIES ]] || fetch_libraries "$LOG_SOURCES" "$LOG_LIBRARIES"; }
 
+# client_endpoints SYSTEM: prints the endpoints that a load driver gets.
+client_endpoints() { if [[ -n ${on_follower:-} ]]; then endpoint "$1" "$(follower "$1")"; else say "${ENDPOINTS[$1]}"; fi; }
+
 # start_log_server SYSTEM: starts the system's three servers and its client.
 start_log_server() {
-  local class_path="$LOG_LIBRARIES/*" main=$LOG_SOURCES/${1^}Load.java
   [[ $1 == cairn || $1 == base ]] || require_log_libraries
   start_cluster "$1"
+  start_log_client "$1"
+}
+
+start_log_client() {
+  local class_path="$LOG_LIBRARIES/*" main=$LOG_SOURCES/${1^}Load.java
   if [[ $1 == cairn || $1 == base ]]; then
     class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=$DIR/$1/CairnLoad.java
     cp "$LOG_SOURCES/CairnLoad.java" "$main"
-    # The last release has no headers.
+    # Releases before 2.0.0 have no headers.
     [[ -n $(find "$(home_of "$1")/ratis-app/common" -name NewRecord.java) ]] || sed -i '/NewRecord/s/return.*/return null;/' "$main"
   fi
-  start_driver "$1-client" "$class_path" "$LOG_SOURCES/LogLoad.java" "$main" "${ENDPOINTS[$1]}"
+  start_driver "$1-client" "$class_path" "$LOG_SOURCES/LogLoad.java" "$main" "$(client_endpoints "$1")"
 }
 
 # append SYSTEM BYTES IN_FLIGHT [SECONDS]
@@ -107,32 +114,43 @@ readonly JOB_SOURCES=$CAIRN_HOME/scripts/dev/bench/jobs
 
 # start_jobs SYSTEM: starts the system's three servers and its client.
 start_jobs() {
-  local class_path="$LOG_LIBRARIES/*" main=${1^}
   [[ $1 == cairn || $1 == base ]] || require_log_libraries
   CAIRN_STATE_MACHINE=$JOB_SOURCES/Counters.java start_cluster "$1"
+  start_job_client "$1"
+}
+
+start_job_client() {
+  local class_path="$LOG_LIBRARIES/*" main=${1^}
   [[ $1 != cairn && $1 != base ]] || class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=Cairn
-  start_driver "$1-client" "$class_path" "$JOB_SOURCES/JobLoad.java" "$JOB_SOURCES/${main}Jobs.java" "${ENDPOINTS[$1]}"
+  start_driver "$1-jobs" "$class_path" "$JOB_SOURCES/JobLoad.java" "$JOB_SOURCES/${main}Jobs.java" "$(client_endpoints "$1")"
 }
 
 # fill_jobs SYSTEM ENTITIES BYTES RECORDS
-fill_jobs() { order "$1-client" fill "${@:2}"; }
+fill_jobs() { report_seconds=900 order "$1-jobs" fill "${@:2}"; }
 
-# job SYSTEM NAME [SECONDS]
-job() { order "$1-client" "$2" "${3:-$seconds}"; }
+# job SYSTEM NAME
+job() { order "$1-jobs" "$2" "$seconds"; }
 
 # ---- Work queues ----
 
 # start_queue SYSTEM
 start_queue() {
-  local class_path="$LOG_LIBRARIES/*" main=Nats
   [[ $1 != nats ]] || require_log_libraries
   start_cluster "$1"
-  [[ $1 == nats ]] || class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=Cairn
-  start_driver "$1-client" "$class_path" "$BENCH/queue/QueueLoad.java" "$BENCH/queue/${main}Queue.java" "${ENDPOINTS[$1]}"
+  start_queue_client "$1"
 }
 
-# queue SYSTEM ORDER...
-queue() { order "$1-client" "${@:2}"; }
+start_queue_client() {
+  local class_path="$LOG_LIBRARIES/*" main=Nats
+  [[ $1 == nats ]] || class_path="$(home_of "$1")/ratis-app/target/cairn/lib/*" main=Cairn
+  start_driver "$1-queue" "$class_path" "$BENCH/queue/QueueLoad.java" "$BENCH/queue/${main}Queue.java" "$(client_endpoints "$1")"
+}
+
+# drain_queue SYSTEM LEAST CONCURRENCY: works off at least that many jobs, or a second's worth at the system's last rate.
+drain_queue() { order "$1-queue" drain "$(seconds=1 count_for "$1" "$2")" "$3"; }
+
+# start_each_job SYSTEM PAUSE_MILLIS: appends a job and waits for its start, again and again.
+start_each_job() { order "$1-queue" start "$2" "$seconds"; }
 
 # ---- Embedded clusters ----
 
@@ -148,5 +166,5 @@ start_embedded() {
   start_driver "$1" "$class_path" "$EMBEDDED_SOURCES/CommandLoad.java" "$EMBEDDED_SOURCES/${main#SOFA}Commands.java" "$DIR/$1/data"
 }
 
-# submit SYSTEM CALLERS SECONDS
-submit() { order "$@"; }
+# submit SYSTEM callers|in-flight COUNT
+submit() { order "$@" "$seconds"; }

@@ -20,14 +20,15 @@ call() { curl --silent --fail --noproxy '*' --max-time 10 --data "$3" "http://$1
 
 # ---- etcd's load generator ----
 
-# generate SYSTEM LEAST ARGUMENT...: runs the generator with at least LEAST requests. The generator takes a request
-# count instead of a duration, so the count is derived from the system's last rate in this row.
-generate() {
-  local total
-  total=$(numbers "$words" "$1" rate 0 \
-    | awk -v least=$(($2 / shrink > 10 ? $2 / shrink : 10)) -v seconds="$seconds" '{ n = $1 * seconds } END { printf "%d", (n > least ? n : least) }')
-  generate_exactly "$1" "$total" "${@:3}"
+# count_for SYSTEM LEAST: prints the number of requests that last for a measurement at the system's last rate in this row,
+# but at least LEAST. It is for the loads that take a count instead of a duration.
+count_for() {
+  numbers "$words" "$1" rate 0 \
+    | awk -v least=$(($2 / shrink > 10 ? $2 / shrink : 10)) -v seconds="$seconds" '{ n = $1 * seconds } END { printf "%d", (n > least ? n : least) }'
 }
+
+# generate SYSTEM LEAST ARGUMENT...: runs the generator with at least LEAST requests.
+generate() { generate_exactly "$1" "$(count_for "$1" "$2")" "${@:3}"; }
 
 # generate_exactly SYSTEM TOTAL WORKLOAD ARGUMENT...: sends TOTAL requests. Every connection uses the three servers
 # round-robin.

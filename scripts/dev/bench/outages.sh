@@ -137,13 +137,6 @@ all_killed() {
   restart "$1" put 0 1 2
 }
 
-# killed_while_appending SYSTEM: kills the peers before they are idle, because an idle peer flushes its store.
-killed_while_appending() {
-  append "$1" 256 1 $((warm_seconds + 2)) >/dev/null
-  kill_all "$1"
-  restart "$1" put 0 1 2
-}
-
 follower_killed() {
   local victim
   write_before_kill "$1"

@@ -1,16 +1,17 @@
 # Prints a Markdown page with its tables filled in: awk -f tables.awk summary.tsv RESULTS PAGE
-# turns.sh describes RESULTS. A table has a row for each label and a column for each system. The tables "run" and
-# "summary" are special: the first is the sentence that describes the run, and summary.tsv selects the rows of the second.
+# turns.sh describes RESULTS. A table has a row for each label and a column for each system. The table "run" says which
+# groups are from which run. summary.tsv selects the rows of further tables, which have one column for all other systems.
+# Whatever the results lack stays as the page has it.
 BEGIN {
   FS = "\t"
   split("rate:per second,p50:ms,p99:ms,cpu:µs,ms:s,mb:MB,errors:errors", pairs, ",")
   for (i in pairs) { split(pairs[i], pair, ":"); units[pair[1]] = pair[2] }
 }
 
-FILENAME == ARGV[1] { if (!/^#/) summary[++summary_rows] = $0; next }
+FILENAME == ARGV[1] { if (!/^#/) summary[$1, ++summary_rows[$1]] = $0; next }
 
 FILENAME == ARGV[2] {
-  if ($1 == "run") { run = $2; next }
+  if ($1 == "run") { run = $2; groups = $3; next }
   if (!(($1, $2) in figures)) labels[$1, ++rows[$1]] = $2
   if (!seen[$1, $4]++) systems[$1, ++columns[$1]] = $4
   # CPU time is in microseconds per request, but in seconds for a whole operation.
@@ -21,16 +22,21 @@ FILENAME == ARGV[2] {
   next
 }
 
-/^<!-- end -->$/ { replacing = 0 }
-!replacing { print }
+/^<!-- end -->$/ {
+  print ""
+  if (block == "run") print_runs()
+  else if (block in summary_rows) print_summary(block)
+  else if (block in rows) print_table(block)
+  else for (i = 1; i <= old_lines; i++) print old[i]
+  print ""
+  block = ""
+}
+block == "" { print }
+block != "" && /./ { old[++old_lines] = $0 }
 /^<!-- bench: [a-z0-9-]+ -->$/ {
-  replacing = 1
   split($0, words, " ")
-  print ""
-  if (words[3] == "run") print run
-  else if (words[3] == "summary") print_summary()
-  else print_table(words[3])
-  print ""
+  block = words[3]
+  old_lines = 0
 }
 
 # Converts a value to the unit of its figure, and rounds it to at most three significant digits.
@@ -44,13 +50,22 @@ function number(value, figure,    text) {
   return text
 }
 
-function missing(what) {
-  print "the results lack " what > "/dev/stderr"
-  exit 1
+function print_runs(    i, j, cells, names, kept) {
+  print "| Groups | Run |\n|---|---|"
+  for (i = 3; i <= old_lines; i++) {
+    split(old[i], cells, / ?\| ?/)
+    kept = ""
+    for (j = 1; j <= split(cells[2], names, " "); j++) if (!index(" " groups " ", " " names[j] " ")) kept = kept " " names[j]
+    if (kept != "") print "|" kept " | " cells[3] " |"
+  }
+  print "| " groups " | " run " |"
+}
+
+function print_old_row(label,    i) {
+  for (i = 1; i <= old_lines; i++) if (index(old[i], "| " label " |") == 1) print old[i]
 }
 
 function print_table(table,    row, column, line, rule, label, key) {
-  if (!(table in rows)) missing("the table " table)
   for (column = 1; column <= columns[table]; column++) {
     line = line " " systems[table, column] " |"
     rule = rule "--:|"
@@ -67,11 +82,14 @@ function print_table(table,    row, column, line, rule, label, key) {
   }
 }
 
-function print_summary(    row, column, choice, name, unit, others) {
+function print_summary(table,    row, column, choice, name, unit, others) {
   print "| Measurement | Cairn | Others |\n|---|--:|---|"
-  for (row = 1; row <= summary_rows; row++) {
-    split(summary[row], choice, "\t")
-    if (!((choice[1], choice[2]) in figures)) missing(choice[2])
+  for (row = 1; row <= summary_rows[table]; row++) {
+    split(substr(summary[table, row], length(table) + 2), choice, "\t")
+    if (!((choice[1], choice[2]) in figures)) {
+      print_old_row(choice[3])
+      continue
+    }
     unit = figures[choice[1], choice[2]] == "rate" ? "" : " " units[figures[choice[1], choice[2]]]
     others = ""
     for (column = 2; column <= columns[choice[1]]; column++) {

@@ -21,10 +21,12 @@ readonly RESULTS=$CAIRN_HOME/data/bench.tsv
 # Cairn comes first.
 systems=()
 rounds=3
-# The durations of a measurement and of a warm-up. Key and request counts are divided by "shrink", which --short raises.
+# The durations of a measurement and of a load that prepares one. Key and request counts are divided by "shrink", which --short raises.
 # shellcheck disable=SC2034 # for the loads
 seconds=2 warm_seconds=8 shrink=1
 rows=()
+# The longest period of warm_up, in seconds.
+period_max=32
 
 # fail WHAT: records a failure. The run continues, but exits with an error.
 fail() {
@@ -80,10 +82,50 @@ record() {
 # must not contain spaces.
 row() { rows+=("$1|$2|${*:3}"); }
 
-# take_turns: measures and prints the queued rows. Round 0 is a warm-up, and only its errors are reported.
+# speed FIGURE: reads the values of a rate or a latency, and prints their mean as a number that is higher if faster.
+speed() { awk -v figure="$1" '{ sum += $1 } END { print sum == 0 ? 0 : figure == "rate" ? sum / NR : NR / sum }'; }
+
+# warm_up WORDS FIGURE SYSTEM LOAD ARGUMENT...: runs the load, as round 0, in periods that double in length. It ends once
+# a period is less than 10% faster than the one before, and the JIT compilers have used less than 10% of the servers' CPU
+# time in it. Without the second condition, a JVM that is busy compiling would seem to be level.
+warm_up() {
+  local words=$1 round=0 period end turns report now before=0 used compiled
+  for ((period = seconds; period <= period_max; period *= 2)); do
+    end=$(($(now_ms) + period * 1000)) used=$(cpu_ms "$3") compiled=$(compiler_ms "$3")
+    for ((turns = 0; $(now_ms) < end; turns++)); do
+      report=$("$4" "$3" "${@:5}") || { fail "$1: $3, warm-up"; return; }
+      record "$1" "$3" 0 "$report"
+    done
+    now=$(numbers "$1" "$3" "$2" 0 | tail -n "$turns" | speed "$2")
+    used=$(($(cpu_ms "$3") - used)) compiled=$(($(compiler_ms "$3") - compiled))
+    ((compiled * 10 >= used)) || awk "BEGIN { exit $now < 1.1 * $before }" || break
+    before=$now
+  done
+  ((period <= period_max)) || warn "$1: $3 is not level after the longest period"
+  settle "$3"
+}
+
+# first_minute WORDS START LOAD ARGUMENT...: starts each system, and at once measures the rate of the load for a minute.
+first_minute() {
+  local system seconds=$((60 / shrink)) group=first-minute words="$1 in the first minute"
+  for system in "${systems[@]}"; do
+    "$2" "$system"
+    turn "$words" "$system" 1 "${@:3}"
+  done
+  show "$words" rate
+}
+
+# take_turns: warms up, measures and prints the queued rows.
 take_turns() {
   local round entry words figure load system
-  for ((round = 0; round <= rounds; round++)); do
+  for entry in "${rows[@]}"; do
+    IFS='|' read -r words figure load <<<"$entry"
+    for system in "${systems[@]}"; do
+      # shellcheck disable=SC2086 # a load and its arguments
+      warm_up "$words" "$figure" "$system" $load
+    done
+  done
+  for ((round = 1; round <= rounds; round++)); do
     for entry in "${rows[@]}"; do
       IFS='|' read -r words figure load <<<"$entry"
       for system in $(in_order "$round"); do
@@ -155,13 +197,13 @@ name_of() {
   say "${names[$1]:-$1}"
 }
 
-# save TABLE WORDS FIGURE LABEL: adds each system's figure to the results.
+# save TABLE WORDS FIGURE LABEL: adds each system's figure to the results, except that of another commit.
 save() {
   local system values label=${4%\*}
   [[ $label == p[0-9]* ]] || label=${label^}
   for system in "${systems[@]}"; do
     values=$(numbers "$2" "$system" "$3" | sort -g)
-    [[ -z $values ]] || printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$1" "$label" "$3" "$(name_of "$system")" "$(median "$values")" \
+    [[ -z $values || $system == base ]] || printf '%s\t%s\t%s\t%s\t%s\t%s\t%s\t%s\n' "$1" "$label" "$3" "$(name_of "$system")" "$(median "$values")" \
       "$(head -n 1 <<<"$values")" "$(tail -n 1 <<<"$values")" "$(wc -l <<<"$values")" >>"$RESULTS"
   done
 }

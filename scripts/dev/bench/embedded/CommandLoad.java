@@ -11,6 +11,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
@@ -18,8 +19,8 @@ import java.util.concurrent.atomic.LongAdder;
 
 /**
  * The load of "bench.sh embedded", which is the same for all libraries. Threads submit commands to the leader of three
- * peers in this JVM, and each waits for its result. For each measurement, this class reads "CALLERS SECONDS" from
- * standard input and prints a line of results.
+ * peers in this JVM, and each waits for its result, or one thread keeps many commands in flight. For each measurement,
+ * this class reads "callers COUNT SECONDS" or "in-flight COUNT SECONDS" from standard input and prints a line of results.
  */
 final class CommandLoad {
     /** A command begins with the number of the counter that it increments, in this many bytes. */
@@ -56,16 +57,19 @@ final class CommandLoad {
         reports.println("ready");
         ExecutorService threads = Executors.newCachedThreadPool();
         Scanner orders = new Scanner(System.in);
-        while (orders.hasNextInt()) {
-            reports.println(new CommandLoad(cluster.leader()).turn(threads, orders.nextInt(), orders.nextInt()));
+        while (orders.hasNext()) {
+            reports.println(new CommandLoad(cluster.leader()).turn(threads, orders.next(), orders.nextInt(), orders.nextInt()));
         }
     }
 
-    private String turn(ExecutorService threads, int callers, int seconds) throws Exception {
+    private String turn(ExecutorService threads, String kind, int concurrency, int seconds) throws Exception {
         long start = System.nanoTime();
-        Callable<List<Long>> caller = () -> callUntil(start + TimeUnit.SECONDS.toNanos(seconds));
+        long end = start + TimeUnit.SECONDS.toNanos(seconds);
+        List<Callable<List<Long>>> callers = kind.equals("callers")
+                ? Collections.nCopies(concurrency, () -> callUntil(end))
+                : List.of(() -> sendUntil(end, concurrency));
         List<Long> nanos = new ArrayList<>();
-        List<Future<List<Long>>> finished = threads.invokeAll(Collections.nCopies(callers, caller));
+        List<Future<List<Long>>> finished = threads.invokeAll(callers);
         double took = (System.nanoTime() - start) / 1e9;
         for (Future<List<Long>> one : finished) {
             nanos.addAll(one.get());
@@ -86,9 +90,7 @@ final class CommandLoad {
     private List<Long> callUntil(long endNanos) throws InterruptedException {
         List<Long> nanos = new ArrayList<>();
         while (System.nanoTime() - endNanos < 0) {
-            byte[] command = new byte[COMMAND_BYTES];
-            ThreadLocalRandom.current().nextBytes(command);
-            ByteBuffer.wrap(command).putInt(ThreadLocalRandom.current().nextInt(COUNTERS));
+            byte[] command = command();
             long start = System.nanoTime();
             try {
                 leader.submit(command).get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
@@ -98,5 +100,38 @@ final class CommandLoad {
             }
         }
         return nanos;
+    }
+
+    /** Like {@link #callUntil}, without waiting for each result. */
+    private List<Long> sendUntil(long endNanos, int inFlight) throws InterruptedException, TimeoutException {
+        List<Long> nanos = Collections.synchronizedList(new ArrayList<>());
+        Semaphore window = new Semaphore(inFlight);
+        while (System.nanoTime() - endNanos < 0) {
+            acquire(window, 1);
+            long start = System.nanoTime();
+            leader.submit(command()).whenComplete((result, failure) -> {
+                if (failure == null) {
+                    nanos.add(System.nanoTime() - start);
+                } else {
+                    errors.increment();
+                }
+                window.release();
+            });
+        }
+        acquire(window, inFlight);
+        return nanos;
+    }
+
+    private static void acquire(Semaphore window, int permits) throws InterruptedException, TimeoutException {
+        if (!window.tryAcquire(permits, TIMEOUT_SECONDS, TimeUnit.SECONDS)) {
+            throw new TimeoutException("a command had no result");
+        }
+    }
+
+    private static byte[] command() {
+        byte[] command = new byte[COMMAND_BYTES];
+        ThreadLocalRandom.current().nextBytes(command);
+        ByteBuffer.wrap(command).putInt(ThreadLocalRandom.current().nextInt(COUNTERS));
+        return command;
     }
 }

@@ -1,5 +1,6 @@
 import io.cairn.client.CairnClient;
 import io.cairn.client.CursorConsumer;
+import io.cairn.client.Follower;
 import io.cairn.client.LogSource;
 import io.cairn.client.Op;
 import io.cairn.client.Start;
@@ -16,7 +17,7 @@ final class CairnJobs implements JobLoad.Client {
     private final CairnClient client;
 
     private CairnJobs(String[] endpoints) {
-        this.client = CairnClient.connect(endpoints);
+        this.client = Clients.connect(endpoints);
     }
 
     public static void main(String[] args) throws Exception {
@@ -33,11 +34,20 @@ final class CairnJobs implements JobLoad.Client {
     }
 
     private LogSource source(String stream) {
-        return stream.equals(JobLoad.EVENTS) ? client.log(log(stream, 0)) : client.logs(stream + "/");
+        return stream.equals(JobLoad.ORDERS) ? client.logs(stream + "/") : client.log(log(stream, 0));
     }
 
     @Override
-    public void replay(String stream, int records) {
+    public void replay(String stream, int records) throws InterruptedException {
+        try (Follower follower = source(stream).follow(Start.OLDEST)) {
+            for (int read = 0; read < records; read++) {
+                follower.next();
+            }
+        }
+    }
+
+    @Override
+    public void read(String stream, int records) {
         long read = source(stream).read(Start.OLDEST, records).mapToLong(record -> 1).sum();
         if (read != records) {
             throw new IllegalStateException("read " + read + " of " + records + " records");

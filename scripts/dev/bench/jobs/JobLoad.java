@@ -1,7 +1,6 @@
 import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -9,6 +8,7 @@ import java.util.Random;
 import java.util.Scanner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
@@ -22,8 +22,11 @@ import java.util.stream.IntStream;
  * Each later one is "JOB SECONDS", for which this class prints a line of results.
  */
 final class JobLoad {
-    /** The stream that is one long log. The others have a log for each entity. */
+    /** The stream that is one long log. {@link #ORDERS} and {@link #ENTITIES} have a log for each entity. */
     static final String EVENTS = "events";
+
+    /** One log with large records. */
+    static final String LARGE = "large";
 
     static final String ORDERS = "orders";
     static final String ENTITIES = "entities";
@@ -31,13 +34,9 @@ final class JobLoad {
     static final Duration TIMEOUT = Duration.ofSeconds(60);
 
     private static final int IN_FLIGHT = 1000;
-
-    /** Random data that is much larger than any store's block size, so that compression gains nothing. */
-    private static final byte[] NOISE = new byte[8 << 20];
-
-    static {
-        new Random(0).nextBytes(NOISE);
-    }
+    private static final int LARGE_BYTES = 16 << 10;
+    private static final int LARGE_RECORDS_DIVISOR = 100;
+    private static final long QUIET_PAUSE_MILLIS = 5;
 
     /** A system's own Java client. A write is complete once it is synced and acknowledged. */
     interface Client {
@@ -45,6 +44,11 @@ final class JobLoad {
 
         /** Reads the first records of a stream, in commit order. */
         void replay(String stream, int records) throws Exception;
+
+        /** Like {@link #replay}, with a call that ends by itself. */
+        default void read(String stream, int records) {
+            throw new UnsupportedOperationException("read");
+        }
 
         /**
          * Consumes {@link #EVENTS} from its start with a new stored position, until the records or the time are used up.
@@ -65,20 +69,23 @@ final class JobLoad {
         }
     }
 
+    private final Callable<Client> connect;
     private final Client client;
+    private Client writer;
     private int entities;
     private int bytes;
     private int records;
 
-    private JobLoad(Client client) {
-        this.client = client;
+    private JobLoad(Callable<Client> connect) throws Exception {
+        this.connect = connect;
+        this.client = connect.call();
     }
 
     static void serve(Callable<Client> connect) throws Exception {
         PrintStream reports = System.out;
         // The libraries log to standard output, which is reserved for the reports.
         System.setOut(System.err);
-        JobLoad load = new JobLoad(connect.call());
+        JobLoad load = new JobLoad(connect);
         reports.println("ready");
         for (Scanner orders = new Scanner(System.in); orders.hasNextLine(); ) {
             try {
@@ -94,13 +101,19 @@ final class JobLoad {
         int number = Integer.parseInt(order[1]);
         long end = start + TimeUnit.SECONDS.toNanos(number);
         IntPredicate inTime = sent -> System.nanoTime() - end < 0;
+        if (order[0].equals("quiet")) {
+            return writeBesideReplay(inTime);
+        }
         long items = switch (order[0]) {
             case "fill" -> fill(number, Integer.parseInt(order[2]), Integer.parseInt(order[3]));
+            case "fill-large" -> send(i -> i < largeRecords(), i -> client.append(LARGE, 0, Samples.DEFAULT.record(LARGE_BYTES)));
             case "fill-keys" -> send(key -> key < entities, key -> client.call("put", key, record()))
                     + send(key -> key < entities, key -> client.call("command", key, record()));
             case "append" -> send(inTime, sent -> client.append(ENTITIES, anyEntity(), record()));
             case "put", "get", "command", "query" -> send(inTime, sent -> client.call(order[0], anyEntity(), record()));
             case "replay" -> repeat(inTime, () -> replay(EVENTS, records));
+            case "replay-large" -> repeat(inTime, () -> replay(LARGE, largeRecords()));
+            case "read" -> repeat(inTime, this::read);
             case "replay-entities" -> repeat(inTime, () -> replay(ORDERS, RECORDS_PER_ORDER * entities));
             case "load" -> repeat(inTime, this::load);
             case "consume", "transform" -> repeat(inTime, () -> client.consume(order[0].equals("transform"), records, end));
@@ -126,6 +139,35 @@ final class JobLoad {
     private long replay(String stream, int count) throws Exception {
         client.replay(stream, count);
         return count;
+    }
+
+    private int largeRecords() {
+        return records / LARGE_RECORDS_DIVISOR;
+    }
+
+    private long read() {
+        client.read(EVENTS, records);
+        return records;
+    }
+
+    /** Measures the latency of single appends from a second client. */
+    private String writeBesideReplay(IntPredicate inTime) throws Exception {
+        if (writer == null) {
+            writer = connect.call();
+        }
+        FutureTask<Long> replays = new FutureTask<>(() -> repeat(inTime, () -> replay(EVENTS, records)));
+        new Thread(replays).start();
+        List<Long> nanos = new ArrayList<>();
+        while (!replays.isDone()) {
+            long start = System.nanoTime();
+            writer.append(ENTITIES, 0, record()).get(TIMEOUT.toSeconds(), TimeUnit.SECONDS);
+            nanos.add(System.nanoTime() - start);
+            TimeUnit.MILLISECONDS.sleep(QUIET_PAUSE_MILLIS);
+        }
+        replays.get();
+        Collections.sort(nanos);
+        return String.format(
+                Locale.ROOT, "p50 %f p99 %f", nanos.get(nanos.size() / 2) / 1e6, nanos.get(nanos.size() * 99 / 100) / 1e6);
     }
 
     private long load() throws Exception {
@@ -173,7 +215,6 @@ final class JobLoad {
     }
 
     private byte[] record() {
-        int from = ThreadLocalRandom.current().nextInt(NOISE.length - bytes);
-        return Arrays.copyOfRange(NOISE, from, from + bytes);
+        return Samples.DEFAULT.record(bytes);
     }
 }

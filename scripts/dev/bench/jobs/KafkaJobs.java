@@ -42,7 +42,7 @@ final class KafkaJobs implements JobLoad.Client {
                 TimeUnit.MILLISECONDS.sleep(200);
             }
             Map<String, String> synced = Map.of("flush.messages", "1", "min.insync.replicas", "2");
-            admin.createTopics(Stream.of(JobLoad.EVENTS, JobLoad.ORDERS, JobLoad.ENTITIES, RESULTS)
+            admin.createTopics(Stream.of(JobLoad.EVENTS, JobLoad.LARGE, JobLoad.ORDERS, JobLoad.ENTITIES, RESULTS)
                     .map(name -> new NewTopic(name, 1, (short) BROKERS).configs(synced))
                     .toList()).all().get();
         }

@@ -29,7 +29,7 @@ final class NatsJobs implements JobLoad.Client {
 
     private NatsJobs(String endpoint) throws Exception {
         this.connection = Nats.connect(endpoint);
-        for (String name : List.of(JobLoad.EVENTS, JobLoad.ORDERS, JobLoad.ENTITIES)) {
+        for (String name : List.of(JobLoad.EVENTS, JobLoad.LARGE, JobLoad.ORDERS, JobLoad.ENTITIES)) {
             connection.jetStreamManagement().addStream(StreamConfiguration.builder()
                     .name(name).subjects(name + ".*").storageType(StorageType.File).replicas(3).allowDirect(true).build());
         }

@@ -14,7 +14,7 @@ final class CairnLoad implements LogLoad.Client {
     private int followers;
 
     private CairnLoad(String[] endpoints) {
-        this.client = CairnClient.connect(endpoints);
+        this.client = Clients.connect(endpoints);
         this.endpoints = endpoints;
     }
 
@@ -39,7 +39,7 @@ final class CairnLoad implements LogLoad.Client {
     /** Connects subscribers to the peers round-robin. */
     @Override
     public LogLoad.Follower follow() {
-        CairnClient reader = CairnClient.connect(endpoints[followers++ % endpoints.length]);
+        CairnClient reader = Clients.connect(endpoints[followers++ % endpoints.length]);
         var follower = reader.log("bench0").follow(Start.position(log(0).info().next()));
         return new LogLoad.Follower() {
             @Override

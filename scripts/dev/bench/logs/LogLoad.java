@@ -1,14 +1,11 @@
 import java.io.PrintStream;
-import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
 import java.util.Scanner;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongPredicate;
 
@@ -38,16 +35,6 @@ final class LogLoad {
     private static final int READ_BYTES = 64;
     private static final int TIMEOUT_SECONDS = 60;
 
-    /** Random data that is much larger than any store's block size, so that compression gains nothing. */
-    private static final byte[] NOISE = new byte[8 << 20];
-
-    /** Events in JSON, which compress as the records of most applications do. */
-    private static final byte[] JSON = json(new Random(0));
-
-    static {
-        new Random(0).nextBytes(NOISE);
-    }
-
     /** A system's own Java client. Log 0 exists in all systems, and others only in Cairn. */
     interface Client {
         /** The result is complete once the record is synced and acknowledged. */
@@ -74,7 +61,7 @@ final class LogLoad {
 
     private final Client client;
     private long[] latencies = new long[1 << 20];
-    private byte[] source = NOISE;
+    private Samples source = Samples.DEFAULT;
     private boolean labelled;
     private int count;
     private volatile Throwable failure;
@@ -103,7 +90,7 @@ final class LogLoad {
         switch (order.next()) {
             case "append" -> append(0, 1, order.nextInt(), order.nextInt(), until(order.nextInt()));
             case "append-json" -> {
-                source = JSON;
+                source = Samples.JSON;
                 append(0, 1, order.nextInt(), order.nextInt(), until(order.nextInt()));
             }
             case "append-labelled" -> {
@@ -135,7 +122,7 @@ final class LogLoad {
         Semaphore window = new Semaphore(inFlight);
         for (long sent = 0; more.test(sent) && failure == null; sent++) {
             acquire(window, 1);
-            byte[] record = record(bytes);
+            byte[] record = source.record(bytes);
             long start = System.nanoTime();
             CompletableFuture<?> acknowledged = labelled
                     ? client.append(record, "customer" + sent % TAGS)
@@ -162,7 +149,7 @@ final class LogLoad {
         Follower follower = client.follow();
         long began = System.nanoTime();
         for (LongPredicate more = until(seconds); more.test(0); ) {
-            byte[] record = record(FOLLOWED_BYTES);
+            byte[] record = source.record(FOLLOWED_BYTES);
             long start = System.nanoTime();
             CompletableFuture<?> acknowledged = client.append(0, record);
             follower.next();
@@ -186,20 +173,6 @@ final class LogLoad {
             read += client.read(log);
         }
         return String.format(Locale.ROOT, "rate %f", read * 1e9 / (System.nanoTime() - start));
-    }
-
-    private static byte[] json(Random random) {
-        StringBuilder events = new StringBuilder();
-        while (events.length() < NOISE.length) {
-            events.append("{\"order\":%d,\"customer\":\"c-%d\",\"status\":\"paid\",\"cents\":%d}"
-                    .formatted(random.nextInt(1 << 24), random.nextInt(50_000), random.nextInt(100_000)));
-        }
-        return events.toString().getBytes(StandardCharsets.UTF_8);
-    }
-
-    private byte[] record(int length) {
-        int from = ThreadLocalRandom.current().nextInt(source.length - length);
-        return Arrays.copyOfRange(source, from, from + length);
     }
 
     private synchronized void done(long startNanos) {

@@ -1,4 +1,3 @@
-import io.cairn.client.CairnClient;
 import io.cairn.client.ConsumerOptions;
 import io.cairn.client.Log;
 import io.cairn.common.Bytes;
@@ -8,7 +7,7 @@ import java.util.concurrent.CompletableFuture;
 /** Cairn's client with its default settings. The argument is the endpoints. */
 record CairnQueue(Log log) implements QueueLoad.Client {
     public static void main(String[] args) throws Exception {
-        QueueLoad.serve(() -> new CairnQueue(CairnClient.connect(args[0].split(",")).log("jobs")));
+        QueueLoad.serve(() -> new CairnQueue(Clients.connect(args[0].split(",")).log("jobs")));
     }
 
     @Override

@@ -10,12 +10,13 @@ import java.util.stream.Stream;
 
 /**
  * The load of "bench.sh queue", which is the same for every system. The commands are "drain JOBS CONCURRENCY" and
- * "latency SECONDS". For each, it prints a line of results.
+ * "start PAUSE_MILLIS SECONDS". For each, it prints a line of results.
  */
 final class QueueLoad {
     static final long TIMEOUT_SECONDS = 120;
     private static final byte[] JOB = new byte[64];
     private static final int APPENDS_IN_FLIGHT = 1000;
+    private static final int STARTS_PER_SECOND_MAX = 100_000;
 
     /** A system's own Java client. */
     interface Client {
@@ -41,7 +42,7 @@ final class QueueLoad {
             try {
                 reports.println(orders.next().equals("drain")
                         ? drain(client, orders.nextInt(), orders.nextInt())
-                        : latency(client, orders.nextInt()));
+                        : start(client, orders.nextInt(), orders.nextInt()));
             } catch (Exception e) {
                 reports.println("failed: " + e);
             }
@@ -63,16 +64,19 @@ final class QueueLoad {
         }
     }
 
-    /** Measures the time from the call of an append until an idle worker starts the job. */
-    private static String latency(Client client, int seconds) throws Exception {
+    /**
+     * Measures the time from the call of an append until a worker starts the job.
+     *
+     * @param pauseMillis the time before each append, in which the previous job completes
+     */
+    private static String start(Client client, int pauseMillis, int seconds) throws Exception {
         Semaphore handled = new Semaphore(0);
-        long[] nanos = new long[seconds * 200];
+        long[] nanos = new long[seconds * STARTS_PER_SECOND_MAX];
         int count = 0;
         try (AutoCloseable workers = client.work(8, handled::release)) {
             long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
             while (count < nanos.length && System.nanoTime() - end < 0) {
-                // The previous job completes meanwhile.
-                TimeUnit.MILLISECONDS.sleep(5);
+                TimeUnit.MILLISECONDS.sleep(pauseMillis);
                 long start = System.nanoTime();
                 CompletableFuture<?> appended = client.append(JOB);
                 await(handled, 1);
@@ -82,7 +86,8 @@ final class QueueLoad {
             awaitCompletion(client);
         }
         Arrays.sort(nanos, 0, count);
-        return String.format(Locale.ROOT, "requests %d p50 %f p99 %f", count, nanos[count / 2] / 1e6, nanos[count * 99 / 100] / 1e6);
+        return String.format(Locale.ROOT, "requests %d rate %f p50 %f p99 %f",
+                count, (double) count / seconds, nanos[count / 2] / 1e6, nanos[count * 99 / 100] / 1e6);
     }
 
     private static void await(Semaphore handled, int jobs) throws InterruptedException {

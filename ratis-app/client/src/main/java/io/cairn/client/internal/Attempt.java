@@ -44,12 +44,12 @@ final class Attempt<Q, A> extends ClientCall.Listener<A> {
     /**
      * Sends the request. The headers must not be used again.
      *
-     * @param pipelined see {@link WriteStreams#PIPELINED}
+     * @param pipelined see {@link CallStreams#PIPELINED}
      */
     void send(Q request, Metadata headers, boolean pipelined) {
-        CallOptions joining = options.withOption(WriteStreams.ON_JOIN, () -> sent = true);
+        CallOptions joining = options.withOption(CallStreams.ON_JOIN, () -> sent = true);
         ClientCall<Q, A> call =
-                channel.newCall(method, pipelined ? joining.withOption(WriteStreams.PIPELINED, true) : joining);
+                channel.newCall(method, pipelined ? joining.withOption(CallStreams.PIPELINED, true) : joining);
         call.start(this, headers);
         // Requests two messages, so that gRPC notices a broken server that sends more than one.
         call.request(2);

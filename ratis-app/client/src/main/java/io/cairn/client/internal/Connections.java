@@ -60,7 +60,7 @@ public final class Connections implements AutoCloseable {
     private final @Nullable CallObserver observer;
     private final TransportSecurity security;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Map<String, WriteStreams> writeStreams = new ConcurrentHashMap<>();
+    private final Map<String, CallStreams> writeStreams = new ConcurrentHashMap<>();
     private final CallbackExecutor callbacks = new CallbackExecutor("cairn-client-callback");
     private final AtomicInteger current;
     private final AtomicLong triedNanos = new AtomicLong(System.nanoTime());
@@ -192,12 +192,12 @@ public final class Connections implements AutoCloseable {
         return writeStreams(endpoints.get(current())).canPipeline(write);
     }
 
-    private WriteStreams writeStreams(Endpoint endpoint) {
-        return writeStreams.computeIfAbsent(endpoint.text(), text -> new WriteStreams());
+    private CallStreams writeStreams(Endpoint endpoint) {
+        return writeStreams.computeIfAbsent(endpoint.text(), text -> new CallStreams());
     }
 
     /** Returns the interceptors. gRPC calls them in reverse order. */
-    private List<ClientInterceptor> interceptors(WriteStreams streams) {
+    private List<ClientInterceptor> interceptors(CallStreams streams) {
         return Stream.of(
                         login,
                         streams,

@@ -17,7 +17,7 @@
  *
  * <h2>Writes share a stream</h2>
  *
- * <p>Starting and completing a gRPC call took a tenth of the time of a single append. The client therefore sends the appends and commands of a session over one stream, which stays open while it is in use ({@code WriteStreams}).
+ * <p>Starting and completing a gRPC call took a tenth of the time of a single append. The client therefore sends the appends and commands of a session over one stream, which stays open while it is in use ({@code CallStreams}).
  *
  * <p>The peer turns each request into a unary call that passes all interceptors, so tokens, permissions, metrics and
  * traces work as for any other call. An error closes the stream with the status that the call would have had.

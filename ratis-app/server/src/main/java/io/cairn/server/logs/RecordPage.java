@@ -11,6 +11,7 @@ import io.cairn.store.model.Labels;
 import io.cairn.store.model.Records;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.util.function.LongConsumer;
 
 /** Writes the records of one response until the page is full. Not thread-safe. */
@@ -33,6 +34,7 @@ final class RecordPage implements RunVisitor {
     private static final int UNUSED_BYTES_MAX = 32 << 10;
 
     private static final ByteBuffer NO_VALUES = ByteBuffer.allocate(0);
+    private static final byte[] NO_NAME = {};
 
     private final boolean namesLogs;
     private final boolean hasRuns;
@@ -133,7 +135,7 @@ final class RecordPage implements RunVisitor {
     private void add(LogView.LogRecord record, ByteBuffer following, int count) {
         long size = size(record) + following.remaining();
         counter.accept(size);
-        String name = namesLogs ? record.log() : "";
+        byte[] name = namesLogs ? record.log().getBytes(StandardCharsets.UTF_8) : NO_NAME;
         StoredRecord labels = labels(record.labels());
         out.add(
                 ReadResponse.RECORDS_FIELD_NUMBER,
@@ -159,26 +161,26 @@ final class RecordPage implements RunVisitor {
     }
 
     /** Writes a {@link StoredRecord} without building one, straight from the bytes of its chunk. */
-    private void encode(LogView.LogRecord record, String name, ByteBuffer following, CodedOutputStream fields)
+    private void encode(LogView.LogRecord record, byte[] name, ByteBuffer following, CodedOutputStream fields)
             throws IOException {
         fields.writeInt64(StoredRecord.POSITION_FIELD_NUMBER, record.position());
         fields.writeInt64(StoredRecord.TIME_MS_FIELD_NUMBER, record.timeMillis());
         out.share(StoredRecord.VALUE_FIELD_NUMBER, record.bytes());
         fields.writeInt64(StoredRecord.SEQUENCE_FIELD_NUMBER, record.sequence());
-        if (!name.isEmpty()) {
-            fields.writeString(StoredRecord.LOG_FIELD_NUMBER, name);
+        if (name.length > 0) {
+            fields.writeByteArray(StoredRecord.LOG_FIELD_NUMBER, name);
         }
         if (following.hasRemaining()) {
             out.share(StoredRecord.FOLLOWING_FIELD_NUMBER, following);
         }
     }
 
-    private static int encodedSize(LogView.LogRecord record, String name, ByteBuffer following) {
+    private static int encodedSize(LogView.LogRecord record, byte[] name, ByteBuffer following) {
         return CodedOutputStream.computeInt64Size(StoredRecord.POSITION_FIELD_NUMBER, record.position())
                 + CodedOutputStream.computeInt64Size(StoredRecord.TIME_MS_FIELD_NUMBER, record.timeMillis())
                 + CodedOutputStream.computeByteBufferSize(StoredRecord.VALUE_FIELD_NUMBER, record.bytes())
                 + CodedOutputStream.computeInt64Size(StoredRecord.SEQUENCE_FIELD_NUMBER, record.sequence())
-                + (name.isEmpty() ? 0 : CodedOutputStream.computeStringSize(StoredRecord.LOG_FIELD_NUMBER, name))
+                + (name.length == 0 ? 0 : CodedOutputStream.computeByteArraySize(StoredRecord.LOG_FIELD_NUMBER, name))
                 + (following.hasRemaining()
                         ? CodedOutputStream.computeByteBufferSize(StoredRecord.FOLLOWING_FIELD_NUMBER, following)
                         : 0);

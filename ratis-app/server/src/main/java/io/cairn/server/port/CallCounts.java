@@ -64,8 +64,8 @@ final class CallCounts extends ServerStreamTracer.Factory {
     @Override
     public ServerStreamTracer newServerStreamTracer(String fullMethodName, Metadata headers) {
         if (!served.containsKey(fullMethodName)) {
-            // Each write of a write stream is counted as a separate call.
-            return WriteStreamHandlers.isWriteStream(fullMethodName) ? new Traffic() : NOTHING;
+            // Each request of a call stream is counted as a separate call.
+            return CallStreamHandlers.isCallStream(fullMethodName) ? new Traffic() : NOTHING;
         }
         Method method = method(fullMethodName);
         method.started.inc();
@@ -82,7 +82,7 @@ final class CallCounts extends ServerStreamTracer.Factory {
 
     private void add(ServerMethodDefinition<?, ?> method) {
         String full = method.getMethodDescriptor().getFullMethodName();
-        if (!WriteStreamHandlers.isWriteStream(full)) {
+        if (!CallStreamHandlers.isCallStream(full)) {
             served.put(full, method);
         }
     }

@@ -55,7 +55,7 @@ public final class GrpcServices implements AutoCloseable {
     private final List<ServerServiceDefinition> definitions = new ArrayList<>();
     private final RoleInterceptor admission;
     private final Authorization authorization;
-    private final WriteStreamHandlers writeStreams;
+    private final CallStreamHandlers writeStreams;
     private final CallCounts counts;
     private final Server inProcess;
     private final Scheduler leaderChecks;
@@ -83,7 +83,7 @@ public final class GrpcServices implements AutoCloseable {
         budgets.requireLoginWhile(() -> context.reads().tokenKey() != null);
         Traces traces = telemetry.traces();
         writeStreams =
-                new WriteStreamHandlers(budgets, authorization, this::counts, () -> clusterVersion(context.reads()));
+                new CallStreamHandlers(budgets, authorization, this::counts, () -> clusterVersion(context.reads()));
         for (BindableService service : services) {
             ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
                     NestedTxnParser.readableIn(service.bindService()),

@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStream> {
     /**
-     * The status that replaces "too many requests" on a write stream. That error would imply that the running write was
+     * The status that replaces "too many requests" on a call stream. That error would imply that the running write was
      * not applied, although its outcome is still unknown.
      */
     private static final Status TOO_MANY_WRITES =
@@ -78,16 +78,16 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
     public boolean isReady() {
         return super.isReady()
                 && spooled.get() == 0
-                && (outbound == null || outbound.accepts(isKeepAlive() || isWriteStream(), resume));
+                && (outbound == null || outbound.accepts(isKeepAlive() || isCallStream(), resume));
     }
 
     private boolean isKeepAlive() {
         return LeaseGrpc.SERVICE_NAME.equals(getMethodDescriptor().getServiceName());
     }
 
-    private boolean isWriteStream() {
+    private boolean isCallStream() {
         String name = getMethodDescriptor().getFullMethodName();
-        return WriteStreamHandlers.isWriteStream(name)
+        return CallStreamHandlers.isCallStream(name)
                 && !name.equals(LogGrpc.getReadStreamMethod().getFullMethodName());
     }
 
@@ -168,7 +168,7 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
     }
 
     private void reject() {
-        close(isWriteStream() ? TOO_MANY_WRITES : ApiError.TOO_MANY_REQUESTS.status(), new Metadata());
+        close(isCallStream() ? TOO_MANY_WRITES : ApiError.TOO_MANY_REQUESTS.status(), new Metadata());
     }
 
     @Override

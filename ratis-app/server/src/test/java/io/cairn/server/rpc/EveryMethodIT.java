@@ -98,7 +98,7 @@ class EveryMethodIT {
     void shouldRejectCallsThatRequireALeaderWhenThereIsNone(MethodDescriptor<?, ?> method) {
         server.peer.leader = 0;
         Metadata headers = header("hasleader", "true");
-        // Each request on a write stream is handled as a separate call.
+        // Each request on a call stream is handled as a separate call.
         boolean writes = Set.of("AppendStream", "ReadStream", "SubmitStream").contains(method.getBareMethodName());
         boolean waits = method.getType() == MethodType.BIDI_STREAMING && !writes;
         assertEquals(waits ? "OK" : wire(ApiError.NO_LEADER), end(method, headers, RawCalls.EMPTY));

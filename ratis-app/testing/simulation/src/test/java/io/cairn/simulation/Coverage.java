@@ -31,6 +31,9 @@ final class Coverage {
                     && taken.jobs().size() > take.count()) {
                 saw("jobs taken ahead");
             }
+            if (action instanceof TakeJobs take && !take.running().isEmpty()) {
+                saw("a take with overdue jobs");
+            }
             if (action instanceof SettleJobs settle) {
                 settle.settlements().forEach(job -> saw(job.verdict().name()));
             }

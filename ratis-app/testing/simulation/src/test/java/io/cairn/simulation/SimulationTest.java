@@ -30,6 +30,7 @@ class SimulationTest {
             "gap of a reader",
             "run of records",
             "jobs taken ahead",
+            "a take with overdue jobs",
             "purged secrets",
             "purged files",
             "Gap",

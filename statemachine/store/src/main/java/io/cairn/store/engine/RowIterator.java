@@ -2,6 +2,8 @@ package io.cairn.store.engine;
 
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.row.Family;
+import java.nio.ByteBuffer;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -18,11 +20,15 @@ public final class RowIterator implements AutoCloseable {
     /** The value of {@code skipsMax} that sets no limit. */
     static final long UNLIMITED = 0;
 
+    /** Java allocates a small array much faster than native code can, which outweighs a second copy up to this size. */
+    private static final int SMALL_BYTES_MAX = 512;
+
     private final Database database;
     private final Family family;
     private final @Nullable Slice bound;
     private final ReadOptions options;
     private final RocksIterator iterator;
+    private final ByteBuffer small = ByteBuffer.allocate(SMALL_BYTES_MAX);
 
     /**
      * Opens an iterator.
@@ -94,11 +100,14 @@ public final class RowIterator implements AutoCloseable {
     }
 
     public byte[] key() {
-        return iterator.key();
+        int length = iterator.key(small.clear());
+        return length <= SMALL_BYTES_MAX ? Arrays.copyOf(small.array(), length) : iterator.key();
     }
 
     public byte[] value() {
-        return database.resolve(family, iterator.value());
+        int length = iterator.value(small.clear());
+        return database.resolve(
+                family, length <= SMALL_BYTES_MAX ? Arrays.copyOf(small.array(), length) : iterator.value());
     }
 
     @Override

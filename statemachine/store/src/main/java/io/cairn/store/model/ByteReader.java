@@ -46,10 +46,15 @@ public class ByteReader {
 
     public long readVarint() {
         long value = 0;
+        int start = buffer.position();
         for (int i = 0; i < LONGEST_VARINT; i++) {
-            byte next = buffer.get();
+            if (start + i == buffer.limit()) {
+                throw new BufferUnderflowException();
+            }
+            byte next = buffer.get(start + i);
             value |= (next & 0x7FL) << (7 * i);
             if (next >= 0) {
+                buffer.position(start + i + 1);
                 return value;
             }
         }

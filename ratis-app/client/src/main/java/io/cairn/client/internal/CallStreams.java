@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * call for each write would account for a tenth of its latency. Reads of logs share a few such streams, each of which has one read in flight. To its caller, each request is still a unary call. There
  * is one instance per connection. Thread-safe.
  */
-final class WriteStreams implements ClientInterceptor {
+final class CallStreams implements ClientInterceptor {
     /**
      * Marks a call that may use a stream. The option's value is a callback that runs if the call joins an open stream.
      * It reports that the request was sent, which gRPC's stream tracer does only for a new stream.

@@ -21,11 +21,11 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A stream of writes, as {@code session.proto} defines it. Each request becomes a unary call that passes all
+ * A stream of writes or reads, as {@code session.proto} defines it. Each request becomes a unary call that passes all
  * interceptors, so it is authorized, counted and traced like a standalone call. The writes respond in the order of
  * their requests. It works on encoded messages. Thread-safe, since a write may end on any thread.
  */
-final class WriteStream extends ServerCall.Listener<InputStream> {
+final class CallStream extends ServerCall.Listener<InputStream> {
     /** Requests and confirms pipelining in the headers. In the trailers, it attributes the error to the oldest write. */
     static final Metadata.Key<String> PIPELINE = Metadata.Key.of("cairn-pipeline", Metadata.ASCII_STRING_MARSHALLER);
 
@@ -34,7 +34,7 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
     private final ServerMethodDefinition<InputStream, InputStream> unary;
     private final boolean pipelined;
     private final ServerStreamTracer.Factory counts;
-    private final Consumer<WriteStream> whenEnded;
+    private final Consumer<CallStream> whenEnded;
     private final @Nullable InboundStream transport;
 
     /**
@@ -59,13 +59,13 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
      * @param unary the method for each request, whose handler must not throw
      * @param pipelined whether several writes may run at a time
      */
-    WriteStream(
+    CallStream(
             ServerCall<InputStream, InputStream> stream,
             Metadata headers,
             ServerMethodDefinition<InputStream, InputStream> unary,
             boolean pipelined,
             ServerStreamTracer.Factory counts,
-            Consumer<WriteStream> whenEnded) {
+            Consumer<CallStream> whenEnded) {
         this.stream = stream;
         this.headers = headers;
         this.unary = unary;
@@ -231,7 +231,7 @@ final class WriteStream extends ServerCall.Listener<InputStream> {
                 return;
             }
             listener.onComplete();
-            synchronized (WriteStream.this) {
+            synchronized (CallStream.this) {
                 failed = !status.isOk();
                 ending = failed ? status : ending;
                 response = failed ? () -> stream.close(status, marked(trailers)) : sendMessage;

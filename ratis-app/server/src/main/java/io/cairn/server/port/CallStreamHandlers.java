@@ -16,9 +16,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
-/** Serves the methods that are {@link WriteStream}s, and closes their calls when the peer stops. Thread-safe. */
-final class WriteStreamHandlers {
-    /** Maps the full name of each write stream method to that of the unary method that handles its requests. */
+/** Serves the methods that are {@link CallStream}s, and closes their calls when the peer stops. Thread-safe. */
+final class CallStreamHandlers {
+    /** Maps the full name of each call stream method to that of the unary method that handles its requests. */
     private static final Map<String, String> UNARY_METHODS = Map.of(
             LogGrpc.getAppendStreamMethod().getFullMethodName(),
             LogGrpc.getAppendMethod().getFullMethodName(),
@@ -31,11 +31,11 @@ final class WriteStreamHandlers {
     private final Authorization authorization;
     private final Supplier<CallCounts> counts;
     private final IntSupplier clusterVersion;
-    private final Set<WriteStream> open = ConcurrentHashMap.newKeySet();
+    private final Set<CallStream> open = ConcurrentHashMap.newKeySet();
     private volatile boolean stopped;
 
     /** @param counts supplies the call metrics. It is not called before the first call arrives */
-    WriteStreamHandlers(
+    CallStreamHandlers(
             PortBudgets budgets, Authorization authorization, Supplier<CallCounts> counts, IntSupplier clusterVersion) {
         this.clusterVersion = clusterVersion;
         this.authorization = authorization;
@@ -43,12 +43,12 @@ final class WriteStreamHandlers {
         this.counts = counts;
     }
 
-    static boolean isWriteStream(String fullMethodName) {
+    static boolean isCallStream(String fullMethodName) {
         return UNARY_METHODS.containsKey(fullMethodName);
     }
 
     /**
-     * Returns the service with handlers for its write streams. A write stream bypasses the service's interceptors,
+     * Returns the service with handlers for its call streams. A call stream bypasses the service's interceptors,
      * which see each of its writes instead. The stream itself only passes authorization, which determines its tenant's
      * share and its deadline.
      *
@@ -62,7 +62,7 @@ final class WriteStreamHandlers {
         for (ServerMethodDefinition<?, ?> any : encoded.getMethods()) {
             var method = (ServerMethodDefinition<InputStream, InputStream>) any;
             String name = method.getMethodDescriptor().getFullMethodName();
-            if (isWriteStream(name)) {
+            if (isCallStream(name)) {
                 var unary =
                         (ServerMethodDefinition<InputStream, InputStream>) encoded.getMethod(UNARY_METHODS.get(name));
                 method = method.withServerCallHandler(new CallBudget(
@@ -76,17 +76,17 @@ final class WriteStreamHandlers {
         return service.build();
     }
 
-    private WriteStream start(
+    private CallStream start(
             ServerCall<InputStream, InputStream> call,
             Metadata headers,
             ServerMethodDefinition<InputStream, InputStream> unary) {
-        boolean pipelined = headers.containsKey(WriteStream.PIPELINE)
+        boolean pipelined = headers.containsKey(CallStream.PIPELINE)
                 && RequestIds.isIn(headers)
                 && unary.getMethodDescriptor()
                         .getFullMethodName()
                         .equals(LogGrpc.getAppendMethod().getFullMethodName())
                 && clusterVersion.getAsInt() >= ClusterVersion.V1_2;
-        WriteStream stream = new WriteStream(call, headers, unary, pipelined, counts.get(), open::remove);
+        CallStream stream = new CallStream(call, headers, unary, pipelined, counts.get(), open::remove);
         open.add(stream);
         stream.start();
         if (stopped) {
@@ -98,6 +98,6 @@ final class WriteStreamHandlers {
     /** Closes all current and future streams, each as soon as its running writes have responded. */
     void stop() {
         stopped = true;
-        open.forEach(WriteStream::stop);
+        open.forEach(CallStream::stop);
     }
 }

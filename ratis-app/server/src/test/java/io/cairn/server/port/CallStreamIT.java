@@ -40,7 +40,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Streams of writes at the real client port, over a scripted peer. */
-class WriteStreamIT {
+class CallStreamIT {
     private final PortBudgets budgets = TestBudgets.of(4 << 20, 8 << 20, 1 << 20);
     private final TestServer server = new TestServer(budgets, 100);
     private final BlockingQueue<CompletableFuture<Outcome>> pending = new LinkedBlockingQueue<>();
