@@ -6,7 +6,7 @@
   lines are dropped. A peer that exits waits up to two seconds for the lines that explain why.
 -->
 <configuration>
-  <variable name="PATTERN" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{0} [%thread] %msg%n" />
+  <variable name="PATTERN" value="%d{yyyy-MM-dd'T'HH:mm:ss.SSS'Z',UTC} %-5level %logger{0} [%thread%replace( entry %X{cairn.entry}){' entry $',''}] %msg%n" />
 
   <condition class="ch.qos.logback.core.boolex.IsPropertyDefinedCondition">
     <key>cairn.log.file</key>

@@ -44,6 +44,17 @@
       <groupId>io.cairn</groupId>
       <artifactId>cairn-statemachine</artifactId>
     </dependency>
+    <!-- cairn-junit reads backups with it, so it must use the same shaded libraries. -->
+    <dependency>
+      <groupId>io.cairn</groupId>
+      <artifactId>cairn-tools</artifactId>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
     <!-- Declared here because shading removes cairn-server and its dependencies from the published POM. -->
     <dependency>
       <groupId>org.apache.ratis</groupId>

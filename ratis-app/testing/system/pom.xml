@@ -59,6 +59,11 @@
     </dependency>
     <dependency>
       <groupId>io.cairn</groupId>
+      <artifactId>cairn-json</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.cairn</groupId>
       <artifactId>cairn-testkit</artifactId>
       <scope>test</scope>
     </dependency>

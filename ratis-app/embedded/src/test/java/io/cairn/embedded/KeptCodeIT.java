@@ -22,6 +22,8 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.IntConsumer;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -308,5 +310,25 @@ class KeptCodeIT {
         } finally {
             client.machineAdmin().resume("");
         }
+    }
+
+    @Test
+    void shouldExportOneStateWhileKeysAreAdded() throws InterruptedException {
+        Bytes value = Bytes.unsafeWrap(new byte[100_000]);
+        IntConsumer add =
+                i -> client.machineAdmin().importKeys(List.of(Map.entry(Bytes.utf8("export/" + (1000 + i)), value)));
+        IntStream.range(0, 100).forEach(add);
+        AtomicInteger added = new AtomicInteger(100);
+        AtomicInteger exported = new AtomicInteger();
+
+        client.machineAdmin().exportKeys(Bytes.utf8("export/"), 0, false, page -> {
+            exported.addAndGet(page.keys().size());
+            add.accept(added.getAndIncrement());
+        });
+
+        assertEquals(100, exported.get());
+        failure(
+                Kind.REJECTED,
+                () -> client.machineAdmin().importKeys(List.of(Map.entry(Bytes.utf8("export/1000"), Bytes.EMPTY))));
     }
 }

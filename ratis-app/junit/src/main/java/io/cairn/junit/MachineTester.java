@@ -2,13 +2,16 @@ package io.cairn.junit;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
+import io.cairn.common.Preview;
 import io.cairn.common.Request;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.statemachine.TypedKeys;
+import io.cairn.store.AppliedStep;
 import io.cairn.store.View;
+import io.cairn.store.batch.CommittedEntry;
 import io.cairn.store.command.Envelope;
 import io.cairn.store.keys.Put;
 import io.cairn.store.keys.Range;
@@ -20,15 +23,32 @@ import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.KeyValue;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.model.Outcome;
+import io.cairn.store.model.PasswordHash;
 import io.cairn.store.model.Principal;
 import io.cairn.store.model.Versions;
+import io.cairn.store.users.AddRole;
+import io.cairn.store.users.AddUser;
+import io.cairn.store.users.GrantRole;
+import io.cairn.tools.PointInTime;
+import io.cairn.tools.ToolException;
+import io.cairn.tools.ToolListener;
+import io.cairn.tools.restore.ArchivedStep;
+import io.cairn.tools.restore.OfflineSource;
+import io.cairn.tools.restore.OfflineStore;
+import io.cairn.tools.restore.ReplayMachine;
+import io.cairn.tools.restore.RestoreOptions;
+import io.cairn.tools.restore.Staging;
+import java.io.IOException;
 import java.lang.reflect.UndeclaredThrowableException;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * Runs a state machine on Cairn's real store, without a network, and with a clock that moves only when the test
@@ -61,6 +81,7 @@ public final class MachineTester implements AutoCloseable {
     private byte[] factory;
     private final OfflinePeer local;
     private Instant time = START;
+    private Optional<CommittedEntry> recorded = Optional.empty();
 
     private MachineTester(MachineFactory machines, StateMachine first, int version) {
         if (version > first.version()) {
@@ -70,6 +91,106 @@ public final class MachineTester implements AutoCloseable {
         var active = new Versions.Machine(latest.name(), version);
         factory = SecondJvm.serialize(machines);
         local = new OfflinePeer(TracedMachine.deployable(first), active, START);
+    }
+
+    private MachineTester(MachineFactory machines, OfflinePeer backup, CommittedEntry next) {
+        latest = Objects.requireNonNullElseGet(backup.active(), () -> Versions.Machine.of(machines.get()));
+        factory = SecondJvm.serialize(machines);
+        local = backup;
+        time = backup.time();
+        recorded = Optional.of(next);
+    }
+
+    /** The code that runs the archived commands from a backup up to the entry that a test is about. */
+    @Preview
+    public enum EarlierCode {
+        /** The code that the cluster ran, as stored in the backup. Whoever can write the backup can thus run code here. */
+        STORED,
+
+        /** The code under test. Use it for an embedded state machine. The test fails if the state turns out different. */
+        TESTED
+    }
+
+    /**
+     * A command or timer of a recorded entry.
+     *
+     * @param call the command or timer in one line, as {@code cairn commands} prints it
+     * @param outcome {@code ok}, {@code rejected}, {@code failed}, or {@code refused} if the store did not run it
+     * @param result what the state machine returned, or the cause of a failure
+     */
+    @Preview
+    public record Replayed(String user, String call, String outcome, Bytes result) {}
+
+    /**
+     * Creates a tester with the data, users, roles and time that a cluster had just before an entry of its Raft log.
+     * {@link #replay} then runs that entry. The backup is not changed. Blocks while the earlier entries are replayed.
+     *
+     * @param backups the directory or {@code s3://} URL of a continuous backup
+     * @param index the entry, as {@code cairn commands} prints it
+     * @throws IOException if the backup does not have that entry, or cannot be read or replayed
+     */
+    @Preview
+    public static MachineTester fromBackup(String backups, long index, EarlierCode earlier, MachineFactory machines)
+            throws IOException {
+        StateMachine instance = TracedMachine.deployable(machines.get());
+        RestoreOptions before =
+                RestoreOptions.DEFAULTS.at(new PointInTime.Index(index - 1)).machine(ReplayMachine.KEPT);
+        OfflineSource source = new OfflineSource(backups, before, Staging.inCache(), ToolListener.NONE);
+        OfflineStore store = null;
+        try {
+            store = earlier == EarlierCode.STORED ? source.open() : source.openWith(machines.get());
+            CommittedEntry next = source.archived(store.clusterId(), index)
+                    .orElseThrow(
+                            () -> new IOException("the archive in " + backups + " has no commands in entry " + index));
+            MachineTester tester = new MachineTester(machines, new OfflinePeer(instance, store), next);
+            store = null;
+            return tester;
+        } catch (ToolException e) {
+            throw new IOException(e.getMessage(), e);
+        } finally {
+            if (store != null) {
+                store.close();
+            }
+        }
+    }
+
+    /**
+     * Runs the entry of {@link #fromBackup} with the code under test, on this thread and without a timeout, so a debugger
+     * can stop in it. An entry can have the commands of many clients.
+     *
+     * @throws IllegalStateException if the tester has no backup, or has changed its data since it was created
+     */
+    @Preview
+    public List<Replayed> replay() {
+        CommittedEntry entry =
+                recorded.orElseThrow(() -> new IllegalStateException("this tester was not created from a backup"));
+        List<AppliedStep> steps = checked(peer -> peer.replay(entry));
+        time = local.time();
+        return steps.stream()
+                .map(step -> ArchivedStep.of(entry.id().index(), time.toEpochMilli(), step))
+                .map(step ->
+                        new Replayed(step.user(), step.command(), step.verdict().word(), step.result()))
+                .toList();
+    }
+
+    /**
+     * Returns a factory for the state machine in a jar or a source file, which is loaded as a peer loads it. With it, a test
+     * can begin with the last release, and {@link #deploy} the current code.
+     *
+     * @throws IllegalArgumentException if a peer could not load the file
+     */
+    @Preview
+    public static MachineFactory file(Path file) {
+        return FileFactory.of(file);
+    }
+
+    /** Gives a user a role, and creates both if necessary. See {@link io.cairn.statemachine.Keys#hasRole}. */
+    @Preview
+    public void grantRole(String user, String role) {
+        checked(peer -> Stream.of(
+                        new AddUser(user, true, PasswordHash.NONE), new AddRole(role), new GrantRole(user, role))
+                .map(peer::apply)
+                .toList());
     }
 
     /**
@@ -199,7 +320,19 @@ public final class MachineTester implements AutoCloseable {
 
     /** Runs a query and returns its result. This method rethrows anything that the state machine throws. */
     public Bytes query(Bytes query) {
-        return result(checked(peer -> peer.query(query)));
+        return queryAs("", query);
+    }
+
+    /** Like {@link #query(Bytes)}, but on behalf of a user. */
+    @Preview
+    public Bytes queryAs(String user, Bytes query) {
+        return result(checked(peer -> peer.query(user, query)));
+    }
+
+    /** Like {@link #query(Request)}, but on behalf of a user. */
+    @Preview
+    public <R> R queryAs(String user, Request<R> query) {
+        return query.decodeResult(queryAs(user, query.encoded()));
     }
 
     /** Like {@link #query(Bytes)}, but the query and its result are UTF-8 text. */

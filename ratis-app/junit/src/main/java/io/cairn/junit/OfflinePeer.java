@@ -3,12 +3,13 @@ package io.cairn.junit;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.DurableFiles;
+import io.cairn.server.machine.QueryKeys;
 import io.cairn.server.machine.StoredDataCheck;
-import io.cairn.statemachine.KeyRange;
-import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
+import io.cairn.store.AppliedStep;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.batch.CommittedEntry;
 import io.cairn.store.cluster.PublishEntryLimit;
 import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.Batch;
@@ -24,8 +25,11 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Principal;
 import io.cairn.store.model.Versions;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.store.users.DisableAuth;
+import io.cairn.tools.restore.OfflineStore;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,7 +38,6 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** A store in a temporary directory, which applies each command as a separate Raft log entry. */
@@ -55,15 +58,68 @@ final class OfflinePeer implements AutoCloseable {
     private long index;
     private long nowMillis;
 
+    /** Whether the store still has the members, users and versions of the cluster whose backup it is. */
+    private boolean isRecorded;
+
     OfflinePeer(StateMachine instance, Versions.Machine active, Instant now) {
         machine = new TracedMachine(instance, traces::add);
         nowMillis = now.toEpochMilli();
         store = open(resources);
-        store.use(machine);
-        var members = new Configuration(List.of(new Participant(ID, "", true)), List.of());
-        store.applyConfiguration(new EntryId(1, ++index), members);
+        store.drive((_, _, _) -> machine);
+        becomeOnlyMember();
         apply(new Upgrade(ClusterVersion.latest(), active));
         apply(new PublishEntryLimit(ID, EntryLimit.BYTES_MIN));
+    }
+
+    /** Takes ownership of the store of a backup. */
+    OfflinePeer(StateMachine instance, OfflineStore backup) {
+        store = resources.push(backup).store();
+        Versions.Machine active = store.status().versions().machine();
+        machine = new TracedMachine(instance, active == null ? instance.name() : active.name(), traces::add);
+        store.drive((_, _, _) -> machine);
+        index = store.lastEntry().index();
+        nowMillis = store.status().timeMillis();
+        isRecorded = true;
+    }
+
+    /** Applies the entry that follows the state of the backup. */
+    List<AppliedStep> replay(CommittedEntry entry) {
+        if (!isRecorded || entry.id().index() <= index) {
+            throw new IllegalStateException(
+                    "the recorded entry can be replayed only once, and before any other change");
+        }
+        List<AppliedStep> steps = new ArrayList<>();
+        store.trace(steps::addAll);
+        store.apply(List.of(entry), (_, _) -> {});
+        store.trace(_ -> {});
+        index = entry.id().index();
+        nowMillis = store.status().timeMillis();
+        return steps;
+    }
+
+    /** Makes this peer the only member, and lets every user do everything. */
+    private void leaveRecordedCluster() {
+        isRecorded = false;
+        becomeOnlyMember();
+        try (View view = store.view()) {
+            if (view.auth().tokenKey() != null) {
+                apply(Envelope.of(new DisableAuth()).with(new Principal("root", 0)));
+            }
+        }
+    }
+
+    private void becomeOnlyMember() {
+        var members = new Configuration(List.of(new Participant(ID, "", true)), List.of());
+        store.applyConfiguration(new EntryId(store.lastEntry().term() + 1, ++index), members);
+    }
+
+    Instant time() {
+        return Instant.ofEpochMilli(nowMillis);
+    }
+
+    /** Returns null if the store has no state machine. */
+    Versions.@Nullable Machine active() {
+        return store.status().versions().machine();
     }
 
     private static Store open(CloseStack resources) {
@@ -87,7 +143,7 @@ final class OfflinePeer implements AutoCloseable {
     /** Replaces the code, and reschedules the failed timers. */
     void deploy(StateMachine instance, Versions.Machine id) {
         machine = new TracedMachine(instance, id.name(), traces::add);
-        store.use(machine);
+
         apply(new Upgrade(ClusterVersion.latest(), id));
         apply(new ResolveFailedTimers(false));
     }
@@ -97,22 +153,26 @@ final class OfflinePeer implements AutoCloseable {
     }
 
     Outcome apply(Envelope sent) {
+        if (isRecorded) {
+            leaveRecordedCluster();
+        }
         index++;
         Batch batch = new Batch(ID, 1, 1, index, List.of(sent));
         var executed = (BatchResult.Executed)
-                store.apply(new EntryId(1, index), nowMillis, List.of(batch)).get(0);
+                store.apply(new EntryId(store.lastEntry().term(), index), nowMillis, List.of(batch))
+                        .get(0);
         return executed.outcomes().get(0);
     }
 
     /** Runs a query, and wraps its result or exception in the same outcome as for a command. */
-    Outcome query(Bytes query) {
-        try (View view = store.view()) {
-            return new Outcome.MachineResult(
-                    0,
-                    machine.tracedQuery(
-                            query, new BudgetedKeys(view.machineKeys(), new ReadBudget(store.entryLimit()))));
+    Outcome query(String user, Bytes query) {
+        QueryKeys keys = new QueryKeys(store.view(), new ReadBudget(store.entryLimit()), user);
+        try {
+            return new Outcome.MachineResult(0, machine.tracedQuery(query, keys));
         } catch (RuntimeException | Error thrown) {
             return new Outcome.Failed(0, thrown);
+        } finally {
+            keys.revoke();
         }
     }
 
@@ -150,20 +210,5 @@ final class OfflinePeer implements AutoCloseable {
     @Override
     public void close() {
         resources.close();
-    }
-
-    private record BudgetedKeys(Keys keys, ReadBudget budget) implements Keys {
-        @Override
-        public @Nullable Bytes get(Bytes key) {
-            return budget.charge(key, keys.get(key));
-        }
-
-        @Override
-        public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-            keys.scan(range, (key, value) -> {
-                budget.charge(key, value);
-                return visitor.test(key, value);
-            });
-        }
     }
 }

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param positions the position of the first record that the call appended to each log
  * @param conditions whether each condition that the call checked has held, in order
  * @param delayed the IDs of the appends that the call delayed, in order
+ * @param roles whether the user had each role that the call tested
  */
 record RecordedCall(
         String method,
@@ -35,7 +36,8 @@ record RecordedCall(
         TreeMap<String, @Nullable String> shared,
         TreeMap<String, Long> positions,
         ArrayList<Boolean> conditions,
-        ArrayList<Long> delayed)
+        ArrayList<Long> delayed,
+        TreeMap<String, Boolean> roles)
         implements Serializable {
     static final String APPLY = "apply";
     static final String ON_TIMER = "onTimer";
@@ -54,7 +56,8 @@ record RecordedCall(
                 new TreeMap<>(),
                 new TreeMap<>(),
                 new ArrayList<>(),
-                new ArrayList<>());
+                new ArrayList<>(),
+                new TreeMap<>());
     }
 
     static String text(Bytes bytes) {

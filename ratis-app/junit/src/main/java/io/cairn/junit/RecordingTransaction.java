@@ -34,8 +34,8 @@ final class RecordingTransaction implements Transaction {
     RecordingTransaction(Transaction transaction, RecordedCall call) {
         this.transaction = transaction;
         this.call = call;
-        this.own = new RecordingKeys(transaction, call.own(), new TreeMap<>());
-        this.shared = new RecordingKeys(transaction.shared(), call.shared(), new TreeMap<>());
+        this.own = new RecordingKeys(transaction, call.own());
+        this.shared = new RecordingKeys(transaction.shared(), call.shared());
     }
 
     /**
@@ -70,6 +70,23 @@ final class RecordingTransaction implements Transaction {
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
         own.scan(range, visitor);
+    }
+
+    @Override
+    public void scanBackward(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        own.scanBackward(range, visitor);
+    }
+
+    @Override
+    public boolean hasRole(String role) {
+        boolean has = transaction.hasRole(role);
+        call.roles().put(role, has);
+        return has;
+    }
+
+    @Override
+    public void count(String name, long amount) {
+        transaction.count(name, amount);
     }
 
     @Override
@@ -162,14 +179,29 @@ final class RecordingTransaction implements Transaction {
         timers.put(id, null);
     }
 
-    /**
-     * Records reads and writes of keys.
-     *
-     * @param last the last value of each changed key, or null if it was deleted
-     */
-    private record RecordingKeys(
-            MutableKeys keys, Map<String, @Nullable String> before, Map<Bytes, @Nullable Bytes> last)
-            implements MutableKeys {
+    /** Records reads and writes of keys. */
+    private final class RecordingKeys implements MutableKeys {
+        private final MutableKeys keys;
+        private final Map<String, @Nullable String> before;
+
+        /** The last value of each changed key, or null if it was deleted. */
+        private final Map<Bytes, @Nullable Bytes> last = new TreeMap<>();
+
+        RecordingKeys(MutableKeys keys, Map<String, @Nullable String> before) {
+            this.keys = keys;
+            this.before = before;
+        }
+
+        @Override
+        public String user() {
+            return transaction.user();
+        }
+
+        @Override
+        public boolean hasRole(String role) {
+            return RecordingTransaction.this.hasRole(role);
+        }
+
         @Override
         public @Nullable Bytes get(Bytes key) {
             Bytes value = keys.get(key);
@@ -185,13 +217,22 @@ final class RecordingTransaction implements Transaction {
          */
         @Override
         public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            keys.scan(range, recording(visitor));
+        }
+
+        @Override
+        public void scanBackward(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            keys.scanBackward(range, recording(visitor));
+        }
+
+        private BiPredicate<Bytes, Bytes> recording(BiPredicate<Bytes, Bytes> visitor) {
             Set<Bytes> changed = Set.copyOf(last.keySet());
-            keys.scan(range, (key, value) -> {
+            return (key, value) -> {
                 if (!changed.contains(key)) {
                     before.putIfAbsent(text(key), text(value));
                 }
                 return visitor.test(key, value);
-            });
+            };
         }
 
         @Override

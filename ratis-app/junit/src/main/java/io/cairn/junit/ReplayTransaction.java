@@ -114,6 +114,11 @@ class ReplayTransaction implements Transaction {
     }
 
     @Override
+    public boolean hasRole(String role) {
+        return call.roles().getOrDefault(role, false);
+    }
+
+    @Override
     public int version() {
         return call.version();
     }
@@ -129,7 +134,23 @@ class ReplayTransaction implements Transaction {
     @Override
     public void cancel(Bytes id) {}
 
-    private record RecordedKeys(TreeMap<String, @Nullable String> values) implements MutableKeys {
+    private final class RecordedKeys implements MutableKeys {
+        private final TreeMap<String, @Nullable String> values;
+
+        RecordedKeys(TreeMap<String, @Nullable String> values) {
+            this.values = values;
+        }
+
+        @Override
+        public String user() {
+            return call.user();
+        }
+
+        @Override
+        public boolean hasRole(String role) {
+            return ReplayTransaction.this.hasRole(role);
+        }
+
         @Override
         public @Nullable Bytes get(Bytes key) {
             if (!values.containsKey(text(key))) {

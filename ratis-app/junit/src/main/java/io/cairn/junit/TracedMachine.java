@@ -86,7 +86,7 @@ final class TracedMachine implements StateMachine {
         private final Keys keys;
 
         QueryTransaction(Keys keys) {
-            super(RecordedCall.of(RecordedCall.QUERY, Bytes.EMPTY, Instant.EPOCH, "", 0, Long.MAX_VALUE));
+            super(RecordedCall.of(RecordedCall.QUERY, Bytes.EMPTY, Instant.EPOCH, keys.user(), 0, Long.MAX_VALUE));
             this.keys = keys;
         }
 
@@ -99,6 +99,31 @@ final class TracedMachine implements StateMachine {
         public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
             keys.scan(range, visitor);
         }
+
+        @Override
+        public void scanBackward(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+            keys.scanBackward(range, visitor);
+        }
+
+        @Override
+        public boolean hasRole(String role) {
+            return keys.hasRole(role);
+        }
+    }
+
+    @Override
+    public String nameOfCommand(Bytes command) {
+        return machine.nameOfCommand(command);
+    }
+
+    @Override
+    public String nameOfQuery(Bytes query) {
+        return machine.nameOfQuery(query);
+    }
+
+    @Override
+    public String nameOfTimer(Bytes id) {
+        return machine.nameOfTimer(id);
     }
 
     @Override

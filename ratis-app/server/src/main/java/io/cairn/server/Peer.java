@@ -6,7 +6,6 @@ import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.HostPort;
 import io.cairn.common.concurrent.Clock;
-import io.cairn.consensus.ClientId;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.StartRefusedException;
@@ -28,6 +27,7 @@ import io.cairn.server.integrity.IndependentMajority;
 import io.cairn.server.machine.ConfiguredMachine;
 import io.cairn.server.machine.MachineHost;
 import io.cairn.server.port.ClientConnections;
+import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.ClientAddresses;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Reads;
@@ -192,7 +192,8 @@ public final class Peer implements AutoCloseable {
                 options.cluster().joining()
                         || options.cluster().members().size() > 1
                         || directory.identity().initialMembers().size() > 1);
-        machineHost = afterNode.push(new MachineHost(machineOptions, machine, replicated, node.features(), failStop));
+        machineHost = afterNode.push(
+                new MachineHost(machineOptions, machine, replicated, node.features(), failStop, metrics));
         resources.push(machineHost::stop);
         IndependentMajority independentMajority = new IndependentMajority(node.copySources(), node.network());
         resources
@@ -304,7 +305,7 @@ public final class Peer implements AutoCloseable {
     }
 
     private CompletableFuture<Outcome> query(Bytes query, CompletableFuture<View> after) {
-        return machineHost.query(query, after, ClientId.LOCAL, view -> {}).whenComplete((outcome, failure) -> {
+        return machineHost.query(query, after, Caller.ANONYMOUS, view -> {}).whenComplete((outcome, failure) -> {
             if (failure != null && failure.getCause() instanceof FaultException fault) {
                 failStop.stop("running a query", fault);
             }

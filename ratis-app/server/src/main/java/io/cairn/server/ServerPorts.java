@@ -52,7 +52,12 @@ final class ServerPorts {
         PortBudgets metricsBudgets = PortBudgets.ofMetricsPort(SpoolDisk.of(host.consensus()));
         BudgetGauges.register(host.metrics(), metricsBudgets);
         OverviewCollector overview = resources.push(new OverviewCollector(
-                network, new LocalOverview(services.admin()::status, host.metrics()), context.reads()));
+                network,
+                new LocalOverview(
+                        services.admin()::status,
+                        host.metrics(),
+                        host.machineHost().metrics()),
+                context.reads()));
         HttpEndpoints http = new HttpEndpoints(
                 metricsBudgets,
                 context.peer(),

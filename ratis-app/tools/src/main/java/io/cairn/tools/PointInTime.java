@@ -32,7 +32,7 @@ public sealed interface PointInTime {
             + " or a relative time (-10m)";
 
     /** The accepted forms for an option that reads backups. */
-    String FORMS_OF_BACKUPS = "LOG@POSITION, " + FORMS;
+    String FORMS_OF_BACKUPS = "index:N (a Raft log entry), LOG@POSITION, " + FORMS;
 
     /**
      * Returns the revision that corresponds to this point in time in a cluster.
@@ -68,6 +68,26 @@ public sealed interface PointInTime {
         public String toString() {
             return log + "@" + position;
         }
+    }
+
+    /** The point in time immediately after an entry of the Raft log. Only a replay can find its revision. */
+    record Index(long index) implements PointInTime {
+        private static final Pattern FORM = Pattern.compile("(?i)index: ?([1-9]\\d{0,17})");
+
+        @Override
+        public long revisionIn(CairnClient client, ToolListener listener) {
+            throw ToolException.badArguments("index:N works only with backups; specify a revision or a time");
+        }
+
+        @Override
+        public String toString() {
+            return "index:" + index;
+        }
+    }
+
+    /** Returns whether only a replay of the archive can find this point. */
+    default boolean needsReplay() {
+        return this instanceof Position || this instanceof Index;
     }
 
     /**
@@ -177,6 +197,10 @@ public sealed interface PointInTime {
     static PointInTime parse(String text, Clock clock) {
         if (text.matches("0*[1-9]\\d{0,17}")) {
             return new Revision(Long.parseLong(text));
+        }
+        Matcher entry = Index.FORM.matcher(text);
+        if (entry.matches()) {
+            return new Index(Long.parseLong(entry.group(1)));
         }
         Matcher position = Position.FORM.matcher(text);
         if (position.matches()) {

@@ -1,6 +1,7 @@
 package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
+import io.cairn.common.Preview;
 
 /**
  * Application code that runs on every peer and executes commands. The state of a state machine is the data that it
@@ -25,8 +26,7 @@ import io.cairn.common.Bytes;
  * clock, random numbers, files, the network or mutable fields.
  *
  * <p>Cairn rejects code that keeps state in a field, such as a counter or a {@code HashMap}, because that state is lost
- * at a restart. For state in memory, use the client's {@code LogReplica}. Declare a field as {@code transient} if it
- * changes but never affects a result, such as a metric.
+ * at a restart. For state in memory, use the client's {@code LogReplica}. Declare a field as {@code transient} if it changes but never affects a result, such as a cache.
  */
 @FunctionalInterface
 public interface StateMachine {
@@ -74,6 +74,28 @@ public interface StateMachine {
      * throws. The default implementation accepts every timer.
      */
     default void checkTimer(Bytes id) {}
+
+    /**
+     * Returns the name under which a command is measured and permitted, or an empty string if it has none. A role with
+     * write permission on the key {@code cairn:machine/NAME} may run the commands with that name. The rules of {@link
+     * #apply} hold for this method, and anyone who can read the metrics sees the names.
+     */
+    @Preview
+    default String nameOfCommand(Bytes command) {
+        return "";
+    }
+
+    /** Like {@link #nameOfCommand}, for a query and read permission. */
+    @Preview
+    default String nameOfQuery(Bytes query) {
+        return "";
+    }
+
+    /** Like {@link #nameOfCommand}, for the metrics of a timer. */
+    @Preview
+    default String nameOfTimer(Bytes id) {
+        return "";
+    }
 
     /**
      * Returns the name that identifies this state machine for the lifetime of its cluster. The cluster rejects code

@@ -98,6 +98,7 @@ public interface Transaction extends MutableKeys {
      * Returns the name of the authenticated user who submitted the command. The name is empty if the submitter is not
      * authenticated. It is also empty in timers, and in commands that the embedding application submits.
      */
+    @Override
     String user();
 
     /**
@@ -130,4 +131,15 @@ public interface Transaction extends MutableKeys {
     default long memoryLimit() {
         return Long.MAX_VALUE;
     }
+
+    /**
+     * Adds to a counter in the metric {@code cairn_machine_counted_total}. Each peer counts once if the call takes effect,
+     * and not if it is rolled back or replayed. Counters are no part of the state, and start at 0 with the process.
+     *
+     * @param name 1 to 100 characters. Anyone who can read the metrics sees it.
+     * @param amount at least 0
+     * @throws IllegalArgumentException if an argument is out of range, or the call uses more than 64 names
+     */
+    @Preview
+    default void count(String name, long amount) {}
 }

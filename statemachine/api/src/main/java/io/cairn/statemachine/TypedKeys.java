@@ -2,6 +2,7 @@ package io.cairn.statemachine;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
+import io.cairn.common.Preview;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Optional;
@@ -43,7 +44,7 @@ public record TypedKeys<K, V>(String prefix, Codec<K> names, Codec<V> values) {
 
     /** Visits the keys in the order of their encoded names, until the visitor returns false. */
     public void scan(Keys keys, BiPredicate<K, V> visitor) {
-        scan(keys, Bytes.utf8(prefix), visitor);
+        keys.scan(all(), decoding(visitor));
     }
 
     /**
@@ -51,17 +52,46 @@ public record TypedKeys<K, V>(String prefix, Codec<K> names, Codec<V> values) {
      * call.
      */
     public void scanAfter(Keys keys, K name, BiPredicate<K, V> visitor) {
-        scan(keys, key(name).next(), visitor);
+        keys.scan(new KeyRange(key(name).next(), all().end()), decoding(visitor));
     }
 
-    private void scan(Keys keys, Bytes start, BiPredicate<K, V> visitor) {
-        Bytes common = Bytes.utf8(prefix);
-        keys.scan(
-                new KeyRange(start, KeyRange.prefix(common).end()),
-                (key, value) -> visitor.test(
-                        names.decode(
-                                Bytes.unsafeWrap(Arrays.copyOfRange(key.unsafeArray(), common.length(), key.length()))),
-                        values.decode(value)));
+    /** Like {@link #scan(Keys, BiPredicate)}, from one name up to and excluding another. */
+    @Preview
+    public void scanBetween(Keys keys, K from, K to, BiPredicate<K, V> visitor) {
+        keys.scan(between(from, to), decoding(visitor));
+    }
+
+    /** Like {@link #scan(Keys, BiPredicate)}, in descending order. */
+    @Preview
+    public void scanBackward(Keys keys, BiPredicate<K, V> visitor) {
+        keys.scanBackward(all(), decoding(visitor));
+    }
+
+    /** Visits the same keys as {@link #scanBetween}, in descending order. */
+    @Preview
+    public void scanBackward(Keys keys, K from, K to, BiPredicate<K, V> visitor) {
+        keys.scanBackward(between(from, to), decoding(visitor));
+    }
+
+    /** Deletes the keys that {@link #scanBetween} visits; see {@link MutableKeys#deleteRange}. */
+    @Preview
+    public long deleteRange(MutableKeys keys, K from, K to) {
+        return keys.deleteRange(between(from, to));
+    }
+
+    private KeyRange all() {
+        return KeyRange.prefix(Bytes.utf8(prefix));
+    }
+
+    private KeyRange between(K from, K to) {
+        return new KeyRange(key(from), key(to));
+    }
+
+    private BiPredicate<Bytes, Bytes> decoding(BiPredicate<K, V> visitor) {
+        int start = Bytes.utf8(prefix).length();
+        return (key, value) -> visitor.test(
+                names.decode(Bytes.unsafeWrap(Arrays.copyOfRange(key.unsafeArray(), start, key.length()))),
+                values.decode(value));
     }
 
     private Bytes key(K name) {

@@ -2,6 +2,7 @@ package io.cairn.json;
 
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.Rejection;
+import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -15,6 +16,8 @@ import tools.jackson.core.JsonParser;
  * state machine is created.
  */
 final class NamedRecords {
+    private static final Bytes FIRST_KEY = Bytes.utf8("{\"");
+
     private final String plural;
     private final SortedMap<String, RecordCodec<?>> codecs = new TreeMap<>();
 
@@ -49,6 +52,15 @@ final class NamedRecords {
         return Requests.decode(() -> codec.decode(json, heapBytesMax));
     }
 
+    /** Returns the name of the record as which {@link #decode} reads the JSON, or an empty string if there is none. */
+    String nameOf(Bytes json) {
+        if (unnamed != null) {
+            return codecs.firstKey();
+        }
+        String key = firstKey(json);
+        return codecs.containsKey(key) ? key : "";
+    }
+
     private RecordCodec<?> codecFor(Bytes json) {
         RecordCodec<?> codec = codecs.getOrDefault(firstKey(json), unnamed);
         if (codec != null) {
@@ -64,6 +76,17 @@ final class NamedRecords {
     }
 
     private static String firstKey(Bytes json) {
+        // Clients write the name first and without escapes, and a parser costs as much as a small command.
+        byte[] bytes = json.unsafeArray();
+        if (json.startsWith(FIRST_KEY)) {
+            int end = FIRST_KEY.length();
+            while (end < bytes.length && Character.isLetterOrDigit(bytes[end])) {
+                end++;
+            }
+            if (end < bytes.length && bytes[end] == '"') {
+                return new String(bytes, FIRST_KEY.length(), end - FIRST_KEY.length(), StandardCharsets.US_ASCII);
+            }
+        }
         try (JsonParser parser = JsonInput.parser(json)) {
             parser.nextToken();
             return Objects.requireNonNullElse(parser.nextName(), "");

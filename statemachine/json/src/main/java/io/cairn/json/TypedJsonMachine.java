@@ -102,4 +102,19 @@ public abstract class TypedJsonMachine implements StateMachine {
             throw new Rejection("its ID would become " + TimerIds.of(timer).text() + ", so it could not be cancelled");
         }
     }
+
+    @Override
+    public final String nameOfCommand(Bytes command) {
+        return commands.nameOf(command);
+    }
+
+    @Override
+    public final String nameOfQuery(Bytes query) {
+        return queries.nameOf(query);
+    }
+
+    @Override
+    public final String nameOfTimer(Bytes id) {
+        return timers.nameOf(id);
+    }
 }

@@ -4,6 +4,7 @@ import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
 import io.cairn.store.keys.KeyOverlay;
+import io.cairn.store.machine.MachineRunner;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Outcome.Reason;
@@ -11,6 +12,7 @@ import io.cairn.store.model.Tenant;
 import io.cairn.store.state.Overlay;
 import java.io.UncheckedIOException;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -20,13 +22,18 @@ final class AtomicSteps {
 
     private final Overlay state;
     private final EntryBudget budget;
+    private final MachineRunner machine;
+    private final @Nullable StepTrace trace;
 
     /** The state at the start of the current step. */
     private KeyOverlay.Savepoint savepoint;
 
-    AtomicSteps(Overlay state, EntryBudget budget) {
-        this.state = state;
-        this.budget = budget;
+    /** @param trace null unless a tool wants to see the steps */
+    AtomicSteps(EntryRules rules, @Nullable StepTrace trace) {
+        this.state = rules.state();
+        this.budget = rules.budget();
+        this.machine = rules.machine();
+        this.trace = trace;
         this.savepoint = state.begin();
     }
 
@@ -39,6 +46,18 @@ final class AtomicSteps {
     Outcome run(Object subject, Tenant tenant, Supplier<Outcome> step) {
         savepoint = state.begin();
         budget.begin(tenant);
+        if (trace != null) {
+            trace.begins();
+        }
+        Outcome outcome = orRolledBack(subject, step);
+        machine.settle(outcome);
+        if (trace != null) {
+            trace.ended(subject, outcome, savepoint);
+        }
+        return outcome;
+    }
+
+    private Outcome orRolledBack(Object subject, Supplier<Outcome> step) {
         try {
             return orAborted(step);
         } catch (CommandRejectedException rejection) {

@@ -12,6 +12,7 @@ import io.cairn.store.row.TableOverlay;
 import io.cairn.store.sessions.IdempotencyKeys;
 import io.cairn.store.state.Overlay;
 import io.cairn.store.state.StoreMetadata;
+import io.cairn.store.users.AuthTable;
 import io.cairn.store.users.UserRules;
 import java.util.List;
 
@@ -42,7 +43,13 @@ record EntryRules(
                 budget);
         MachineTimers timers = new MachineTimers(userData, budget::take);
         CommandTransaction.Context transactions = new CommandTransaction.Context(
-                state.keys(), userData, logs, timers, metadata.timeMillis(), budget::take);
+                state.keys(),
+                new AuthTable(state.rows().meta()),
+                userData,
+                logs,
+                timers,
+                metadata.timeMillis(),
+                budget::take);
         return new EntryRules(
                 state,
                 budget,

@@ -44,6 +44,7 @@ final class Execution {
     private final EntryRules rules;
     private final List<Object> features;
     private final AtomicSteps steps;
+    private final @Nullable StepTrace trace;
     private final List<BatchResult> results = new ArrayList<>();
 
     private DedupTable origins;
@@ -55,6 +56,7 @@ final class Execution {
      * @param clockMillis the entry's own timestamp, which is behind its time while the clocks are set back
      * @param access the authorizer for the users and roles before the entry
      * @param isLast tests whether a replay has reached its target, after which no timer or command begins
+     * @param traces whether to collect the {@link #steps}
      */
     record Context(
             StoreMetadata metadata,
@@ -63,7 +65,8 @@ final class Execution {
             EntryLimit limit,
             MachineState machine,
             MachineDriver driver,
-            Predicate<State> isLast) {}
+            Predicate<State> isLast,
+            boolean traces) {}
 
     Execution(Overlay state, Context entry, EntryAttempt<?> attempt) {
         this.entry = entry;
@@ -73,7 +76,8 @@ final class Execution {
 
         this.rules = EntryRules.of(state, entry, attempt);
         this.features = rules.features();
-        this.steps = new AtomicSteps(state, rules.budget());
+        this.trace = entry.traces() ? new StepTrace(state) : null;
+        this.steps = new AtomicSteps(rules, trace);
     }
 
     /** Fires the timers that are due, and then executes the batches that are not duplicates. */
@@ -102,6 +106,10 @@ final class Execution {
 
     List<BatchResult> results() {
         return results;
+    }
+
+    List<AppliedStep> steps() {
+        return trace == null ? List.of() : trace.steps();
     }
 
     DedupTable origins() {
@@ -144,6 +152,9 @@ final class Execution {
 
     private Outcome execute(Envelope sent) {
         Terms terms = sent.command().terms();
+        if (trace != null) {
+            trace.sentBy(sent.user());
+        }
         Scope scope = new CommandScope(
                 entry,
                 rules,
@@ -177,9 +188,18 @@ final class Execution {
      * retry gets the original outcome even if space has since run out.
      */
     private Outcome runOnce(Command command, @Nullable RequestId id, Terms terms, Scope scope) {
-        return id != null && command instanceof Operation write
-                ? new Sessions(scope).write(id, write, () -> steps.orAborted(() -> run(command, terms, scope)))
-                : run(command, terms, scope);
+        if (id == null || !(command instanceof Operation write)) {
+            return run(command, terms, scope);
+        }
+        if (trace != null) {
+            trace.isRepetition();
+        }
+        return new Sessions(scope).write(id, write, () -> {
+            if (trace != null) {
+                trace.begins();
+            }
+            return steps.orAborted(() -> run(command, terms, scope));
+        });
     }
 
     private Outcome run(Command command, Terms terms, Scope scope) {

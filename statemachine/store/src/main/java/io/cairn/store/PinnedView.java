@@ -60,6 +60,7 @@ import org.jspecify.annotations.Nullable;
 
 /** One reader's reference to a published state. */
 public final class PinnedView implements View {
+    private final PublishedState published;
     private final ReadSnapshot pin;
     private final StoreMetadata metadata;
     private final Access access;
@@ -70,12 +71,19 @@ public final class PinnedView implements View {
 
     /** Takes ownership of one reference to the RocksDB snapshot, which the caller has already retained. */
     PinnedView(PublishedState published) {
+        this.published = published;
         this.pin = published.pin();
         this.metadata = published.metadata();
         this.access = published.access();
         this.machineState = published.machine();
         this.keys = published.keys();
         this.shardIndex = published.shardIndex();
+    }
+
+    /** Returns a view that ignores users and roles, and takes over this view's reference. */
+    PinnedView unrestricted() {
+        return new PinnedView(
+                new PublishedState(pin, published.caches(), shardIndex, metadata, access.unrestricted(), machineState));
     }
 
     @Override

@@ -53,6 +53,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
@@ -106,6 +107,7 @@ public final class Store implements ReplicatedState {
 
     private volatile MachineDriver driver = MachineDriver.of(null);
     private volatile LogListener logListener = LogListener.NONE;
+    private @Nullable Consumer<List<AppliedStep>> tracer;
 
     private Store(LiveDatabase database, long entryBytesMax) throws IOException {
         this.database = database;
@@ -244,16 +246,11 @@ public final class Store implements ReplicatedState {
             return;
         }
         StoreMetadata before = pending == null ? metadata : pending.metadata();
-        Execution execution = execute(
-                new Execution.Context(
-                        before.at(entryId, entry.timeMillis()),
-                        entry.timeMillis(),
-                        access,
-                        entryLimit,
-                        machine,
-                        driver,
-                        isLast),
-                entry.batches());
+        Execution execution =
+                execute(context(before.at(entryId, entry.timeMillis()), entry, driver, isLast), entry.batches());
+        if (tracer != null) {
+            tracer.accept(execution.steps());
+        }
         StoreMetadata after = complete(execution, before, entryId, entry.timeMillis());
         recordChecksums(after);
         Runnable notification = () -> applied.accept(execution.results());
@@ -265,6 +262,29 @@ public final class Store implements ReplicatedState {
         if (pending.isFull() || changesMoreThanRows(execution)) {
             writePending(execution.access(), execution.machineState());
         }
+    }
+
+    private Execution.Context context(StoreMetadata at, Entry entry, MachineDriver code, Predicate<State> isLast) {
+        return new Execution.Context(at, entry.timeMillis(), access, entryLimit, machine, code, isLast, tracer != null);
+    }
+
+    /** Passes the steps of each further entry to a tool, on the apply thread. */
+    public void trace(Consumer<List<AppliedStep>> steps) {
+        tracer = steps;
+    }
+
+    /**
+     * Executes the next entry with other code, and discards its changes. Runs on the apply thread, after {@link #trace}.
+     *
+     * @return empty if the entry cannot call the state machine
+     */
+    public Optional<List<AppliedStep>> tryOut(EntryId entryId, Entry entry, MachineDriver other) {
+        Execution.Context context = context(metadata.at(entryId, entry.timeMillis()), entry, other, _ -> false);
+        return covers(entryId) || !mayCallMachine(context, entry.batches())
+                ? Optional.empty()
+                : Optional.of(other.execute(entryId.index(), () -> attempt(context, entry.batches()))
+                        .result()
+                        .steps());
     }
 
     /** Adds the rows that the store derives from an executed entry, and returns the metadata after the entry. */
@@ -334,9 +354,8 @@ public final class Store implements ReplicatedState {
     }
 
     private Execution execute(Execution.Context entry, List<Batch> batches) {
-        boolean timersDue = nextDueMillis <= entry.metadata().timeMillis();
-        if (!(timersDue && entry.metadata().versions().machine() != null) && !callsMachine(batches)) {
-            EntryAttempt<Execution> only = attempt(entry, batches, timersDue);
+        if (!mayCallMachine(entry, batches)) {
+            EntryAttempt<Execution> only = attempt(entry, batches);
             only.run();
             return only.result();
         }
@@ -344,26 +363,31 @@ public final class Store implements ReplicatedState {
         // nor share mutable state with it.
         writePending();
         EntryAttempt<Execution> last =
-                driver.execute(entry.metadata().lastEntry().index(), () -> attempt(entry, batches, timersDue));
+                driver.execute(entry.metadata().lastEntry().index(), () -> attempt(entry, batches));
         EntryAttempt.Effects effects = last.effects();
         machineChecksum = effects == null ? machineChecksum : effects.after();
         return last.result();
     }
 
-    private static boolean callsMachine(List<Batch> batches) {
+    private boolean hasDueTimers(Execution.Context entry) {
+        return nextDueMillis <= entry.metadata().timeMillis();
+    }
+
+    private boolean mayCallMachine(Execution.Context entry, List<Batch> batches) {
         for (Batch batch : batches) {
             if (batch.has(Trait.CALLS_MACHINE)) {
                 return true;
             }
         }
-        return false;
+        return hasDueTimers(entry) && entry.metadata().versions().machine() != null;
     }
 
     /**
      * Creates an attempt to execute the entry. The attempt has its own reference to the state, because the thread of an
      * abandoned attempt may still be running after the entry has been applied.
      */
-    private EntryAttempt<Execution> attempt(Execution.Context entry, List<Batch> batches, boolean timersDue) {
+    private EntryAttempt<Execution> attempt(Execution.Context entry, List<Batch> batches) {
+        boolean timersDue = hasDueTimers(entry);
         ReadSnapshot pin = publisher.current().pin();
         pin.retain();
         State stored = latest();
@@ -446,6 +470,11 @@ public final class Store implements ReplicatedState {
     /** Returns a view of the newest published state. The caller must close the view. */
     public View view() {
         return pinned();
+    }
+
+    /** Like {@link #view}, but it denies nobody anything. It is for a tool whose user has the store's files. */
+    public View unrestrictedView() {
+        return pinned().unrestricted();
     }
 
     PinnedView pinned() {

@@ -41,6 +41,9 @@ final class TimerExecution {
         Stream.of(TimerKind.values()).forEach(kind -> SCHEDULING.add(kind.rows));
     }
 
+    /** A timer that is being fired. */
+    record Due(TimerKind kind, Bytes id) {}
+
     private final EntryRules rules;
     private final TableOverlay table;
     private final EntryBudget budget;
@@ -133,7 +136,7 @@ final class TimerExecution {
         if (!queue.take(timer)) {
             return true;
         }
-        Outcome outcome = steps.run(timer, Tenant.ADMIN, () -> {
+        Outcome outcome = steps.run(new Due(kind, timer.id()), Tenant.ADMIN, () -> {
             kind.fire(rules, timer.id());
             return new Outcome.Published(rules.state().keys().revision());
         });

@@ -215,7 +215,8 @@ class StateMachineTest {
                     new EntryLimit(ENTRY_BYTES_MAX),
                     MachineState.NONE,
                     MachineDriver.of(catching(read)),
-                    state -> false);
+                    state -> false,
+                    false);
             Batch batch = fixture.batch(new MachineCommand(A));
             EntryAttempt<?> attempt = new EntryAttempt<>(
                     self -> new Execution(new Overlay(damaged), entry, self).execute(batch), () -> {});

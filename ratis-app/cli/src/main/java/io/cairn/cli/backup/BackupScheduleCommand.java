@@ -3,6 +3,7 @@ package io.cairn.cli.backup;
 import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.command.StagingOption;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;

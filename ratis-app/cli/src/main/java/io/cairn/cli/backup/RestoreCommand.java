@@ -2,6 +2,7 @@ package io.cairn.cli.backup;
 
 import io.cairn.cli.command.CliCommand;
 import io.cairn.cli.command.ReplayOptions;
+import io.cairn.cli.command.StagingOption;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;

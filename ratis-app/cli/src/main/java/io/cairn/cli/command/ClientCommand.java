@@ -10,7 +10,7 @@ public abstract class ClientCommand extends CliCommand {
     protected abstract int run(CairnClient client) throws IOException, InterruptedException;
 
     @Override
-    protected final int run() throws IOException, InterruptedException {
+    protected int run() throws IOException, InterruptedException {
         try (CairnClient client = connect()) {
             return run(client);
         }

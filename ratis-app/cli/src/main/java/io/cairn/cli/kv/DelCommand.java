@@ -1,5 +1,6 @@
 package io.cairn.cli.kv;
 
+import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
 import io.cairn.client.CairnClient;
@@ -8,10 +9,14 @@ import io.cairn.client.KeyRange;
 import io.cairn.client.Kv.DeleteResult;
 import io.cairn.client.Op;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(name = "del", description = "Deletes a key or a range of keys")
-public final class DelCommand extends KeyRangeCommand implements TxnCommand.Operation {
+public final class DelCommand extends ClientCommand implements TxnCommand.Operation {
+    @Mixin
+    private final KeyRangeArguments keys = new KeyRangeArguments();
+
     @Option(names = "--prefix", description = "delete keys with this prefix")
     private boolean prefix;
 
@@ -40,7 +45,7 @@ public final class DelCommand extends KeyRangeCommand implements TxnCommand.Oper
     }
 
     private KeyRange range() {
-        return range("del", prefix, fromKey);
+        return keys.range("del", prefix, fromKey);
     }
 
     private DeleteOptions options() {

@@ -4,6 +4,7 @@ import static io.cairn.cli.text.CliException.badArguments;
 
 import io.cairn.cli.command.Consistency;
 import io.cairn.cli.command.GlobalOptions.Format;
+import io.cairn.cli.command.ReadingCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ConsoleListener;
 import io.cairn.cli.text.ExitCode;
@@ -30,7 +31,10 @@ import picocli.CommandLine.Option;
             "  cairn get /app/ --prefix --keys-only",
             "  cairn get /app/config --at=-10m"
         })
-public final class GetCommand extends KeyRangeCommand implements TxnCommand.Operation {
+public final class GetCommand extends ReadingCommand implements TxnCommand.Operation {
+    @Mixin
+    private final KeyRangeArguments keys = new KeyRangeArguments();
+
     @Mixin
     private final Consistency consistency = new Consistency();
 
@@ -61,7 +65,8 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
     @Option(
             names = "--at",
             paramLabel = "POINT",
-            description = "read at this point in time. Accepts " + PointInTime.FORMS)
+            description = "read at this point in time. Accepts " + PointInTime.FORMS
+                    + ". With --offline, also index:N and LOG@POSITION")
     private @Nullable PointInTime at;
 
     @Option(names = "--keys-only", description = "get only the keys")
@@ -77,6 +82,9 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
     public Op op() {
         if (consistency.maxStaleness().isPresent()) {
             throw new CliException(ExitCode.INVALID_INPUT, "--max-staleness is not supported in transactions");
+        }
+        if (isOffline()) {
+            throw new CliException(ExitCode.INVALID_INPUT, "--offline is not supported in transactions");
         }
         if (at != null) {
             throw new CliException(ExitCode.INVALID_INPUT, "--at is not supported in transactions; use --rev");
@@ -99,8 +107,9 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
 
     @Override
     protected int run(CairnClient client) {
-        GetOptions options =
-                at == null ? options() : options().revision(at.revisionIn(client, new ConsoleListener(console())));
+        GetOptions options = at == null || isOffline()
+                ? options()
+                : options().revision(at.revisionIn(client, new ConsoleListener(console())));
         GetResult result = client.kv().range(range(), options);
         if (wantsJson()) {
             print(KvJson.get(result));
@@ -112,8 +121,13 @@ public final class GetCommand extends KeyRangeCommand implements TxnCommand.Oper
         return ExitCode.OK;
     }
 
+    @Override
+    protected @Nullable PointInTime replayTo() {
+        return isOffline() ? at : null;
+    }
+
     private KeyRange range() {
-        return range("get", prefix, fromKey);
+        return keys.range("get", prefix, fromKey);
     }
 
     private GetOptions options() {

@@ -2,6 +2,7 @@ package io.cairn.cli.kv;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
+import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.KvJson;
@@ -17,12 +18,16 @@ import io.cairn.tools.ToolException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 @Command(
         name = "watch",
         description = {"Watches a key or a range of keys for changes", "", "Example:", "  cairn watch /app/ --prefix"})
-public final class WatchCommand extends KeyRangeCommand {
+public final class WatchCommand extends ClientCommand {
+    @Mixin
+    private final KeyRangeArguments keys = new KeyRangeArguments();
+
     @Option(names = "--prefix", description = "watch keys with this prefix")
     private boolean prefix;
 
@@ -35,17 +40,17 @@ public final class WatchCommand extends KeyRangeCommand {
     @Override
     protected void check() {
         rejectTableFormat();
-        if (args().isEmpty() || args().size() > KEY_AND_END) {
+        if (keys.args().isEmpty() || keys.args().size() > KeyRangeArguments.KEY_AND_END) {
             throw badArguments("bad number of arguments");
         }
-        if (args().size() == KEY_AND_END && prefix) {
+        if (keys.args().size() == KeyRangeArguments.KEY_AND_END && prefix) {
             throw badArguments("`range_end` and `--prefix` are mutually exclusive");
         }
     }
 
     @Override
     protected int run(CairnClient client) throws InterruptedException {
-        KeyRange range = range("watch", prefix, false);
+        KeyRange range = keys.range("watch", prefix, false);
         WatchOptions options = new WatchOptions(revision, prevKv);
         Printer printer = new Printer();
         Watch watch = client.watches().start(range, options, printer);

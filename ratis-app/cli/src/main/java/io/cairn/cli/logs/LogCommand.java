@@ -2,6 +2,7 @@ package io.cairn.cli.logs;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
+import io.cairn.cli.command.ReadingCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
@@ -94,7 +95,7 @@ public final class LogCommand extends CommandGroup {
     }
 
     @Command(name = "list", description = "Lists the logs that you have permission to read")
-    static final class ListLogs extends ClientCommand {
+    static final class ListLogs extends ReadingCommand.WithAt {
         @Parameters(arity = "0..1", paramLabel = "PREFIX", description = "list only the logs with this prefix")
         private String prefix = "";
 

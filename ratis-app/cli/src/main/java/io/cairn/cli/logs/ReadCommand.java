@@ -1,6 +1,6 @@
 package io.cairn.cli.logs;
 
-import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.command.ReadingCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.client.CairnClient;
@@ -42,7 +42,7 @@ import picocli.CommandLine.Spec;
             "  cairn log read --prefix order/ --cursor=mailer -- ./send-mail.sh",
             "  cairn log read --prefix order/ --cursor=mailer --peek"
         })
-final class ReadCommand extends ClientCommand {
+final class ReadCommand extends ReadingCommand.WithAt {
     /**
      * How many records are printed between checks for a closed pipe. A check flushes the output, so it is not made after
      * every record.
@@ -113,6 +113,10 @@ final class ReadCommand extends ClientCommand {
             throw CliException.badArguments(
                     "--cursor cannot be combined with a start position. To move the cursor, use `cairn log cursor"
                             + " reset`");
+        }
+        if (isOffline() && (follow || (cursor != null && !peek))) {
+            throw CliException.badArguments(
+                    "--offline cannot be combined with --follow, or with --cursor without --peek");
         }
         if (peek && (cursor == null || follow)) {
             throw CliException.badArguments("--peek needs --cursor, and cannot be combined with --follow");

@@ -1,21 +1,17 @@
 package io.cairn.cli.logs;
 
-import com.google.gson.Gson;
-import com.google.gson.GsonBuilder;
-import com.google.gson.JsonElement;
+import static io.cairn.cli.command.JsonLines.base64;
+import static io.cairn.cli.command.JsonLines.object;
+import static io.cairn.cli.command.JsonLines.require;
+import static io.cairn.cli.command.JsonLines.text;
+
 import com.google.gson.JsonObject;
-import com.google.gson.JsonParseException;
 import com.google.gson.JsonPrimitive;
-import com.google.gson.Strictness;
-import com.google.gson.stream.JsonReader;
-import com.google.gson.stream.JsonToken;
 import io.cairn.cli.text.Json;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
 import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
-import java.io.IOException;
-import java.io.StringReader;
 import java.time.OffsetDateTime;
 import java.time.format.DateTimeFormatter;
 import java.time.format.DateTimeFormatterBuilder;
@@ -23,7 +19,6 @@ import java.time.format.DateTimeParseException;
 import java.time.format.ResolverStyle;
 import java.util.Base64;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -38,9 +33,6 @@ import java.util.stream.Collectors;
 record RecordLine(String log, long position, NewRecord record, boolean isRedacted) {
     private static final Set<String> FIELDS =
             Set.of("log", "position", "sequence", "time", "value", "text", "headers", "tags", "redacted");
-    private static final Gson STRICT =
-            new GsonBuilder().setStrictness(Strictness.STRICT).create();
-
     /** RFC 3339, and the forms that PostgreSQL prints. */
     private static final DateTimeFormatter TIME = new DateTimeFormatterBuilder()
             .parseCaseInsensitive()
@@ -88,32 +80,6 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
                 isRedacted);
     }
 
-    private static JsonObject object(String line) {
-        try {
-            JsonObject json = STRICT.fromJson(line, JsonObject.class);
-            requireDistinctNames(new JsonReader(new StringReader(line)));
-            json.entrySet().removeIf(field -> field.getValue().isJsonNull());
-            return json;
-        } catch (JsonParseException | IOException e) {
-            throw new IllegalArgumentException(
-                    "it is not a JSON object; each record must be on one line, as `jq -c` writes it", e);
-        }
-    }
-
-    /** A {@link JsonObject} keeps only the last value of a repeated name. */
-    private static void requireDistinctNames(JsonReader in) throws IOException {
-        if (in.peek() != JsonToken.BEGIN_OBJECT) {
-            in.skipValue();
-            return;
-        }
-        Set<String> names = new HashSet<>();
-        for (in.beginObject(); in.hasNext(); requireDistinctNames(in)) {
-            String name = in.nextName();
-            require(names.add(name), "the field or header \"" + name + "\" appears twice");
-        }
-        in.endObject();
-    }
-
     private static long position(JsonObject json) {
         if (!json.has("position")) {
             return 0;
@@ -133,17 +99,9 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
                     "text has half of a surrogate pair, which UTF-8 cannot store");
             return Bytes.utf8(text);
         }
-        String base64 = text(json.get("value"), "value");
-        String rule = "value is not base64 with padding; use the field \"text\" for plain text";
-        byte[] bytes;
-        try {
-            bytes = Base64.getDecoder().decode(base64);
-        } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException(rule, e);
-        }
-        // The decoder also accepts many plain words, which no encoder writes.
-        require(Base64.getEncoder().encodeToString(bytes).equals(base64), rule);
-        return Bytes.unsafeWrap(bytes);
+        return base64(
+                text(json.get("value"), "value"),
+                "value is not base64 with padding; use the field \"text\" for plain text");
     }
 
     private static Map<String, String> headers(JsonObject json) {
@@ -179,17 +137,6 @@ record RecordLine(String log, long position, NewRecord record, boolean isRedacte
         return json.getAsJsonArray("tags").asList().stream()
                 .map(tag -> text(tag, "a tag"))
                 .collect(Collectors.toSet());
-    }
-
-    private static String text(JsonElement json, String what) {
-        require(json.isJsonPrimitive() && json.getAsJsonPrimitive().isString(), what + " must be a string");
-        return json.getAsString();
-    }
-
-    private static void require(boolean valid, String rule) {
-        if (!valid) {
-            throw new IllegalArgumentException(rule);
-        }
     }
 
     RecordLine at(long other) {

@@ -2,6 +2,7 @@ package io.cairn.cli.machine;
 
 import io.cairn.cli.command.ClientCommand;
 import io.cairn.cli.command.CommandGroup;
+import io.cairn.cli.command.ReadingCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
@@ -28,6 +29,8 @@ import picocli.CommandLine.Parameters;
             ResumeCommand.class,
             MachineCommand.Skip.class,
             MachineKeysCommand.class,
+            MachineImportCommand.class,
+            MachineReplayCommand.class,
             MachineCommand.Timers.class,
             MachineCommand.RetryTimers.class,
             MachineCommand.DiscardTimers.class
@@ -131,7 +134,7 @@ public final class MachineCommand extends CommandGroup {
     }
 
     @Command(name = "timers", description = "Lists the state machine's timers, earliest first")
-    static final class Timers extends ClientCommand {
+    static final class Timers extends ReadingCommand.WithAt {
         /** The maximum number of timers that a peer returns. */
         private static final int LIMIT_MAX = 1000;
 
@@ -162,7 +165,7 @@ public final class MachineCommand extends CommandGroup {
             if (json.size() == limit) {
                 console().error("There may be more timers than --limit; cairn machine status counts them");
             }
-            return MachineStatusCommand.confirm(client, console());
+            return isOffline() ? ExitCode.OK : MachineStatusCommand.confirm(client, console());
         }
     }
 

@@ -1,12 +1,12 @@
 package io.cairn.cli.machine;
 
-import io.cairn.cli.command.ClientCommand;
+import io.cairn.cli.command.ReadingCommand;
 import io.cairn.cli.text.CliException;
+import io.cairn.cli.text.ExitCode;
 import io.cairn.cli.text.Json;
 import io.cairn.client.CairnClient;
-import io.cairn.client.admin.MachineAdmin;
 import io.cairn.common.Bytes;
-import java.util.Map;
+import java.util.Base64;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -16,10 +16,13 @@ import picocli.CommandLine.Parameters;
         description = {
             "Prints the keys and values of the state machine",
             "",
-            "The keys are read in pages of about 1 MiB. Each page is read at a different time, so longer"
-                    + " output may not be a consistent snapshot."
+            "All keys are from one state, while writes continue. 'cairn machine import' reads the JSON output.",
+            "",
+            "Examples:",
+            "  cairn machine keys account/ --offline=backups --at=index:1200 --run-code",
+            "  cairn machine keys --limit=0 -w json > keys.jsonl"
         })
-final class MachineKeysCommand extends ClientCommand {
+final class MachineKeysCommand extends ReadingCommand.WithAt {
     @Parameters(
             paramLabel = "PREFIX",
             arity = "0..1",
@@ -44,31 +47,29 @@ final class MachineKeysCommand extends ClientCommand {
     }
 
     @Override
-    protected int run(CairnClient client) {
-        Bytes from = Bytes.EMPTY;
-        int printed = 0;
-        MachineAdmin.KeyPage page;
-        do {
-            page = client.machineAdmin().keys(Bytes.utf8(prefix), from, limit == 0 ? 0 : limit - printed, keysOnly);
-            for (Map.Entry<Bytes, Bytes> entry : page.keys()) {
-                print(entry.getKey(), entry.getValue());
-                from = entry.getKey().next();
-                printed++;
-            }
+    protected int run(CairnClient client) throws InterruptedException {
+        boolean hasMore = client.machineAdmin().exportKeys(Bytes.utf8(prefix), limit, keysOnly, page -> {
+            page.keys().forEach(entry -> print(entry.getKey(), entry.getValue()));
             console().deliver();
-        } while (page.more() && printed != limit);
-        if (page.more()) {
+        });
+        if (hasMore) {
             console().error("There are more keys; raise --limit, or give a longer prefix");
         }
-        return MachineStatusCommand.confirm(client, console());
+        return isOffline() ? ExitCode.OK : MachineStatusCommand.confirm(client, console());
     }
 
     private void print(Bytes key, Bytes value) {
-        output(() -> new Json().putBytes("key", key.unsafeArray()).putBytes("value", value.unsafeArray()), () -> {
+        output(() -> json(key, value), () -> {
             text().value(key);
             if (!keysOnly) {
                 text().value(value);
             }
         });
+    }
+
+    /** An empty value is printed too, so that an import can tell it from one that was left out. */
+    private Json json(Bytes key, Bytes value) {
+        Json json = new Json().putBytes("key", key.unsafeArray());
+        return keysOnly ? json : json.put("value", Base64.getEncoder().encodeToString(value.unsafeArray()));
     }
 }

@@ -40,6 +40,7 @@ import picocli.CommandLine.Unmatched;
         subcommands = {
             SnapshotCommand.Create.class,
             SnapshotCommand.ListSnapshots.class,
+            InspectCommand.class,
             ExplainCommand.class,
             SnapshotCommand.Save.class,
             SnapshotCommand.Restore.class

@@ -68,9 +68,13 @@ public final class ConsoleListener implements ToolListener, AutoCloseable {
         return ", " + ByteSize.format((long) perSecond) + "/s, " + GoDuration.format(left) + " left";
     }
 
-    /** Clears the progress line. */
-    @Override
-    public synchronized void close() {
+    /** Makes room for a result. The next report shows the progress again. */
+    public synchronized void clearProgress() {
         line.end();
+    }
+
+    @Override
+    public void close() {
+        clearProgress();
     }
 }

@@ -2,8 +2,10 @@ package io.cairn.client.admin;
 
 import io.cairn.api.machine.ActivateRequest;
 import io.cairn.api.machine.ActivateResponse;
+import io.cairn.api.machine.ImportKeysRequest;
 import io.cairn.api.machine.MachineAdminGrpc;
 import io.cairn.api.machine.MachineKeysRequest;
+import io.cairn.api.machine.MachineKeysResponse;
 import io.cairn.api.machine.MachineStatusRequest;
 import io.cairn.api.machine.MachineTimersRequest;
 import io.cairn.api.machine.ReloadRequest;
@@ -13,15 +15,21 @@ import io.cairn.api.machine.ResumeRequest;
 import io.cairn.api.machine.SkipRequest;
 import io.cairn.api.machine.SkipResponse;
 import io.cairn.client.internal.Calls;
+import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Failover;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.Bytes;
 import io.cairn.common.Preview;
 import io.grpc.Metadata;
+import io.grpc.StatusException;
+import io.grpc.stub.BlockingClientCall;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Consumer;
 
 /**
  * Deploys, inspects and recovers the cluster's state machine. All methods require the root role. They block and report
@@ -172,20 +180,82 @@ public final class MachineAdmin {
      * @param keysOnly whether to omit the values
      */
     public KeyPage keys(Bytes prefix, Bytes from, int limit, boolean keysOnly) {
-        MachineKeysRequest request = MachineKeysRequest.newBuilder()
+        return Calls.await(calls.read(
+                MachineAdminGrpc.getKeysMethod(), request(prefix, from, limit, keysOnly), MachineAdmin::page));
+    }
+
+    private static MachineKeysRequest request(Bytes prefix, Bytes from, int limit, boolean keysOnly) {
+        return MachineKeysRequest.newBuilder()
                 .setPrefix(Wire.toWire(prefix))
                 .setFrom(Wire.toWire(from))
                 .setLimit(limit)
                 .setKeysOnly(keysOnly)
                 .build();
-        return Calls.await(calls.read(
-                MachineAdminGrpc.getKeysMethod(),
-                request,
-                page -> new KeyPage(
-                        page.getKeysList().stream()
-                                .map(key -> Map.entry(Wire.fromWire(key.getKey()), Wire.fromWire(key.getValue())))
-                                .toList(),
-                        page.getMore())));
+    }
+
+    private static KeyPage page(MachineKeysResponse wire) {
+        return new KeyPage(
+                wire.getKeysList().stream()
+                        .map(key -> Map.entry(Wire.fromWire(key.getKey()), Wire.fromWire(key.getValue())))
+                        .toList(),
+                wire.getMore());
+    }
+
+    /**
+     * Like {@link #keys}, but passes all pages to the consumer, on the calling thread. They are from one state of one
+     * peer, while writes continue. The call fails if that peer does, or if the consumer takes more than a minute for a page.
+     * The request timeout applies to each page.
+     *
+     * @param limit the maximum number of keys, or 0 for all
+     * @return whether the limit has left out keys
+     */
+    @Preview
+    public boolean exportKeys(Bytes prefix, int limit, boolean keysOnly, Consumer<KeyPage> pages)
+            throws InterruptedException {
+        // This call finds a peer that works, and is often enough.
+        KeyPage page = keys(prefix, Bytes.EMPTY, limit, keysOnly);
+        if (!page.more() || page.keys().size() == limit) {
+            pages.accept(page);
+            return page.more();
+        }
+        Connections connections = calls.connections();
+        int peer = connections.current();
+        BlockingClientCall<?, MachineKeysResponse> stream = MachineAdminGrpc.newBlockingV2Stub(
+                        connections.to(connections.endpoints().get(peer)))
+                .exportKeys(request(prefix, Bytes.EMPTY, limit, keysOnly));
+        try {
+            for (MachineKeysResponse next;
+                    (next = stream.read(calls.requestTimeout().toNanos(), TimeUnit.NANOSECONDS)) != null; ) {
+                page = page(next);
+                pages.accept(page);
+            }
+            return page.more();
+        } catch (StatusException e) {
+            throw connections.failureAt(peer, e.getStatus(), true, false);
+        } catch (TimeoutException e) {
+            throw connections.failureAt(peer, io.grpc.Status.DEADLINE_EXCEEDED.withCause(e), true, false);
+        } finally {
+            stream.cancel("the export has ended", null);
+        }
+    }
+
+    /**
+     * Adds keys of the state machine in one atomic write, without calling its code. Keys that already have the given value
+     * are skipped. The request may be as large as {@code --max-request-bytes}.
+     *
+     * @throws io.cairn.client.CairnException of the kind REJECTED if a key has another value
+     */
+    @Preview
+    public void importKeys(List<Map.Entry<Bytes, Bytes>> keys) {
+        ImportKeysRequest.Builder request = ImportKeysRequest.newBuilder();
+        keys.forEach(key ->
+                request.addKeysBuilder().setKey(Wire.toWire(key.getKey())).setValue(Wire.toWire(key.getValue())));
+        Calls.await(calls.anywhere(
+                MachineAdminGrpc.getImportKeysMethod(),
+                request.build(),
+                Metadata::new,
+                Failover.Effect.NONE,
+                calls.requestTimeout()));
     }
 
     /**

@@ -12,6 +12,7 @@ import io.cairn.client.DropwizardObserver;
 import io.cairn.common.concurrent.CallbackExecutor;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -24,6 +25,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -51,6 +53,12 @@ public final class Connections implements AutoCloseable {
 
     private static final String LEARNER_TEXT = ApiError.LEARNER.text();
 
+    /**
+     * While this is bound, a new client gets all its connections from it instead of the network. Cairn's tools read the
+     * files of a store in that way.
+     */
+    public static final ScopedValue<Supplier<ManagedChannelBuilder<?>>> IN_PROCESS = ScopedValue.newInstance();
+
     /** When the current series of reconnects began. */
     private volatile long outageNanos = System.nanoTime();
 
@@ -59,8 +67,10 @@ public final class Connections implements AutoCloseable {
     private final @Nullable Login login;
     private final @Nullable CallObserver observer;
     private final TransportSecurity security;
+    private final @Nullable Supplier<ManagedChannelBuilder<?>> inProcess =
+            IN_PROCESS.isBound() ? IN_PROCESS.get() : null;
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
-    private final Map<String, CallStreams> writeStreams = new ConcurrentHashMap<>();
+    private final Map<String, CallStreams> callStreams = new ConcurrentHashMap<>();
     private final CallbackExecutor callbacks = new CallbackExecutor("cairn-client-callback");
     private final AtomicInteger current;
     private final AtomicLong triedNanos = new AtomicLong(System.nanoTime());
@@ -171,6 +181,13 @@ public final class Connections implements AutoCloseable {
     }
 
     private ManagedChannel open(Endpoint endpoint) {
+        if (inProcess != null) {
+            return inProcess
+                    .get()
+                    .maxInboundMessageSize(Integer.MAX_VALUE)
+                    .intercept(interceptors(callStreams(endpoint)))
+                    .build();
+        }
         NettyChannelBuilder builder;
         try {
             builder = security.channel(endpoint);
@@ -183,17 +200,17 @@ public final class Connections implements AutoCloseable {
                 // Reads have no size limit of their own, and the server sends no more than was requested.
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
-                .intercept(interceptors(writeStreams(endpoint)))
+                .intercept(interceptors(callStreams(endpoint)))
                 .build();
     }
 
     /** Returns whether the current endpoint accepts this write while earlier writes of its session are in flight. */
     boolean canPipeline(SessionPool.Session write) {
-        return writeStreams(endpoints.get(current())).canPipeline(write);
+        return callStreams(endpoints.get(current())).canPipeline(write);
     }
 
-    private CallStreams writeStreams(Endpoint endpoint) {
-        return writeStreams.computeIfAbsent(endpoint.text(), text -> new CallStreams());
+    private CallStreams callStreams(Endpoint endpoint) {
+        return callStreams.computeIfAbsent(endpoint.text(), text -> new CallStreams());
     }
 
     /** Returns the interceptors. gRPC calls them in reverse order. */

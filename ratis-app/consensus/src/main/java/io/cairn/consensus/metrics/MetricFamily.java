@@ -140,6 +140,29 @@ public enum MetricFamily {
     MACHINE_KEYS("cairn_machine_keys", Type.GAUGE, "Number of keys that the state machine stores."),
     MACHINE_TIMERS("cairn_machine_timers", Type.GAUGE, "Number of timers of the state machine."),
     MACHINE_BYTES("cairn_machine_bytes", Type.GAUGE, "Size of the data that the state machine stores."),
+    MACHINE_CODE(
+            "cairn_machine_code",
+            Type.GAUGE,
+            "Always 1. The labels describe the active state machine.",
+            "name",
+            "version",
+            "checksum"),
+    MACHINE_CALL_SECONDS(
+            "cairn_machine_call_seconds",
+            Type.HISTOGRAM,
+            "Time in the state machine's code. Every peer runs each command and timer, and one peer each query.",
+            "kind",
+            "name"),
+    MACHINE_REJECTIONS_TOTAL(
+            "cairn_machine_rejections_total",
+            Type.COUNTER,
+            "Number of calls that threw a rejection.",
+            "kind",
+            "name",
+            "code"),
+    MACHINE_FAILURES_TOTAL(
+            "cairn_machine_failures_total", Type.COUNTER, "Number of calls that threw anything else.", "kind", "name"),
+    MACHINE_COUNTED_TOTAL("cairn_machine_counted_total", Type.COUNTER, "The state machine's own counters.", "name"),
     EMBEDDED_CALL_SECONDS(
             "cairn_embedded_call_seconds",
             Type.HISTOGRAM,

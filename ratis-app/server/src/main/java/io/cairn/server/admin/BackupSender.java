@@ -10,8 +10,8 @@ import io.cairn.common.snapshot.CorruptSnapshotException;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
 import io.cairn.server.etcd.snapshotfile.BackupSource.PinnedFiles;
-import io.cairn.server.rpc.BackupStreams;
-import io.cairn.server.rpc.BackupStreams.Readiness;
+import io.cairn.server.rpc.BulkStreams;
+import io.cairn.server.rpc.BulkStreams.Readiness;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.Streaming;
@@ -47,25 +47,24 @@ final class BackupSender implements Streaming {
      */
     private static final int STREAMS_MAX = 2;
 
-    private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(
+    private static final BulkStreams.Errors ERRORS = new BulkStreams.Errors(
             Status.UNAVAILABLE.withDescription("cairn: this peer is stopping"),
             Status.RESOURCE_EXHAUSTED.withDescription("cairn: " + STREAMS_MAX
                     + " backups are already being saved from this peer; retry later or use another peer"),
             Status.DEADLINE_EXCEEDED.withDescription(
-                    "cairn: the backup was aborted, because the client read nothing for "
-                            + BackupStreams.STALL_TIMEOUT),
+                    "cairn: the backup was aborted, because the client read nothing for " + BulkStreams.STALL_TIMEOUT),
             "");
 
     private final BackupSource backups;
     private final Supplier<String> peerName;
-    private final BackupStreams streams;
+    private final BulkStreams streams;
     private final Failures failures;
 
     BackupSender(BackupSource backups, Supplier<String> peerName, Replies replies) {
         this.backups = backups;
         this.peerName = peerName;
         this.failures = replies.failures();
-        this.streams = new BackupStreams("cairn-backup", STREAMS_MAX, ERRORS, replies);
+        this.streams = new BulkStreams("backup", STREAMS_MAX, ERRORS, replies);
     }
 
     /**

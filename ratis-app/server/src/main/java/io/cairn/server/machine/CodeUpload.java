@@ -8,6 +8,7 @@ import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.machine.ActivateCode;
 import io.cairn.store.machine.StoreCode;
+import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.Outcome;
 import java.util.Arrays;
@@ -20,6 +21,10 @@ record CodeUpload(Store store, Proposals proposals) {
     /** Returns the reason why some member could not run this code, or null if all members can. */
     @Nullable
     String obstacle(MachineFile file) {
+        if (store.status().versions().cluster() < ClusterVersion.V2_1
+                && file.newApi().isPresent()) {
+            return file.code() + " uses " + file.newApi().get() + ", which needs `cairn upgrade finalize`";
+        }
         // Allow only half of the limit, because a peer holds both the old and the new jar during a deployment.
         long limit = store.entryLimit().bytes() / 2;
         return file.unpackedBytes() <= limit

@@ -1,14 +1,12 @@
 package io.cairn.server.machine;
 
+import io.cairn.api.error.ApiError;
 import io.cairn.api.machine.ActivateRequest;
 import io.cairn.api.machine.ActivateResponse;
-import io.cairn.api.machine.MachineAdminGrpc;
-import io.cairn.api.machine.MachineKeysRequest;
-import io.cairn.api.machine.MachineKeysResponse;
+import io.cairn.api.machine.ImportKeysRequest;
+import io.cairn.api.machine.ImportKeysResponse;
 import io.cairn.api.machine.MachineStatusRequest;
 import io.cairn.api.machine.MachineStatusResponse;
-import io.cairn.api.machine.MachineTimersRequest;
-import io.cairn.api.machine.MachineTimersResponse;
 import io.cairn.api.machine.ReloadRequest;
 import io.cairn.api.machine.ResolveFailedTimersRequest;
 import io.cairn.api.machine.ResolveFailedTimersResponse;
@@ -20,49 +18,30 @@ import io.cairn.consensus.Requester;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.MachineStateException;
-import io.cairn.server.rpc.Reads;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
+import io.cairn.server.rpc.WireBytes;
 import io.cairn.store.View;
 import io.cairn.store.command.RequiredPermission;
+import io.cairn.store.machine.ImportKeys;
 import io.cairn.store.machine.ResolveFailedTimers;
 import io.grpc.stub.StreamObserver;
-import java.time.Duration;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /** Implements cairn.v1.MachineAdmin, which deploys, inspects and recovers the state machine. Never blocks. */
-public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImplBase {
+public final class MachineAdminService extends MachineDataService {
     private final ServiceContext context;
     private final Replies replies;
     private final MachineHost host;
 
     public MachineAdminService(ServiceContext context, MachineHost host) {
+        super(context);
         this.context = context;
         this.replies = context.replies();
         this.host = host;
-    }
-
-    private CompletableFuture<View> recent() {
-        return recent(() -> {});
-    }
-
-    /**
-     * Returns the newest state if this peer can confirm it within a second, and its local state otherwise. The fallback
-     * matters because operators need this service most when the cluster is stuck.
-     *
-     * @param unconfirmed called if the local state is used
-     */
-    private CompletableFuture<View> recent(Runnable unconfirmed) {
-        Reads reads = context.reads();
-        Supplier<View> own = () -> {
-            unconfirmed.run();
-            return reads.local();
-        };
-        return reads.isStalled()
-                ? CompletableFuture.completedFuture(own.get())
-                : reads.fresh(Duration.ZERO).exceptionally(failure -> own.get());
     }
 
     @Override
@@ -136,13 +115,19 @@ public final class MachineAdminService extends MachineAdminGrpc.MachineAdminImpl
     }
 
     @Override
-    public void keys(MachineKeysRequest request, StreamObserver<MachineKeysResponse> call) {
-        replies.respond(recent(), replies.reader(), call, view -> MachineMessages.keys(view, request));
-    }
-
-    @Override
-    public void timers(MachineTimersRequest request, StreamObserver<MachineTimersResponse> call) {
-        replies.respond(recent(), replies.reader(), call, view -> MachineMessages.timers(view, request));
+    public void importKeys(ImportKeysRequest request, StreamObserver<ImportKeysResponse> call) {
+        boolean hasEmptyKey =
+                request.getKeysList().stream().anyMatch(key -> key.getKey().isEmpty());
+        if (!context.rejectIfInvalid(call, hasEmptyKey ? ApiError.EMPTY_KEY : null, request)) {
+            ImportKeys keys = new ImportKeys(request.getKeysList().stream()
+                    .map(key -> Map.entry(WireBytes.fromWire(key.getKey()), WireBytes.fromWire(key.getValue())))
+                    .toList());
+            Audit audit = Audit.ofCall();
+            replies.write(Caller.ofCall().propose(context.proposals(), keys), call, _ -> {
+                audit.changed(request.getKeysCount() + " keys of the state machine were imported");
+                return ImportKeysResponse.getDefaultInstance();
+            });
+        }
     }
 
     @Override

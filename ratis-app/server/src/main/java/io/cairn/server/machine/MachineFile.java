@@ -34,6 +34,7 @@ public final class MachineFile {
     private final StateMachine instance;
 
     private final JavaRelease javaRelease;
+    private final Optional<String> newApi;
 
     private MachineFile(String checksum, MachineJar jar) throws IOException {
         packed = jar.pack();
@@ -41,6 +42,7 @@ public final class MachineFile {
         MachineJar.Instance created = MachineJar.unpack(packed).instantiate();
         unpackedBytes = jar.bytes();
         javaRelease = JavaRelease.of(jar);
+        newApi = NewApi.usedBy(jar);
         instance = created.machine();
         code = new MachineCode(created.id().name(), created.id().version(), checksum, sha256(packed), packed.length());
     }
@@ -104,6 +106,11 @@ public final class MachineFile {
 
     JavaRelease javaRelease() {
         return javaRelease;
+    }
+
+    /** See {@link NewApi#usedBy}. */
+    Optional<String> newApi() {
+        return newApi;
     }
 
     long unpackedBytes() {

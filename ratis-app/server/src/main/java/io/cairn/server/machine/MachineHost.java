@@ -1,5 +1,6 @@
 package io.cairn.server.machine;
 
+import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.MachineHealth;
 import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
@@ -7,7 +8,6 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.DaemonThreads;
 import io.cairn.common.concurrent.PooledScheduler;
 import io.cairn.common.concurrent.Scheduler;
-import io.cairn.consensus.ClientId;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.FailStop;
 import io.cairn.consensus.Proposals;
@@ -17,6 +17,7 @@ import io.cairn.consensus.peer.MemberFeatures;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.server.integrity.ResultHashes;
 import io.cairn.server.machine.Activation.Obstacle;
+import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.MachineStateException;
 import io.cairn.server.rpc.ReplicatedStore;
 import io.cairn.statemachine.StateMachine;
@@ -27,6 +28,7 @@ import io.cairn.store.machine.Suspension;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.MachineFailure;
 import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Versions;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -81,6 +83,7 @@ public final class MachineHost implements AutoCloseable {
     private final ConfiguredMachine own;
     private final Store store;
     private final FailStop failStop;
+    private final MachineMetrics metrics;
     private final CloseStack resources = new CloseStack();
 
     /** The resources that {@link #stop} closes. */
@@ -117,11 +120,13 @@ public final class MachineHost implements AutoCloseable {
             ConfiguredMachine own,
             ReplicatedStore replicated,
             MemberFeatures features,
-            FailStop failStop)
+            FailStop failStop,
+            MetricRegistry registry)
             throws IOException, StartRefusedException {
         this.own = own;
         this.store = replicated.store();
         this.failStop = failStop;
+        this.metrics = new MachineMetrics(registry);
         if (store.status().machine().active() == null) {
             if (options.mayJoin()) {
                 own.tryLoad();
@@ -140,7 +145,8 @@ public final class MachineHost implements AutoCloseable {
                 results,
                 recovery::reports,
                 new VoterProgress(recovery::isVoter, recovery::reportsUntil),
-                failStop);
+                failStop,
+                metrics::record);
         supervisor = resources.push(new MachineSupervisor(context, MachineWorker.Limits.DEFAULT, Clock.SYSTEM));
         store.drive(supervisor);
         replicated.consensus().register(new MatchCheck());
@@ -153,7 +159,8 @@ public final class MachineHost implements AutoCloseable {
                 store,
                 options.messageBytesMax(),
                 Clock.SYSTEM,
-                new PooledScheduler("query-timeouts")));
+                new PooledScheduler("query-timeouts"),
+                metrics::record));
         scheduler = services.push(replicated.consensus().backgroundScheduler("machine-host"));
         scheduler.every(POLL_INTERVAL, this::poll);
     }
@@ -164,6 +171,10 @@ public final class MachineHost implements AutoCloseable {
             syncing = CompletableFuture.runAsync(journal::sync, blocking);
         }
         MachineCode active = store.status().machine().active();
+        Versions.Machine machine = store.status().versions().machine();
+        if (machine != null) {
+            metrics.show(machine, active);
+        }
         if (active != null && !active.equals(preloaded)) {
             own.unload(active);
             blocking.execute(this::preload);
@@ -254,6 +265,10 @@ public final class MachineHost implements AutoCloseable {
         return results;
     }
 
+    public MachineMetrics metrics() {
+        return metrics;
+    }
+
     /** Returns the information about the state machine that the health rules need. */
     public MachineHealth health(View view) {
         return recovery.health(view, System.currentTimeMillis());
@@ -333,14 +348,14 @@ public final class MachineHost implements AutoCloseable {
      *     io.cairn.store.model.FaultException}
      */
     public CompletableFuture<Outcome> query(
-            Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check) {
+            Bytes query, CompletableFuture<View> after, Caller caller, Consumer<View> check) {
         return after.thenCompose(view -> {
             // The query checks again on its own view. This check keeps a caller without the permission out of the
             // queue.
             try (view) {
                 check.accept(view);
             }
-            return queries.run(query, client, check).thenApply(this::explain);
+            return queries.run(query, caller, check).thenApply(this::explain);
         });
     }
 

@@ -15,15 +15,12 @@ import io.cairn.api.machine.SubmitRequest;
 import io.cairn.api.machine.SubmitResponse;
 import io.cairn.api.machine.SubmitResult;
 import io.cairn.common.Bytes;
-import io.cairn.consensus.ClientId;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.RequestIds;
 import io.cairn.server.rpc.ServiceContext;
-import io.cairn.statemachine.KeyRange;
 import io.cairn.store.View;
-import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.keys.Range;
+import io.cairn.store.machine.MachinePermissions;
 import io.cairn.store.machine.Submit;
 import io.cairn.store.machine.SubmitAll;
 import io.cairn.store.model.Outcome;
@@ -41,8 +38,6 @@ import org.jspecify.annotations.Nullable;
 
 /** Implements cairn.v1.Machine, which serves commands and queries for the application's state machine. Never blocks. */
 public final class MachineService implements MachineGrpc.AsyncService, BindableService {
-    public static final RequiredPermission MAY_QUERY = Range.permissionToRead(KeyRange.single(Submit.PERMISSION_KEY));
-
     /** The maximum number of commands per request, which bounds the outcome that a session stores. */
     private static final int COMMANDS_MAX = 256;
 
@@ -53,7 +48,7 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
     @FunctionalInterface
     public interface Querying {
         CompletableFuture<Outcome> query(
-                Bytes query, CompletableFuture<View> after, ClientId client, Consumer<View> check);
+                Bytes query, CompletableFuture<View> after, Caller caller, Consumer<View> check);
     }
 
     /**
@@ -146,8 +141,8 @@ public final class MachineService implements MachineGrpc.AsyncService, BindableS
             CompletableFuture<Outcome> outcome = machine.query(
                     fromWire(request.getQuery()),
                     context.view(request.getSerializable()),
-                    caller.client(),
-                    view -> caller.check(view, MAY_QUERY));
+                    caller,
+                    view -> caller.check(view, MachinePermissions.ANY_QUERY));
             context.replies().write(outcome, call, MachineService::queryResponse);
         }
     }

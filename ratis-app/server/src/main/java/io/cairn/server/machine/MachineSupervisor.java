@@ -10,6 +10,7 @@ import io.cairn.consensus.StartRefusedException;
 import io.cairn.server.integrity.ResultHashes;
 import io.cairn.server.machine.MachineJournal.Stall;
 import io.cairn.statemachine.StateMachine;
+import io.cairn.store.machine.CallReport;
 import io.cairn.store.machine.EntryAttempt;
 import io.cairn.store.machine.MachineDriver;
 import io.cairn.store.model.FaultException;
@@ -20,6 +21,7 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -54,7 +56,8 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
             ResultHashes results,
             Supplier<CompletableFuture<MachineReports>> reports,
             VoterProgress voters,
-            FailStop failStop) {}
+            FailStop failStop,
+            Consumer<CallReport> metrics) {}
 
     private final Context peer;
     private final MachineJournal journal;
@@ -143,6 +146,7 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
 
     /** Returns null if the attempt has a result, and otherwise describes the stall. */
     private @Nullable String run(MachineWorker on, long index, EntryAttempt<?> attempt) {
+        boolean isReplay = index <= journal.passed();
         journal.begins(index);
         String stall;
         try {
@@ -157,6 +161,9 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
             peer.code().discard();
         } else if (effects != null) {
             record(index, effects);
+        }
+        if (stall == null && !isReplay) {
+            attempt.reports().forEach(peer.metrics());
         }
         return stall;
     }
@@ -279,6 +286,11 @@ final class MachineSupervisor implements MachineDriver, AutoCloseable {
                 "the cluster has continued from another member's copy of the data",
                 index,
                 peer.reports().get().join().members());
+    }
+
+    @Override
+    public long nanoTime() {
+        return clock.nanoTime();
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.slf4j.MDC;
 
 /**
  * Runs the entries that call the state machine on a separate thread, and waits for them. The thread is abandoned if a
@@ -35,6 +36,9 @@ final class MachineWorker implements AutoCloseable {
      * microseconds.
      */
     private static final long SLOW_TICKS = 10;
+
+    /** The key under which the logging context has the index of the entry. */
+    private static final String ENTRY_KEY = "cairn.entry";
 
     /** The time after which an idle thread exits. */
     private static final Duration KEEP_ALIVE = Duration.ofSeconds(10);
@@ -99,7 +103,9 @@ final class MachineWorker implements AutoCloseable {
     String run(long index, EntryAttempt<?> attempt) {
         Future<?> done = executor.submit(() -> {
             thread = MachineThread.begin();
-            attempt.run();
+            try (MDC.MDCCloseable _ = MDC.putCloseable(ENTRY_KEY, Long.toString(index))) {
+                attempt.run();
+            }
         });
         try {
             return await(index, attempt, done);

@@ -9,18 +9,23 @@ import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.UnavailableException.Reason;
 import io.cairn.consensus.propose.FairQueue;
 import io.cairn.consensus.propose.ProposalLimits;
+import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.MachineStateException;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.store.Store;
 import io.cairn.store.View;
+import io.cairn.store.machine.CallReport;
+import io.cairn.store.machine.MachinePermissions;
 import io.cairn.store.machine.MachineState;
 import io.cairn.store.machine.ReadBudget;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.MachineFailure;
 import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Principal;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CancellationException;
@@ -85,6 +90,7 @@ final class Queries implements AutoCloseable {
     private final int resultBytesMax;
     private final Clock clock;
     private final Scheduler scheduler;
+    private final Consumer<CallReport> metrics;
     private final ExecutorService threads =
             Executors.newCachedThreadPool(MachineThread.factory("cairn-query", MachineThread.STACK_BYTES));
     private final WarningThrottle timeouts = new WarningThrottle();
@@ -97,9 +103,20 @@ final class Queries implements AutoCloseable {
     private boolean initializing;
 
     private record Call(
-            Bytes query, ClientId client, Consumer<View> check, long queuedNanos, CompletableFuture<Outcome> outcome) {}
+            Bytes query, Caller caller, Consumer<View> check, long queuedNanos, CompletableFuture<Outcome> outcome) {
+        ClientId client() {
+            return caller.client();
+        }
+    }
 
-    Queries(Machines machines, Store store, int resultBytesMax, Clock clock, Scheduler scheduler) {
+    Queries(
+            Machines machines,
+            Store store,
+            int resultBytesMax,
+            Clock clock,
+            Scheduler scheduler,
+            Consumer<CallReport> metrics) {
+        this.metrics = metrics;
         this.machines = machines;
         this.store = store;
         this.resultBytesMax = resultBytesMax;
@@ -108,7 +125,8 @@ final class Queries implements AutoCloseable {
     }
 
     /** See {@link MachineHost#query}. */
-    synchronized CompletableFuture<Outcome> run(Bytes query, ClientId client, Consumer<View> check) {
+    synchronized CompletableFuture<Outcome> run(Bytes query, Caller caller, Consumer<View> check) {
+        ClientId client = caller.client();
         if (threads.isShutdown()) {
             return CompletableFuture.failedFuture(new UnavailableException(Reason.STOPPED));
         }
@@ -119,7 +137,7 @@ final class Queries implements AutoCloseable {
             sweeping = true;
             scheduler.every(SWEEP_INTERVAL, this::sweep);
         }
-        Call call = new Call(query, client, check, clock.nanoTime(), new CompletableFuture<>());
+        Call call = new Call(query, caller, check, clock.nanoTime(), new CompletableFuture<>());
         waiting.add(client, call, 1);
         dispatch();
         return call.outcome();
@@ -304,13 +322,13 @@ final class Queries implements AutoCloseable {
             startedNanos = clock.nanoTime();
             timeoutStarted = true;
             try {
-                Bytes result = Objects.requireNonNull(machine.query(call.query(), opened), "query returned null");
-                opened.checkBudget();
-                if (result.length() > resultBytesMax) {
-                    throw new MachineFailure("the result of the query has " + result.length()
-                            + " bytes, and --max-request-bytes is " + resultBytesMax);
-                }
-                return new Outcome.MachineResult(revision, result);
+                String name = Objects.requireNonNull(machine.nameOfQuery(call.query()));
+                Principal user = call.caller().principal();
+                Outcome.Reason denial =
+                        user == null ? null : opened.read(view -> view.denial(user, MachinePermissions.toQuery(name)));
+                return denial == null
+                        ? new Outcome.MachineResult(revision, measure(machine, opened, name))
+                        : new Outcome.Rejected(revision, denial);
             } catch (VirtualMachineError cutShort) {
                 machines.discard();
                 return new Outcome.Failed(revision, cutShort);
@@ -319,12 +337,35 @@ final class Queries implements AutoCloseable {
             }
         }
 
+        private Bytes measure(StateMachine machine, QueryKeys opened, String name) {
+            long began = clock.nanoTime();
+            Throwable failure = null;
+            try {
+                Bytes result = Objects.requireNonNull(machine.query(call.query(), opened), "query returned null");
+                opened.checkBudget();
+                if (result.length() > resultBytesMax) {
+                    throw new MachineFailure("the result of the query has " + result.length()
+                            + " bytes, and --max-request-bytes is " + resultBytesMax);
+                }
+                return result;
+            } catch (Throwable thrown) {
+                failure = thrown;
+                throw thrown;
+            } finally {
+                metrics.accept(
+                        new CallReport(CallReport.Kind.QUERY, name, clock.nanoTime() - began, failure, Map.of()));
+            }
+        }
+
         private synchronized QueryKeys begin() {
             if (call.outcome().isDone()) {
                 throw new CancellationException();
             }
             thread = MachineThread.begin();
-            keys = new QueryKeys(store.view(), new ReadBudget(store.entryLimit()));
+            keys = new QueryKeys(
+                    store.view(),
+                    new ReadBudget(store.entryLimit()),
+                    call.caller().user());
             return keys;
         }
 

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * One query's access to the keys, which another thread can revoke at any time. The view is in use only inside the
  * methods here, never while the state machine's code runs, so a query that never returns keeps nothing open.
  */
-final class QueryKeys implements Keys {
+public final class QueryKeys implements Keys {
     /**
      * The number of keys that a scan reads ahead at first. It is small, because many scans need only the first keys.
      */
@@ -28,12 +28,14 @@ final class QueryKeys implements Keys {
 
     private final View view;
     private final ReadBudget budget;
+    private final String user;
     private int readers;
     private boolean revoked;
     private volatile @Nullable FaultException fault;
 
     /** Takes ownership of the view. */
-    QueryKeys(View view, ReadBudget budget) {
+    public QueryKeys(View view, ReadBudget budget, String user) {
+        this.user = user;
         this.budget = budget;
         this.view = view;
     }
@@ -45,23 +47,56 @@ final class QueryKeys implements Keys {
 
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        scan(range, visitor, Direction.ASCENDING);
+    }
+
+    @Override
+    public void scanBackward(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        scan(range, visitor, Direction.DESCENDING);
+    }
+
+    @Override
+    public String user() {
+        return user;
+    }
+
+    @Override
+    public boolean hasRole(String role) {
+        return !user.isEmpty() && read(open -> open.auth().hasRole(user, role));
+    }
+
+    private enum Direction {
+        ASCENDING,
+        DESCENDING
+    }
+
+    private void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor, Direction direction) {
         KeyRange rest = range;
-        for (int keys = FIRST_PAGE_KEYS; rest != null; keys = Math.min(2 * keys, PAGE_KEYS_MAX)) {
-            Page page = page(rest, keys);
+        for (int keys = FIRST_PAGE_KEYS; ; keys = Math.min(2 * keys, PAGE_KEYS_MAX)) {
+            Page page = page(rest, keys, direction);
             for (Map.Entry<Bytes, Bytes> entry : page.entries) {
                 budget.charge(entry.getKey(), entry.getValue());
                 if (!visitor.test(entry.getKey(), entry.getValue())) {
                     return;
                 }
             }
-            rest = page.next == null ? null : new KeyRange(page.next, range.end());
+            if (!page.isFull()) {
+                return;
+            }
+            Bytes last = page.entries.getLast().getKey();
+            rest = direction == Direction.ASCENDING
+                    ? new KeyRange(last.next(), range.end())
+                    : new KeyRange(range.start(), last);
         }
     }
 
-    private Page page(KeyRange range, int keys) {
+    private Page page(KeyRange range, int keys, Direction direction) {
         return read(open -> {
             Page page = new Page(keys);
-            open.machineKeys().scan(range, page::add);
+            switch (direction) {
+                case ASCENDING -> open.machineKeys().scan(range, page::add);
+                case DESCENDING -> open.machineKeys().scanBackward(range, page::add);
+            }
             return page;
         });
     }
@@ -93,7 +128,7 @@ final class QueryKeys implements Keys {
     }
 
     /** Closes the view, as soon as the read in progress has ended. Does not block. */
-    synchronized void revoke() {
+    public synchronized void revoke() {
         revoked = true;
         if (readers == 0) {
             view.close();
@@ -118,9 +153,6 @@ final class QueryKeys implements Keys {
         private final int keysMax;
         private long bytes;
 
-        /** Where the next page begins; null if this is the last. */
-        private @Nullable Bytes next;
-
         Page(int keysMax) {
             this.keysMax = keysMax;
         }
@@ -128,10 +160,11 @@ final class QueryKeys implements Keys {
         boolean add(Bytes key, Bytes value) {
             entries.add(Map.entry(key, value));
             bytes += key.length() + value.length();
-            if (entries.size() == keysMax || bytes >= PAGE_BYTES_MAX) {
-                next = key.next();
-            }
-            return next == null;
+            return !isFull();
+        }
+
+        boolean isFull() {
+            return entries.size() == keysMax || bytes >= PAGE_BYTES_MAX;
         }
     }
 }

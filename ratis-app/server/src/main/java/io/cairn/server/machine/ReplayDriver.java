@@ -14,6 +14,22 @@ import org.jspecify.annotations.Nullable;
 public final class ReplayDriver implements MachineDriver, AutoCloseable {
     /** The available information about how the peers applied the entries. */
     public interface History {
+        /** For entries whose calls have all returned. A call that stalls in the replay is skipped. */
+        History NONE = new History() {
+            @Override
+            public @Nullable String skipReason(long index) {
+                return null;
+            }
+
+            @Override
+            public boolean wasApplied(long index) {
+                return false;
+            }
+
+            @Override
+            public void superseded(long index) {}
+        };
+
         /** Returns the reason why the peers skipped the calls of this entry, or null if they did not skip them. */
         @Nullable
         String skipReason(long index);
@@ -32,6 +48,7 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
 
     private final @Nullable MachineFile file;
     private final boolean runsKeptCode;
+    private @Nullable StateMachine substitute;
     private final History history;
     private final CodeCache cache = new CodeCache(null);
     private final MachineWorker worker =
@@ -52,10 +69,17 @@ public final class ReplayDriver implements MachineDriver, AutoCloseable {
         this.history = history;
     }
 
+    /** Returns a driver that calls one instance in place of whatever code was active. */
+    public static ReplayDriver substituting(StateMachine instance, History history) {
+        ReplayDriver driver = new ReplayDriver(null, false, history);
+        driver.substitute = instance;
+        return driver;
+    }
+
     @Override
     public StateMachine resolve(Versions versions, @Nullable MachineCode code, Supplier<Bytes> jar) {
         ranOwn = code == null;
-        StateMachine machine = code == null ? own(versions) : kept(code, jar);
+        StateMachine machine = substitute != null ? substitute : code == null ? own(versions) : kept(code, jar);
         Thread.currentThread().setContextClassLoader(machine.getClass().getClassLoader());
         return machine;
     }

@@ -59,7 +59,7 @@ public final class StoredDataCheck {
      * @throws MachineStateException if the code cannot read a key or a timer
      */
     static List<String> run(StateMachine machine, MachineJar jar, Store store) {
-        QueryKeys keys = new QueryKeys(store.view(), ReadBudget.unlimited());
+        QueryKeys keys = new QueryKeys(store.view(), ReadBudget.unlimited(), "");
         try {
             Optional<Code> running = running(store);
             return MachineThread.call(
@@ -88,7 +88,7 @@ public final class StoredDataCheck {
      * @throws IllegalArgumentException if the next code cannot read a key or a timer
      */
     public static void require(StateMachine next, StateMachine running, Store store) {
-        QueryKeys keys = new QueryKeys(store.view(), ReadBudget.unlimited());
+        QueryKeys keys = new QueryKeys(store.view(), ReadBudget.unlimited(), "");
         try {
             new StoredDataCheck(
                             new Code(next, DeclaredKeys.of(next)),

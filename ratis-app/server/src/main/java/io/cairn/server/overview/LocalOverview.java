@@ -8,6 +8,7 @@ import io.cairn.consensus.metrics.BucketTimer;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.server.health.GaugeReader;
 import io.cairn.server.health.HealthRules;
+import io.cairn.server.machine.MachineMetrics;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
@@ -34,8 +35,10 @@ public final class LocalOverview implements Supplier<PeerOverview> {
 
     private final Supplier<PeerStatusResponse> status;
     private final MetricRegistry registry;
+    private final MachineMetrics machine;
 
-    public LocalOverview(Supplier<PeerStatusResponse> status, MetricRegistry registry) {
+    public LocalOverview(Supplier<PeerStatusResponse> status, MetricRegistry registry, MachineMetrics machine) {
+        this.machine = machine;
         this.status = status;
         this.registry = registry;
     }
@@ -54,6 +57,7 @@ public final class LocalOverview implements Supplier<PeerOverview> {
         for (String port : PORTS) {
             gauges.certificateDaysLeft(port).ifPresent(days -> overview.putCertificateDaysLeft(port, days));
         }
+        machine.overview().ifPresent(overview::setMachine);
         return overview.build();
     }
 

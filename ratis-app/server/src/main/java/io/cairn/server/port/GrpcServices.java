@@ -14,6 +14,7 @@ import io.cairn.store.View;
 import io.cairn.store.model.Tenant;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.Metadata;
 import io.grpc.Server;
 import io.grpc.ServerBuilder;
@@ -55,7 +56,7 @@ public final class GrpcServices implements AutoCloseable {
     private final List<ServerServiceDefinition> definitions = new ArrayList<>();
     private final RoleInterceptor admission;
     private final Authorization authorization;
-    private final CallStreamHandlers writeStreams;
+    private final CallStreamHandlers callStreams;
     private final CallCounts counts;
     private final Server inProcess;
     private final Scheduler leaderChecks;
@@ -82,7 +83,7 @@ public final class GrpcServices implements AutoCloseable {
         authorization = new Authorization(context.reads(), context.peer(), tokens);
         budgets.requireLoginWhile(() -> context.reads().tokenKey() != null);
         Traces traces = telemetry.traces();
-        writeStreams =
+        callStreams =
                 new CallStreamHandlers(budgets, authorization, this::counts, () -> clusterVersion(context.reads()));
         for (BindableService service : services) {
             ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
@@ -97,7 +98,7 @@ public final class GrpcServices implements AutoCloseable {
             ServerServiceDefinition traced = traces == null
                     ? limited
                     : ServerInterceptors.intercept(limited, new TraceInterceptor(traces.tracer()));
-            definitions.add(writeStreams.addTo(traced, admitted));
+            definitions.add(callStreams.addTo(traced, admitted));
         }
         counts = new CallCounts(telemetry.metrics(), definitions);
         inProcess = build(InProcessServerBuilder.forName(InProcessServerBuilder.generateName()))
@@ -124,7 +125,7 @@ public final class GrpcServices implements AutoCloseable {
     }
 
     /** Starts admitting all calls. */
-    void open() {
+    public void open() {
         admission.open();
     }
 
@@ -134,9 +135,12 @@ public final class GrpcServices implements AutoCloseable {
      * @param callbacks the executor that runs the caller's listeners; must not reject tasks
      */
     public ManagedChannel channel(Executor callbacks) {
-        return InProcessChannelBuilder.forAddress(inProcess.getListenSockets().get(0))
-                .executor(callbacks)
-                .build();
+        return channel().executor(callbacks).build();
+    }
+
+    /** Like {@link #channel(Executor)}, for a caller that has settings of its own. */
+    public ManagedChannelBuilder<?> channel() {
+        return InProcessChannelBuilder.forAddress(inProcess.getListenSockets().get(0));
     }
 
     /**
@@ -156,7 +160,7 @@ public final class GrpcServices implements AutoCloseable {
                 .forEach(Streaming::endStreams);
         // Close the streams only after the port is closed, or their clients would reconnect to it.
         admission.endStreams();
-        writeStreams.stop();
+        callStreams.stop();
         try {
             for (Server server : listeners) {
                 await(server, deadline);

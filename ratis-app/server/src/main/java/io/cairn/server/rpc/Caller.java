@@ -13,7 +13,6 @@ import io.cairn.store.model.Principal;
 import io.cairn.store.model.Tenant;
 import io.grpc.Context;
 import java.net.InetSocketAddress;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
@@ -57,13 +56,17 @@ public record Caller(
         return new Caller(principal, unknownToken, tokenExpired, tenant, address, Requester.of(client()));
     }
 
+    /** Returns the name of the user, or an empty string if there is none. */
+    public String user() {
+        return principal == null ? "" : principal.user();
+    }
+
     public boolean isUser(String name) {
         return principal != null && principal.user().equals(name);
     }
 
     public boolean hasRole(View view, String role) {
-        List<String> roles = principal == null ? null : view.auth().rolesOf(principal.user());
-        return roles != null && roles.contains(role);
+        return principal != null && view.auth().hasRole(principal.user(), role);
     }
 
     /** Returns a context that exposes this caller to handlers. */

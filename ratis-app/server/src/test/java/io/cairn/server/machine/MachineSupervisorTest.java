@@ -94,7 +94,8 @@ class MachineSupervisorTest {
                 new ResultHashes(),
                 this::reports,
                 new VoterProgress(() -> voters.contains(1L) && !promotedLater, suffices -> reports()),
-                (what, cause) -> stopped.complete(cause));
+                (what, cause) -> stopped.complete(cause),
+                _ -> {});
         supervisor = resources.push(new MachineSupervisor(
                 context, new MachineWorker.Limits(Duration.ofSeconds(2), MachineThread.STACK_BYTES), Clock.SYSTEM));
         member.store.drive(supervisor);

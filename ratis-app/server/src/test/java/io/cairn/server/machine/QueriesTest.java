@@ -9,12 +9,15 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.ClientId;
+import io.cairn.consensus.Requester;
+import io.cairn.server.rpc.Caller;
 import io.cairn.statemachine.Keys;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
 import io.cairn.store.Store;
 import io.cairn.store.model.MachineFailure;
 import io.cairn.store.model.Outcome;
+import io.cairn.store.model.Tenant;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.testkit.Await;
 import java.io.IOException;
@@ -71,7 +74,7 @@ class QueriesTest {
     @BeforeEach
     void open(@TempDir Path directory) throws IOException {
         store = Store.open(directory, new StoreOptions(1 << 20, 1 << 20));
-        queries = new Queries((code, jar) -> new Stubborn(), store, 100, time, time.newScheduler());
+        queries = new Queries((code, jar) -> new Stubborn(), store, 100, time, time.newScheduler(), _ -> {});
     }
 
     @AfterEach
@@ -82,7 +85,10 @@ class QueriesTest {
     }
 
     private CompletableFuture<Outcome> ask(String user, String query) {
-        return queries.run(Bytes.utf8(query), new ClientId.User(user), view -> {});
+        return queries.run(
+                Bytes.utf8(query),
+                new Caller(null, false, _ -> false, Tenant.ADMIN, null, Requester.of(new ClientId.User(user))),
+                view -> {});
     }
 
     private CompletableFuture<Outcome> block(String user, String query) {

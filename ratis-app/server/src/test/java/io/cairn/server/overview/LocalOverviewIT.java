@@ -11,6 +11,7 @@ import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.etcd.PutRequest;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.consensus.metrics.MetricName;
+import io.cairn.server.machine.MachineMetrics;
 import io.cairn.server.rpc.FakePeer;
 import io.cairn.server.rpc.TestServer;
 import io.cairn.store.model.Outcome;
@@ -26,7 +27,8 @@ class LocalOverviewIT {
     private final TestServer server = new TestServer();
     private final PeerStatusResponse status =
             PeerStatusResponse.newBuilder().setName("n1").build();
-    private final LocalOverview overview = new LocalOverview(() -> status, server.registry);
+    private final LocalOverview overview =
+            new LocalOverview(() -> status, server.registry, new MachineMetrics(server.registry));
 
     @AfterEach
     void stop() {

@@ -1,7 +1,9 @@
 package io.cairn.simulation;
 
+import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.store.logs.LogView;
+import io.cairn.store.machine.MachineRows;
 import io.cairn.store.model.LogInfo;
 import io.cairn.store.model.LogSelector;
 import io.cairn.store.row.RowTable;
@@ -25,6 +27,7 @@ record Facts(
         Map<String, Log> logs,
         Set<Long> delayed,
         Set<String> timers,
+        Map<Bytes, Bytes> machineKeys,
         List<LogView.Cursor> cursors,
         List<LogView.LogRecord> appended) {
     record Log(long id, LogInfo info) {}
@@ -44,6 +47,8 @@ record Facts(
                     Timers.NEVER - 1,
                     timer -> timers.add(timer.id().text()));
         }
-        return new Facts(timeMillis, view.lastSequence(), logs, delayed, timers, view.cursors(), appended);
+        Map<Bytes, Bytes> machineKeys = new TreeMap<>();
+        new MachineRows(rows).keys().scan(KeyRange.all(), (key, value) -> machineKeys.put(key, value) == null);
+        return new Facts(timeMillis, view.lastSequence(), logs, delayed, timers, machineKeys, view.cursors(), appended);
     }
 }

@@ -3,6 +3,7 @@ package io.cairn.simulation;
 import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
 import io.cairn.common.TagCondition;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.Rejection;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
@@ -19,6 +20,8 @@ import java.util.function.Supplier;
 final class Machine implements StateMachine {
     /** The lowest number of a new record, whose secret is also the result. Lower numbers are positions. */
     static final long NUMBER_MIN = 1_000_000;
+
+    static final int KEYS_PER_LOG = 3;
 
     /** What a call has done, unless it has failed. */
     record Call(List<Consumer<Model>> effects) {
@@ -45,8 +48,12 @@ final class Machine implements StateMachine {
         NewRecord record = words.get(2).equals("-") ? plain : plain.tag(words.get(2));
         Instant due = transaction.time().plusMillis(number % 5000);
         Supplier<List<ModelRecord>> modelled = () -> ModelRecord.of(log, Records.labelled(List.of(record)));
+        String user = transaction.user();
         List<Consumer<Model>> effects = new ArrayList<>();
         calls.put(command.text(), new Call(List.of()));
+        boolean isRoot = transaction.hasRole("root");
+        effects.add(model ->
+                Check.OUTCOMES_ARE_TRUE.requireEqual(model.roots.contains(user), isRoot, () -> "the role of " + user));
         switch (words.getFirst()) {
             case "append" -> {
                 long position = transaction.append(log, record);
@@ -71,6 +78,30 @@ final class Machine implements StateMachine {
                 transaction.redact(log, number);
                 effects.add(model -> model.redact(log, number, _ -> false));
             }
+            case "put" -> {
+                Bytes key = Bytes.utf8(log + "/" + number % KEYS_PER_LOG);
+                transaction.put(key, key);
+                effects.add(model -> model.machineKeys.put(key, key));
+                List<Bytes> found = new ArrayList<>();
+                KeyRange range = KeyRange.prefix(Bytes.utf8("in/"));
+                transaction.scanBackward(range, (other, _) -> found.add(other));
+                effects.add(model -> Check.READS_EQUAL_THE_MODEL.requireEqual(
+                        model.machineKeys.descendingKeySet().stream()
+                                .filter(range::contains)
+                                .toList(),
+                        found,
+                        () -> "the backward scan"));
+            }
+            case "clear" -> {
+                KeyRange range = KeyRange.prefix(Bytes.utf8(log + "/"));
+                long deleted = transaction.deleteRange(range);
+                effects.add(model -> {
+                    int before = model.machineKeys.size();
+                    model.machineKeys.keySet().removeIf(range::contains);
+                    Check.OUTCOMES_ARE_TRUE.requireEqual(
+                            (long) before - model.machineKeys.size(), deleted, range::toString);
+                });
+            }
             case "schedule" -> {
                 String id = "append " + log + " - " + number;
                 transaction.schedule(Bytes.utf8(id), due);
@@ -88,5 +119,10 @@ final class Machine implements StateMachine {
     @Override
     public void onTimer(Bytes id, Transaction transaction) {
         apply(id, transaction);
+    }
+
+    @Override
+    public String nameOfCommand(Bytes command) {
+        return command.text().substring(0, command.text().indexOf(' '));
     }
 }

@@ -1,5 +1,6 @@
 package io.cairn.simulation;
 
+import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
 import io.cairn.common.TagCondition;
 import io.cairn.store.cluster.ReleaseHold;
@@ -18,6 +19,7 @@ import io.cairn.store.logs.Redact;
 import io.cairn.store.logs.Retain;
 import io.cairn.store.logs.RetainPrefix;
 import io.cairn.store.logs.Trim;
+import io.cairn.store.machine.ImportKeys;
 import io.cairn.store.machine.Submit;
 import io.cairn.store.machine.Upgrade;
 import io.cairn.store.model.ClusterVersion;
@@ -30,12 +32,14 @@ import io.cairn.store.sessions.RetainIdempotencyKeys;
 import io.cairn.store.sessions.WriteAll;
 import io.cairn.store.timer.RestorePause;
 import io.cairn.store.users.EnableAuth;
+import io.cairn.store.users.GrantRole;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -59,6 +63,11 @@ final class Model {
 
     /** The due times of the state machine's timers. */
     final Map<String, Long> timers = new TreeMap<>();
+
+    final NavigableMap<Bytes, Bytes> machineKeys = new TreeMap<>();
+
+    /** The users with the role root. */
+    final Set<String> roots = new HashSet<>();
 
     /** The secrets that any record has had, and those of them that a purge has promised to be gone. */
     final Set<String> secrets = new HashSet<>();
@@ -242,6 +251,8 @@ final class Model {
                 stored.delayed(),
                 () -> "the delayed appends");
         Check.READS_EQUAL_THE_MODEL.requireEqual(timers.keySet(), stored.timers(), () -> "the timers");
+        Check.READS_EQUAL_THE_MODEL.requireEqual(
+                machineKeys, stored.machineKeys(), () -> "the keys of the state machine");
         cursors.compare(stored.cursors());
     }
 
@@ -333,6 +344,13 @@ final class Model {
                 case Erase erase -> erase(erase, (Outcome.Erased) outcome);
                 case CursorWrite write -> cursors.apply(write, outcome, user);
                 case Submit submit -> submit(submit);
+                case ImportKeys keys ->
+                    keys.keys()
+                            .forEach(key -> Check.KEPT_MEANS_KEPT.requireEqual(
+                                    key.getValue(),
+                                    machineKeys.computeIfAbsent(key.getKey(), _ -> key.getValue()),
+                                    () -> "the imported value"));
+                case GrantRole grant when grant.role().equals("root") -> roots.add(grant.user());
                 case Upgrade upgrade -> isFinalized = upgrade.clusterVersion() >= ClusterVersion.V2_1;
                 case EnableAuth _ -> cursors.isSecured = true;
                 case ReleaseHold _ -> pause = RestorePause.NONE;
@@ -378,6 +396,11 @@ final class Model {
         }
 
         private void submit(Submit submit) {
+            Check.OUTCOMES_ARE_TRUE.require(
+                    !cursors.isSecured
+                            || roots.contains(user)
+                            || (isFinalized && submit.body().text().startsWith("put ")),
+                    () -> user + " has run " + submit);
             Machine.Call call = calls.get(submit.body().text());
             if (call == null) {
                 Check.OUTCOMES_ARE_TRUE.require(retries.knows(submit.key()), () -> submit + " has not run");

@@ -47,7 +47,7 @@ final class Operator {
         this.peer = run.peer;
         this.dice = run.dice;
         if (run.setup.isSecured) {
-            peer.secure("in/", "out/", "dead-letter/", "c");
+            peer.secure("in/", "out/", "dead-letter/", "c0", "c1", "c2", ModelCursors.MANUAL);
             KeyRange range = KeyRange.prefix(Bytes.utf8(ModelCursors.READ_ONLY));
             peer.apply(new GrantPermission(
                     Peer.APP.user(), new Permission(Permission.Type.READ, range.start(), range.end())));

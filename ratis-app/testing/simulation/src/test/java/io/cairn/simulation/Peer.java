@@ -345,6 +345,7 @@ final class Peer implements AutoCloseable {
             apply(new GrantRole(user.user(), user.user()));
         }
         Stream.of(prefixes).forEach(this::grant);
+        grant("cairn:machine/put");
         apply(new EnableAuth(new TokenKey(Bytes.unsafeWrap(new byte[32]))));
     }
 

@@ -14,6 +14,7 @@ enum StepKind {
     DELAY(5, run -> run.writers.delay()),
     CANCEL(2, run -> run.writers.cancel()),
     SUBMIT(8, run -> run.writers.submit()),
+    CHANGE_KEYS(4, run -> run.writers.changeKeys()),
     RETRY(5, run -> run.writers.retry()),
     HANG(2, run -> run.writers.hang()),
     WAIT(14, run -> run.advance(run.dice.of(5, 50, 500, 1500, 4000))),

@@ -15,6 +15,7 @@ import io.cairn.store.logs.CancelAppend;
 import io.cairn.store.logs.DelayAppend;
 import io.cairn.store.logs.Trim;
 import io.cairn.store.logs.WriteBounds;
+import io.cairn.store.machine.ImportKeys;
 import io.cairn.store.machine.Submit;
 import io.cairn.store.machine.SubmitAll;
 import io.cairn.store.model.LogSelector;
@@ -25,6 +26,7 @@ import io.cairn.store.sessions.OpenSession;
 import io.cairn.store.sessions.WriteAll;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
@@ -209,6 +211,21 @@ final class Writers {
 
     void submit() {
         send(submission(List.of("append", "append", "guarded", "later", "schedule", "reject")));
+    }
+
+    /** The application has the permission for one of these commands. */
+    void changeKeys() {
+        Submit command = submission(List.of("put", "put", "put", "clear"));
+        if (dice.chance(0.3)) {
+            run.peer.apply(new Envelope(command, Peer.APP, null));
+        } else if (dice.chance(0.8) || !run.model().isFinalized) {
+            send(command);
+        } else {
+            Bytes key = Bytes.utf8(log() + "/" + dice.below(Machine.KEYS_PER_LOG));
+            run.peer.apply(new ImportKeys(List.of(
+                    Map.entry(Bytes.utf8("in/" + ++number), key),
+                    Map.entry(key, dice.chance(0.5) ? key : Bytes.EMPTY))));
+        }
     }
 
     void retry() {

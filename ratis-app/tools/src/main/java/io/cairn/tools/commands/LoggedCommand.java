@@ -8,6 +8,6 @@ import java.time.Instant;
  * @param index the Raft log entry, which may have several commands
  * @param time the time of that entry
  * @param user empty if the client was not authenticated, or if a peer proposed the command
- * @param text the command, in one line. Long keys and values are truncated, and passwords and their hashes are left out
+ * @param text the command, in one line. Passwords and their hashes are left out
  */
 public record LoggedCommand(long index, Instant time, String user, String text) {}

@@ -4,7 +4,6 @@ import io.cairn.api.admin.CommittedEntries;
 import io.cairn.api.admin.CommittedEntry;
 import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
-import io.cairn.server.machine.MachineFile;
 import io.cairn.server.machine.ReplayDriver;
 import io.cairn.store.ReplayTarget;
 import io.cairn.store.Store;
@@ -16,28 +15,41 @@ import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
 import io.cairn.store.model.EntryId;
 import io.cairn.store.model.FaultException;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.time.Instant;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Files of the archive, and the point in time up to which they are replayed.
  *
  * @param source supplies the verified files that continue the backup, in order
- * @param last the revision or position to stop at
- * @param lastMillis the time to stop at; later entries are left out; {@link #NO_LIMIT} for no limit
+ * @param target the point to stop at; empty to apply all files
  * @param compare whether the replayed state must match the peer's state at the end of each file
- * @param observer receives the store before the first entry and after each entry
  */
-record ArchiveReplay(
-        Source source, long files, ReplayTarget last, long lastMillis, boolean compare, Consumer<Store> observer) {
-    static final long NO_LIMIT = Long.MAX_VALUE;
+record ArchiveReplay(Source source, long files, Optional<PointInTime> target, boolean compare, Observer observer) {
+    /** Watches a replay. */
+    interface Observer {
+        Observer NONE = _ -> {};
+
+        /** Receives the store before the first entry and after each entry. */
+        void passed(Store store);
+
+        /** Receives each entry whose commands are about to run. */
+        default void runs(EntryId entryId, Entry entry) {}
+
+        /** Returns whether the replay should end without reading further files. */
+        default boolean isSatisfied() {
+            return false;
+        }
+    }
 
     /** The number of history rows that one garbage collection step examines, which bounds its memory. */
     private static final int COLLECTED_ROWS = 10_000;
@@ -76,10 +88,10 @@ record ArchiveReplay(
     /**
      * Replays the archive onto the store. Reads all files, even if the point in time is reached before the last file.
      */
-    void replay(Store store, @Nullable MachineFile machine, boolean runsKeptCode, ToolListener listener)
+    void replay(Store store, Function<ReplayDriver.History, ReplayDriver> code, ToolListener listener)
             throws IOException {
         Skipped skipped = new Skipped(new HashSet<>(), compare);
-        ReplayDriver driver = new ReplayDriver(machine, runsKeptCode, skipped);
+        ReplayDriver driver = code.apply(skipped);
         try (driver) {
             store.drive(driver);
             replay(store, skipped, listener);
@@ -87,8 +99,8 @@ record ArchiveReplay(
             throw new ToolException(
                     e.getMessage()
                             + (driver.ranOtherBuild()
-                                    ? " The cluster ran a build of this state machine with a different JSON library or compiler than this tool has. To run the build that is stored in the backup, restore with --run-code instead of --state-machine"
-                                    : " Its state machine may be nondeterministic or not the one given, or a peer was rolled back to an older copy of its disk; begin with another backup. To accept the difference, restore with --skip-hash-check"),
+                                    ? " The cluster ran a build of this state machine with a different JSON library or compiler than this tool has. To run the build that is stored in the backup, use --run-code instead of --state-machine"
+                                    : " Its state machine may be nondeterministic or not the one given, or a peer was rolled back to an older copy of its disk; begin with another backup. To accept the difference, add --skip-hash-check"),
                     e);
         } catch (FaultException e) {
             if (driver.lacksCode()) {
@@ -126,24 +138,45 @@ record ArchiveReplay(
     }
 
     private void replay(Store store, Skipped skipped, ToolListener listener) throws IOException {
-        if (last instanceof ReplayTarget.Position && store.hasReached(last)) {
+        if (target.orElse(null) instanceof PointInTime.Position && store.hasReached(last())) {
             throw new MissedException("was saved after that record");
         }
-        observer.accept(store);
+        if (store.lastEntry().index() > lastIndex()) {
+            throw new MissedException("was saved after that entry");
+        }
+        observer.passed(store);
         boolean reached = false;
-        for (long done = 0; done < files; done++) {
+        for (long done = 0; done < files && !observer.isSatisfied(); done++) {
             listener.progress("replaying the Raft log: " + done + " of " + files + " files done", 0, 1);
             CommittedEntries file = source.next();
             reached = reached || !apply(file, store, skipped);
             collectGarbage(store);
         }
-        if (last instanceof ReplayTarget.Position && !reached) {
+        if (target.orElse(null) instanceof PointInTime.Position && !reached) {
             throw new MissedException("and its archive do not reach that record");
         }
-        if (store.status().timeMillis() > lastMillis) {
+        if (store.status().timeMillis() > lastMillis()) {
             throw new ToolException("this backup already contains writes up to "
                     + Instant.ofEpochMilli(store.status().timeMillis()) + "; specify an earlier one to begin with");
         }
+    }
+
+    private ReplayTarget last() {
+        return switch (target.orElse(null)) {
+            case PointInTime.Position record -> new ReplayTarget.Position(record.log(), record.position());
+            case PointInTime.Revision last -> new ReplayTarget.Revision(last.revision());
+            case null, default -> ReplayTarget.NONE;
+        };
+    }
+
+    private long lastMillis() {
+        return target.orElse(null) instanceof PointInTime.Time last
+                ? last.instant().toEpochMilli()
+                : Long.MAX_VALUE;
+    }
+
+    private long lastIndex() {
+        return target.orElse(null) instanceof PointInTime.Index last ? last.index() : Long.MAX_VALUE;
     }
 
     /** Applies the entries of a file. Returns false if the point in time to restore is reached within the file. */
@@ -151,20 +184,25 @@ record ArchiveReplay(
         long index = file.getFirstIndex();
         for (CommittedEntry archived : file.getEntriesList()) {
             EntryId entryId = new EntryId(archived.getTerm(), index++);
+            if (entryId.index() > lastIndex()) {
+                return false;
+            }
             if (archived.hasConfiguration()) {
                 store.applyConfiguration(entryId, configuration(archived.getConfiguration()));
             } else if (archived.hasCommands()) {
                 Entry entry = decode(archived, entryId);
-                if (entry.timeMillis() > lastMillis) {
+                if (entry.timeMillis() > lastMillis()) {
                     return false;
                 }
                 if (archived.getSkipped()) {
                     skipped.indexes().add(entryId.index());
+                } else {
+                    observer.runs(entryId, entry);
                 }
-                store.applyUpTo(last, entryId, entry.timeMillis(), entry.batches());
+                store.applyUpTo(last(), entryId, entry.timeMillis(), entry.batches());
             }
-            observer.accept(store);
-            if (store.hasReached(last)) {
+            observer.passed(store);
+            if (store.hasReached(last()) || observer.isSatisfied()) {
                 return false;
             }
             if (compare && entryId.index() == file.getStateIndex()) {
@@ -174,7 +212,7 @@ record ArchiveReplay(
         return true;
     }
 
-    private static Entry decode(CommittedEntry archived, EntryId entryId) {
+    static Entry decode(CommittedEntry archived, EntryId entryId) {
         try {
             return EntryCodec.decode(archived.getCommands().asReadOnlyByteBuffer());
         } catch (MalformedBatchException e) {

@@ -65,7 +65,7 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
     private Origin writeMoment(String source, BackupAddress address, PointInTime point, KeyRange range, Path file)
             throws IOException {
         try (BackupStore store = BackupStore.open(address.location())) {
-            if (point instanceof PointInTime.Position) {
+            if (point.needsReplay()) {
                 return replay(store, address, point, range, file);
             }
             try {
@@ -124,8 +124,8 @@ public record KeyExport(Staging staging, ReplayMachine machine, ToolListener lis
     }
 
     private static long revisionAt(PointInTime point, View view) {
-        if (point instanceof PointInTime.Position) {
-            throw ToolException.badArguments("LOG@POSITION works only with a backup location that has an archive");
+        if (point.needsReplay()) {
+            throw ToolException.badArguments(point + " works only with a backup location that has an archive");
         }
         return point instanceof PointInTime.Time time
                 ? revisionAt(time.instant(), view, Instant.ofEpochMilli(view.timeMillis()))

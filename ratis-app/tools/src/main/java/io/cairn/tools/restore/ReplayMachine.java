@@ -2,9 +2,11 @@ package io.cairn.tools.restore;
 
 import io.cairn.consensus.StartRefusedException;
 import io.cairn.server.machine.MachineFile;
+import io.cairn.server.machine.ReplayDriver;
 import io.cairn.tools.ToolException;
 import java.nio.file.Path;
 import java.util.Optional;
+import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -35,5 +37,11 @@ public record ReplayMachine(Optional<Path> file, boolean runsKeptCode) {
         } catch (StartRefusedException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    /** Loads the file, and returns a factory for the drivers that run this code. */
+    Function<ReplayDriver.History, ReplayDriver> drivers() {
+        MachineFile loaded = load();
+        return history -> new ReplayDriver(loaded, runsKeptCode, history);
     }
 }

@@ -5,7 +5,7 @@ import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.common.snapshot.Verification;
 import io.cairn.consensus.disk.OwnerOnly;
 import io.cairn.consensus.raft.EntryConsumer;
-import io.cairn.server.machine.MachineFile;
+import io.cairn.server.machine.ReplayDriver;
 import io.cairn.store.Store;
 import io.cairn.store.batch.Entry;
 import io.cairn.store.machine.MachineDriver;
@@ -23,7 +23,7 @@ import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
-import org.jspecify.annotations.Nullable;
+import java.util.function.Function;
 
 /** A store's state with a Raft log replayed onto it. Built from copies, leaving the old cluster's files untouched. */
 record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implements StoreFiles {
@@ -58,8 +58,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
     static ReplayedState of(
             SavedBackup from,
             ArchiveReplay archive,
-            @Nullable MachineFile machine,
-            boolean runsKeptCode,
+            Function<ReplayDriver.History, ReplayDriver> code,
             Path scratch,
             ToolListener listener)
             throws IOException {
@@ -67,7 +66,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         listener.progress("copying the backup", 0, 1);
         from.verifyCopy(StoreSeeder.copy(from.files(), directory), directory);
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
-            archive.replay(store, machine, runsKeptCode, listener);
+            archive.replay(store, code, listener);
             listener.progress("saving the state", 0, 1);
             return write(store, scratch, from.clusterId());
         }
@@ -94,7 +93,8 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         return recovered;
     }
 
-    private record Replay(Store store, EntryId end) implements EntryConsumer {
+    /** Applies the entries of a Raft log up to an end. */
+    record Replay(Store store, EntryId end) implements EntryConsumer {
         private boolean counts(EntryId entryId) {
             return entryId.index() <= end.index();
         }

@@ -1,8 +1,7 @@
 package io.cairn.tools.restore;
 
 import io.cairn.common.DurableFiles;
-import io.cairn.server.machine.MachineFile;
-import io.cairn.store.ReplayTarget;
+import io.cairn.server.machine.ReplayDriver;
 import io.cairn.store.Store;
 import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
@@ -13,6 +12,7 @@ import io.cairn.tools.storage.RestoreSource;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.Function;
 
@@ -40,10 +40,9 @@ record Replayer(
                         files -> new ArchiveReplay(
                                 files,
                                 plan.files().size(),
-                                replayTarget(),
-                                lastMillis(),
+                                options.at(),
                                 options.checkHash(),
-                                state -> {}),
+                                ArchiveReplay.Observer.NONE),
                         use);
             } catch (ArchiveReplay.MissedException missed) {
                 listener.info(plan.backup().name() + " " + missed.getMessage());
@@ -51,8 +50,7 @@ record Replayer(
                 DurableFiles.delete(scratch);
             }
         }
-        throw new ToolException(options.at().orElseThrow() + " cannot be restored: no archive in " + address.location()
-                + " has the append of that record");
+        throw missed(options.at().orElseThrow(), address);
     }
 
     /** Replays a whole plan, only to pass each of its states to the observer. */
@@ -61,8 +59,7 @@ record Replayer(
             replay(
                     plan,
                     scratch,
-                    files -> new ArchiveReplay(
-                            files, plan.files().size(), ReplayTarget.NONE, ArchiveReplay.NO_LIMIT, false, observer),
+                    files -> new ArchiveReplay(files, plan.files().size(), Optional.empty(), false, observer::accept),
                     (backup, state) -> state);
         } finally {
             DurableFiles.delete(scratch);
@@ -71,33 +68,19 @@ record Replayer(
 
     private <T> T replay(RestorePlan plan, Path scratch, Function<ArchiveReader, ArchiveReplay> replay, Use<T> use)
             throws IOException {
-        MachineFile machine = options.machine().load();
+        Function<ReplayDriver.History, ReplayDriver> code = options.machine().drivers();
         return staging.local(address.of(plan.backup()), found -> {
             listener.info("reading " + found.path().getFileName() + " and the archive after it");
             try (ArchiveReader files = new ArchiveReader(store.archive(plan.clusterId()), plan);
                     SavedBackup saved = SavedBackup.of(found.path())) {
                 ArchiveReplay archive = replay.apply(files);
-                return use.apply(
-                        found,
-                        ReplayedState.of(
-                                saved, archive, machine, options.machine().runsKeptCode(), scratch, listener));
+                return use.apply(found, ReplayedState.of(saved, archive, code, scratch, listener));
             }
         });
     }
 
-    private ReplayTarget replayTarget() {
-        PointInTime point = options.at().orElse(null);
-        if (point instanceof PointInTime.Position record) {
-            return new ReplayTarget.Position(record.log(), record.position());
-        }
-        return point instanceof PointInTime.Revision last
-                ? new ReplayTarget.Revision(last.revision())
-                : ReplayTarget.NONE;
-    }
-
-    private long lastMillis() {
-        return options.at().orElse(null) instanceof PointInTime.Time last
-                ? last.instant().toEpochMilli()
-                : ArchiveReplay.NO_LIMIT;
+    static ToolException missed(PointInTime point, BackupAddress address) {
+        return new ToolException(point + " cannot be restored: no archive in " + address.location()
+                + (point instanceof PointInTime.Index ? " has that entry" : " has the append of that record"));
     }
 }

@@ -138,7 +138,11 @@ final class RestorePlanner {
      * replays the archive up to the next backup.
      */
     List<RestorePlan> to(PointInTime target) throws IOException {
-        return target instanceof PointInTime.Position ? eachBackup(target) : List.of(at(target));
+        return switch (target) {
+            case PointInTime.Position _ -> eachBackup(target);
+            case PointInTime.Index entry -> reaching(entry);
+            case PointInTime.Revision _, PointInTime.Time _ -> List.of(at(target));
+        };
     }
 
     private boolean isNamed(StoredBackup backup) {
@@ -149,18 +153,66 @@ final class RestorePlanner {
         return byCluster(backup -> isNamed(backup) && backup.problem().isEmpty());
     }
 
-    private List<RestorePlan> eachBackup(PointInTime target) throws IOException {
+    /** Returns the backups of the one cluster that can be meant, oldest first. */
+    private List<StoredBackup> ofOneCluster(String subject) throws IOException {
         Collection<List<StoredBackup>> clusters = candidates().values();
         if (clusters.isEmpty()) {
             throw noIntactBackup();
         }
         if (clusters.size() > 1) {
             throw ambiguous(
-                    target + " could refer to records of several clusters in " + address.location(),
+                    subject + " of several clusters in " + address.location(),
                     clusters.stream().flatMap(List::stream).toList());
         }
+        return clusters.iterator().next();
+    }
+
+    /** A backup can contain later entries than its manifest names, so the one before it is planned too. */
+    private List<RestorePlan> reaching(PointInTime.Index target) throws IOException {
+        List<StoredBackup> oldestFirst = ofOneCluster(target + " could refer to entries");
         List<RestorePlan> plans = new ArrayList<>();
-        List<StoredBackup> oldestFirst = clusters.iterator().next();
+        for (StoredBackup backup : oldestFirst.reversed()) {
+            if (backup.index() <= target.index() && plans.size() < 2) {
+                plans.add(upToIndex(backup, target.index()));
+            }
+        }
+        plans.removeIf(plan -> plan.end().index() < target.index());
+        if (plans.isEmpty()) {
+            throw new IOException(target + " is in no backup or archive. " + address.location() + " has these entries: "
+                    + RestorableRange.of(store, oldestFirst, _ -> {}).stream()
+                            .map(range ->
+                                    range.from().index() + " to " + range.to().index())
+                            .collect(Collectors.joining(", ")));
+        }
+        return plans;
+    }
+
+    /**
+     * Plans the replay of all archived entries from an index on, in order. Each gap in the archive begins another plan.
+     * The first plan may begin earlier.
+     */
+    List<RestorePlan> history(long fromIndex) throws IOException {
+        List<StoredBackup> oldestFirst = ofOneCluster("there is the history");
+        long before = oldestFirst.stream()
+                .filter(backup -> backup.index() < fromIndex)
+                .count();
+        List<RestorePlan> plans = new ArrayList<>();
+        for (StoredBackup backup : oldestFirst.subList((int) Math.max(0, before - 1), oldestFirst.size())) {
+            if (plans.isEmpty() || backup.index() > plans.getLast().end().index()) {
+                plans.add(withArchive(backup, _ -> false));
+            }
+        }
+        plans.removeIf(plan -> plan.files().isEmpty());
+        if (plans.isEmpty()) {
+            throw new IOException("no archive follows a backup in " + address.location()
+                    + "; only `cairn backup schedule --continuous` records the commands");
+        }
+        return plans;
+    }
+
+    private List<RestorePlan> eachBackup(PointInTime target) throws IOException {
+        List<RestorePlan> plans = new ArrayList<>();
+        List<StoredBackup> oldestFirst = ofOneCluster(target + " could refer to records");
         for (int i = oldestFirst.size() - 1; i >= 0; i--) {
             plans.add(upToIndex(
                     oldestFirst.get(i),

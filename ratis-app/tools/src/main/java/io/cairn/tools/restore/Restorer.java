@@ -64,7 +64,8 @@ public final class Restorer {
             List<RestorePlan> plans = options.at().isEmpty()
                     ? List.of(planner.latest())
                     : planner.to(options.at().get());
-            return plans.get(0).files().isEmpty() && !(options.at().orElse(null) instanceof PointInTime.Position)
+            return plans.get(0).files().isEmpty()
+                            && options.at().filter(PointInTime::needsReplay).isEmpty()
                     ? run.copy(address.get().of(plans.get(0).backup()))
                     : run.replay(new Replayer(store, address.get(), staging, options, listener), plans);
         }

@@ -5,8 +5,11 @@ import io.cairn.common.snapshot.Manifest;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.Verification;
 import io.cairn.store.backup.Backup;
+import io.cairn.store.backup.BackupState;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.tools.ToolException;
+import io.cairn.tools.storage.BackupName;
+import io.cairn.tools.storage.DirectoryBackups;
 import java.io.IOException;
 import java.nio.file.FileSystemException;
 import java.nio.file.Files;
@@ -25,7 +28,20 @@ record SavedBackup(Backup backup, ScratchDirectory scratch) implements RestoreIn
         if (Files.notExists(path.resolve(Manifest.NAME)) && Files.notExists(path.resolve(Manifest.FILES))) {
             throw new ToolException(path + " is neither a backup nor an etcd data directory with member/snap/db");
         }
+        if (isSnapshot(path)) {
+            throw new ToolException(
+                    path + " is a peer's snapshot, not a backup. `cairn snapshot inspect` verifies it, and"
+                            + " `cairn recover` starts a cluster from a data directory");
+        }
         return new SavedBackup(Backup.open(path), new ScratchDirectory(sibling));
+    }
+
+    /** A snapshot has the files of a backup, except for its state. */
+    static boolean isSnapshot(Path path) {
+        return Files.exists(path.resolve(Manifest.NAME))
+                && Files.notExists(path.resolve(BackupState.NAME))
+                && Files.notExists(path.resolve(Backup.VERIFIED))
+                && BackupName.parse(DirectoryBackups.name(path)).isEmpty();
     }
 
     @Override

@@ -10,7 +10,6 @@ import io.cairn.api.admin.CommittedEntry;
 import io.cairn.api.admin.RaftMember;
 import io.cairn.api.admin.RaftMembers;
 import io.cairn.common.Bytes;
-import io.cairn.store.ReplayTarget;
 import io.cairn.store.Store;
 import io.cairn.store.View;
 import io.cairn.store.batch.BatchCodec;
@@ -32,12 +31,15 @@ import io.cairn.store.model.EntryId;
 import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.Versions;
 import io.cairn.store.rocksdb.StoreOptions;
+import io.cairn.tools.PointInTime;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -114,19 +116,22 @@ class ArchiveReplayTest {
                 .build());
     }
 
-    private void replay(long lastRevision, long lastMillis) throws IOException {
+    private static PointInTime at(long millis) {
+        return new PointInTime.Time(Instant.ofEpochMilli(millis), Optional.empty());
+    }
+
+    private void replay(PointInTime target) throws IOException {
         new ArchiveReplay(
                         files.iterator()::next,
                         files.size(),
-                        new ReplayTarget.Revision(lastRevision),
-                        lastMillis,
+                        Optional.ofNullable(target),
                         true,
-                        state -> {})
-                .replay(store, null, false, ToolListener.NONE);
+                        ArchiveReplay.Observer.NONE)
+                .replay(store, ReplayMachine.NONE.drivers(), ToolListener.NONE);
     }
 
     private void assertRefused(Class<? extends Exception> kind, long lastMillis, String reason) {
-        Exception failure = assertThrows(kind, () -> replay(ArchiveReplay.NO_LIMIT, lastMillis));
+        Exception failure = assertThrows(kind, () -> replay(at(lastMillis)));
         assertTrue(failure.getMessage().contains(reason), failure.getMessage());
     }
 
@@ -139,7 +144,7 @@ class ArchiveReplayTest {
         entry(1500, PUT);
         archive(5, 2001);
 
-        replay(ArchiveReplay.NO_LIMIT, 2000);
+        replay(at(2000));
 
         assertEquals(
                 List.of(3L, 3L),
@@ -156,7 +161,7 @@ class ArchiveReplayTest {
         entry(2000, PUT);
         archive(5, 2000);
 
-        replay(3, ArchiveReplay.NO_LIMIT);
+        replay(new PointInTime.Revision(3));
 
         assertEquals(
                 List.of(3L, 2L),
@@ -168,7 +173,7 @@ class ArchiveReplayTest {
         entry(1000, PUT, PUT, new Compact(3));
         archive(3, 1000);
 
-        replay(ArchiveReplay.NO_LIMIT, ArchiveReplay.NO_LIMIT);
+        replay(null);
 
         assertEquals(0, store.tables().collectGarbage(10));
     }
@@ -180,7 +185,7 @@ class ArchiveReplayTest {
         archive(2, 2000);
         assertRefused(
                 ArchiveReplay.MissingCodeException.class,
-                ArchiveReplay.NO_LIMIT,
+                Long.MAX_VALUE,
                 "version 2 of the state machine Bank: give it with --state-machine");
     }
 
@@ -205,7 +210,7 @@ class ArchiveReplayTest {
         archive(1, 2000);
         assertRefused(
                 ArchiveReplay.MissingCodeException.class,
-                ArchiveReplay.NO_LIMIT,
+                Long.MAX_VALUE,
                 "needs the state machine Bank: give the file that the cluster ran with --state-machine=FILE, or add"
                         + " --run-code");
     }
@@ -217,8 +222,8 @@ class ArchiveReplayTest {
         log.set(2, log.get(2).toBuilder().setSkipped(true).build());
         archive(1, 2000);
 
-        new ArchiveReplay(files.iterator()::next, 1, ReplayTarget.NONE, ArchiveReplay.NO_LIMIT, false, state -> {})
-                .replay(store, null, false, ToolListener.NONE);
+        new ArchiveReplay(files.iterator()::next, 1, Optional.empty(), false, ArchiveReplay.Observer.NONE)
+                .replay(store, ReplayMachine.NONE.drivers(), ToolListener.NONE);
 
         assertEquals(List.of(3L), store.status().machine().skipped());
     }
@@ -227,7 +232,7 @@ class ArchiveReplayTest {
     void shouldNoticeAnotherResultThanTheClusterHad() throws IOException {
         entry(1000, PUT);
         archive(3, 1000);
-        assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "after entry 2, the replay differs");
+        assertRefused(ToolException.class, Long.MAX_VALUE, "after entry 2, the replay differs");
     }
 
     /** A state machine's writes create no revision, so only the checksum reveals the difference. */
@@ -235,13 +240,13 @@ class ArchiveReplayTest {
     void shouldNoticeAnotherChecksum() throws IOException {
         entry(1000, new Tick());
         archive(1, 1000, 0);
-        assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "the replay differs");
+        assertRefused(ToolException.class, Long.MAX_VALUE, "the replay differs");
     }
 
     @Test
     void shouldRejectTheEntriesOfANewerBuild() throws IOException {
         entry(ByteString.copyFrom(new byte[] {99}));
         archive(1, 0);
-        assertRefused(ToolException.class, ArchiveReplay.NO_LIMIT, "cannot read entry 2");
+        assertRefused(ToolException.class, Long.MAX_VALUE, "cannot read entry 2");
     }
 }

@@ -3,7 +3,6 @@ package io.cairn.tools.restore;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.cairn.api.admin.CommittedEntries;
-import io.cairn.store.ReplayTarget;
 import io.cairn.store.Store;
 import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.StoreSeeder;
@@ -16,6 +15,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Tag;
@@ -141,8 +141,8 @@ class SavedReleasesTest {
         Iterator<CommittedEntries> parts = log.iterator();
         Path checkpoint = scratch();
         try (Store store = Store.open(files, StoreOptions.DEFAULTS)) {
-            new ArchiveReplay(parts::next, log.size(), ReplayTarget.NONE, ArchiveReplay.NO_LIMIT, false, observer)
-                    .replay(store, null, true, ToolListener.NONE);
+            new ArchiveReplay(parts::next, log.size(), Optional.empty(), false, observer::accept)
+                    .replay(store, ReplayMachine.KEPT.drivers(), ToolListener.NONE);
             store.writeCheckpoint(checkpoint);
         }
         return RowDump.of(checkpoint);

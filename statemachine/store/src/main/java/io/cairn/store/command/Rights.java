@@ -14,6 +14,12 @@ public interface Rights {
 
     boolean mayWrite(KeyRange range);
 
+    /** Returns whether the sender may read any key of the range. It is false before cluster version 10. */
+    boolean mayReadPartOf(KeyRange range);
+
+    /** Like {@link #mayReadPartOf}, for writes. */
+    boolean mayWritePartOf(KeyRange range);
+
     /** Returns whether the sender may read every key of a lease. */
     boolean mayReadLease(long id);
 

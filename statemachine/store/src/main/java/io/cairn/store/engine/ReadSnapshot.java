@@ -1,6 +1,7 @@
 package io.cairn.store.engine;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.store.row.Family;
 import io.cairn.store.row.RowOverlay;
 import org.jspecify.annotations.Nullable;
@@ -76,7 +77,7 @@ public final class ReadSnapshot {
 
     /** See {@link RowIterator#RowIterator}. */
     RowIterator iterator(Family family, @Nullable Bytes end, long skipsMax) {
-        return new RowIterator(database, family, snapshot, end == null ? null : end.unsafeArray(), skipsMax, true);
+        return new RowIterator(database, family, snapshot, new KeyRange(Bytes.EMPTY, end), skipsMax, true);
     }
 
     /**
@@ -84,8 +85,9 @@ public final class ReadSnapshot {
      * evict the blocks that clients read.
      */
     public RowIterator backgroundIterator(Family family, @Nullable Bytes end) {
-        byte[] bound = end == null ? null : end.unsafeArray();
-        return new RowIterator(database, family, snapshot, bound, RowIterator.UNLIMITED, false);
+
+        return new RowIterator(
+                database, family, snapshot, new KeyRange(Bytes.EMPTY, end), RowIterator.UNLIMITED, false);
     }
 
     public Database database() {
@@ -94,6 +96,10 @@ public final class ReadSnapshot {
 
     public Rows rows() {
         return new Rows(database, options, this);
+    }
+
+    Snapshot rocks() {
+        return snapshot;
     }
 
     long sequence() {

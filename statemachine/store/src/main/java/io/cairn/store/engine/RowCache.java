@@ -201,5 +201,10 @@ public final class RowCache {
         public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
             stored.scan(range, visitor);
         }
+
+        @Override
+        public void scanBackward(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+            stored.scanBackward(range, visitor);
+        }
     }
 }

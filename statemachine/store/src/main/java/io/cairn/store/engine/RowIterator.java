@@ -1,9 +1,13 @@
 package io.cairn.store.engine;
 
+import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.store.rocksdb.RocksFailures;
 import io.cairn.store.row.Family;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import org.jspecify.annotations.Nullable;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
@@ -25,7 +29,7 @@ public final class RowIterator implements AutoCloseable {
 
     private final Database database;
     private final Family family;
-    private final @Nullable Slice bound;
+    private final List<Slice> bounds = new ArrayList<>(2);
     private final ReadOptions options;
     private final RocksIterator iterator;
     private final ByteBuffer small = ByteBuffer.allocate(SMALL_BYTES_MAX);
@@ -34,7 +38,7 @@ public final class RowIterator implements AutoCloseable {
      * Opens an iterator.
      *
      * @param snapshot the snapshot to read, or null to read the live database
-     * @param end the exclusive upper bound, or null to scan to the end of the family
+     * @param range the rows that the iterator can reach
      * @param skipsMax the number of skipped tombstones and old versions after which a seek or step gives up
      * @param cached whether the blocks that the iterator reads go into the block cache
      */
@@ -42,12 +46,12 @@ public final class RowIterator implements AutoCloseable {
             Database database,
             Family family,
             @Nullable Snapshot snapshot,
-            byte @Nullable [] end,
+            KeyRange range,
             long skipsMax,
             boolean cached) {
         this.database = database;
         this.family = family;
-        bound = end == null ? null : new Slice(end);
+
         options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
         // A scan of the history or of the commit order needs few rows of a block, or reads the block only once, so the
         // block cache is left to
@@ -56,10 +60,31 @@ public final class RowIterator implements AutoCloseable {
         if (snapshot != null) {
             options.setSnapshot(snapshot);
         }
-        if (bound != null) {
-            options.setIterateUpperBound(bound);
+        if (!range.start().isEmpty()) {
+            options.setIterateLowerBound(bound(range.start()));
+        }
+        Bytes end = range.end();
+        if (end != null) {
+            options.setIterateUpperBound(bound(end));
         }
         iterator = database.rocks().newIterator(database.handle(family), options);
+    }
+
+    private Slice bound(Bytes row) {
+        bounds.add(new Slice(row.unsafeArray()));
+        return bounds.getLast();
+    }
+
+    /** Like {@link #seek}, to the last row of the range. */
+    boolean seekLast() {
+        iterator.seekToLast();
+        return iterator.isValid();
+    }
+
+    /** Like {@link #next}, in the other direction. */
+    boolean previous() {
+        iterator.prev();
+        return iterator.isValid();
     }
 
     /**
@@ -114,8 +139,6 @@ public final class RowIterator implements AutoCloseable {
     public void close() {
         iterator.close();
         options.close();
-        if (bound != null) {
-            bound.close();
-        }
+        bounds.forEach(Slice::close);
     }
 }

@@ -91,6 +91,25 @@ public record Rows(
                 }
             }
         }
+
+        @Override
+        public void scanBackward(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+            if (!range.isEmpty()) {
+                rows.scanBackward(family.apply(range.start()), range, visitor);
+            }
+        }
+    }
+
+    private void scanBackward(Family family, KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+        try (RowIterator rows = new RowIterator(
+                database, family, snapshot == null ? null : snapshot.rocks(), range, RowIterator.UNLIMITED, true)) {
+            for (boolean found = rows.seekLast(); found; found = rows.previous()) {
+                if (!visitor.test(Bytes.unsafeWrap(rows.key()), rows.value())) {
+                    return;
+                }
+            }
+            rows.throwIfFailed();
+        }
     }
 
     private List<byte @Nullable []> readAll(List<Family> families, List<Bytes> keys) {

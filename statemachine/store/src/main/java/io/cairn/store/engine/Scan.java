@@ -47,7 +47,8 @@ public final class Scan implements AutoCloseable {
         this.end = end == null ? null : Bytes.unsafeWrap(end);
         this.gaps = snapshot != null && ScanHints.FAMILIES.contains(family) ? new GapSearch(snapshot, family) : null;
         this.rows = snapshot == null
-                ? new RowIterator(database, family, null, end, RowIterator.UNLIMITED, true)
+                ? new RowIterator(
+                        database, family, null, new KeyRange(Bytes.EMPTY, this.end), RowIterator.UNLIMITED, true)
                 : snapshot.iterator(family, this.end, gaps == null ? RowIterator.UNLIMITED : GapSearch.SKIPS_MAX);
     }
 

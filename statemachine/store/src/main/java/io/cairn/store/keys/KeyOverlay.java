@@ -221,6 +221,11 @@ public final class KeyOverlay implements KeyState, LeasedKeys {
         compactedRevision = later.compactedRevision;
     }
 
+    /** Returns the changes after a savepoint, in order. */
+    public List<Change> changesSince(Savepoint savepoint) {
+        return changes.subList(savepoint.changes(), changes.size());
+    }
+
     /** Returns all changes, in order. */
     List<Change> changes() {
         return changes;

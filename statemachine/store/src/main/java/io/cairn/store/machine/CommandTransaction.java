@@ -20,8 +20,11 @@ import io.cairn.store.model.Versions;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.row.UserDataRows;
 import io.cairn.store.timer.Timers;
+import io.cairn.store.users.AuthView;
 import java.time.Instant;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.SortedSet;
 import java.util.TreeSet;
 import java.util.function.BiPredicate;
@@ -39,6 +42,9 @@ public final class CommandTransaction implements Transaction {
     /** The maximum length of a timer's ID. It is small because up to a thousand due timers are loaded at a time. */
     private static final int TIMER_ID_BYTES_MAX = 1024;
 
+    private static final int COUNTERS_MAX = 64;
+    private static final int COUNTER_NAME_LENGTH_MAX = 100;
+
     private static final Instant NEVER = Instant.ofEpochMilli(Timers.NEVER);
 
     /**
@@ -49,6 +55,7 @@ public final class CommandTransaction implements Transaction {
      */
     public record Context(
             KeyOverlay keys,
+            AuthView users,
             TableOverlay table,
             LogRules logs,
             MachineTimers timers,
@@ -63,6 +70,7 @@ public final class CommandTransaction implements Transaction {
     private final MutableKeys keys;
     private final EntryLimit limit;
     private final SortedSet<String> logs = new TreeSet<>();
+    private final Map<String, Long> counts = new HashMap<>();
     private long lastSequence;
 
     CommandTransaction(Context entry, Versions versions, String user, MachineCall call, EntryLimit limit) {
@@ -83,6 +91,11 @@ public final class CommandTransaction implements Transaction {
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
         keys.scan(range, visitor);
+    }
+
+    @Override
+    public void scanBackward(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        call.scan(new PrivateKeyReader(entry.table())::scanBackward, range, visitor);
     }
 
     @Override
@@ -155,6 +168,27 @@ public final class CommandTransaction implements Transaction {
     @Override
     public String user() {
         return user;
+    }
+
+    @Override
+    public boolean hasRole(String role) {
+        return !user.isEmpty() && call.get(() -> entry.users().hasRole(user, role));
+    }
+
+    @Override
+    public void count(String name, long amount) {
+        if (name.isEmpty() || name.length() > COUNTER_NAME_LENGTH_MAX || amount < 0) {
+            throw new IllegalArgumentException(
+                    "a counter needs a name of 1 to " + COUNTER_NAME_LENGTH_MAX + " characters, and cannot decrease");
+        }
+        if (counts.size() == COUNTERS_MAX && !counts.containsKey(name)) {
+            throw new IllegalArgumentException("a call can use at most " + COUNTERS_MAX + " counters");
+        }
+        counts.merge(name, amount, Long::sum);
+    }
+
+    Map<String, Long> counts() {
+        return counts;
     }
 
     @Override
@@ -252,7 +286,7 @@ public final class CommandTransaction implements Transaction {
 
         @Override
         public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-            call.scan(new PrivateKeyReader(table), range, visitor);
+            call.scan(new PrivateKeyReader(table)::scan, range, visitor);
         }
 
         @Override
@@ -286,7 +320,7 @@ public final class CommandTransaction implements Transaction {
 
         @Override
         public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-            call.scan(new SharedKeyReader(changes), range, visitor);
+            call.scan(new SharedKeyReader(changes)::scan, range, visitor);
         }
 
         @Override
@@ -303,6 +337,16 @@ public final class CommandTransaction implements Transaction {
                 charge(2 * EntryBudget.changeOf(key));
                 changes.delete(key, kv.lease());
             }
+        }
+
+        @Override
+        public String user() {
+            return user;
+        }
+
+        @Override
+        public boolean hasRole(String role) {
+            return CommandTransaction.this.hasRole(role);
         }
 
         private @Nullable KeyValue find(Bytes key) {

@@ -3,7 +3,9 @@ package io.cairn.store.machine;
 import io.cairn.common.Bytes;
 import io.cairn.store.model.FaultException;
 import io.cairn.store.model.MachineFailure;
+import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.List;
 import java.util.Locale;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -58,6 +60,7 @@ public final class EntryAttempt<T> {
     private @Nullable String skipReason;
     private @Nullable T result;
     private @Nullable Effects effects;
+    private final List<CallReport> reports = new ArrayList<>();
     private volatile @Nullable Call running;
     private volatile @Nullable Throwable stall;
 
@@ -112,6 +115,11 @@ public final class EntryAttempt<T> {
     /** Returns the effects of the state machine, or null if it was not called. Call after {@link #run}. */
     public @Nullable Effects effects() {
         return effects;
+    }
+
+    /** Returns the calls that took effect or threw. Call after {@link #run}. */
+    public List<CallReport> reports() {
+        return reports;
     }
 
     /** Returns the call that is in progress or has stalled, or null between calls. Each call is a new object. */

@@ -146,8 +146,8 @@ final class MachineCall {
     /**
      * Scans a range through {@link #get}, and charges each key to the budget. The visitor is code of the state machine.
      */
-    void scan(Keys keys, KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-        execute(() -> keys.scan(range, (key, value) -> {
+    void scan(BiConsumer<KeyRange, BiPredicate<Bytes, Bytes>> scan, KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        execute(() -> scan.accept(range, (key, value) -> {
             try {
                 reads.charge(key, value);
                 return visitor.test(key, value);

@@ -37,6 +37,11 @@ public record MachineCommand(Bytes body, boolean mayPut) implements Command {
     }
 
     @Override
+    public Bytes machineCommand() {
+        return body;
+    }
+
+    @Override
     public String describe() {
         return "submit " + shown(body);
     }
@@ -44,6 +49,6 @@ public record MachineCommand(Bytes body, boolean mayPut) implements Command {
     @Override
     public Outcome apply(Scope scope) {
         return scope.get(MachineRunner.class)
-                .apply(new Submit(body), new MachineRunner.Origin(scope.sender().user(), mayPut, false));
+                .apply(new Submit(body), new MachineRunner.Origin(scope.sender().user(), _ -> true, mayPut, false));
     }
 }

@@ -42,6 +42,11 @@ public interface MachineDriver {
                 "at Raft log entry " + index + ", the cluster continued from another copy of the data");
     }
 
+    /** Returns the time that calls are measured with. Thread-safe. */
+    default long nanoTime() {
+        return 0;
+    }
+
     /** Returns whether a call of the state machine prevents this peer from applying entries. Thread-safe. */
     default boolean isStalled() {
         return false;

@@ -148,6 +148,10 @@ public final class MachineRules {
         return entry.lastEntry().index();
     }
 
+    long nanoTime() {
+        return driver.nanoTime();
+    }
+
     /** Returns the instance of the active code. */
     StateMachine resolve(EntryAttempt<?> attempt) {
         MachineCode code = state.active();

@@ -1,8 +1,10 @@
 package io.cairn.store.machine;
 
 import io.cairn.common.Bytes;
+import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.StateMachine;
 import io.cairn.statemachine.Transaction;
+import io.cairn.store.command.Sender;
 import io.cairn.store.entry.AbortException;
 import io.cairn.store.entry.CommandRejectedException;
 import io.cairn.store.entry.EntryBudget;
@@ -12,7 +14,12 @@ import io.cairn.store.model.Outcome;
 import io.cairn.store.row.TableOverlay;
 import io.cairn.store.sessions.IdempotencyKeys;
 import io.cairn.store.timer.Timers;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /** Runs the state machine's commands and timers in one entry. Throws the same exceptions as {@link MachineCall#run}. */
@@ -25,6 +32,9 @@ public final class MachineRunner {
     private final IdempotencyKeys keys;
     private final EffectRecorder effects;
 
+    /** The calls of the current command or timer. */
+    private final List<CallReport> unsettled = new ArrayList<>();
+
     private @Nullable StateMachine machine;
 
     /** The state for which {@link #machine} was resolved. */
@@ -34,10 +44,11 @@ public final class MachineRunner {
      * The caller of the state machine, and the conditions of the call.
      *
      * @param user the name of the user, or empty if unauthenticated
+     * @param writable see {@link Sender#writable}
      * @param mayGrow false to reject the call if it needs more space
      * @param inTransaction whether the call is part of a transaction, whose other operations fail if the call fails
      */
-    record Origin(String user, boolean mayGrow, boolean inTransaction) {}
+    record Origin(String user, Predicate<KeyRange> writable, boolean mayGrow, boolean inTransaction) {}
 
     public MachineRunner(
             MachineRules rules,
@@ -86,7 +97,7 @@ public final class MachineRunner {
     }
 
     public void fire(Bytes timer, boolean mayGrow) {
-        run(new Call(Call.Kind.TIMER, timer), new Origin("", mayGrow, false), returned -> {});
+        run(new Call(Call.Kind.TIMER, timer), new Origin("", _ -> true, mayGrow, false), returned -> {});
     }
 
     /** Records the last timer that failed, and returns the description of its failure. */
@@ -112,7 +123,7 @@ public final class MachineRunner {
         CommandTransaction transaction =
                 new CommandTransaction(entry, rules.versions(), origin.user(), access, budget.limit());
         try (TableOverlay.Step changes = table.step()) {
-            Bytes result = access.run(call, () -> invoke(own, call, transaction));
+            Bytes result = access.run(call, () -> measure(own, call, transaction, origin, access));
             budget.take(result.length());
             long sequence = rules.versions().hasV11() ? transaction.lastSequence() : Outcome.NO_SEQUENCE;
             withResult.accept(new Outcome.MachineResult(0, result, sequence));
@@ -125,6 +136,40 @@ public final class MachineRunner {
             effects.returned(result, changes, transaction, origin.inTransaction());
             return new Outcome.MachineResult(entry.keys().revision(), result, sequence);
         }
+    }
+
+    /** Runs as code of the state machine. */
+    private Bytes measure(
+            StateMachine own, Call call, CommandTransaction transaction, Origin origin, MachineCall access) {
+        boolean isCommand = call.kind() == Call.Kind.COMMAND;
+        String name =
+                Objects.requireNonNull(isCommand ? own.nameOfCommand(call.subject()) : own.nameOfTimer(call.subject()));
+        access.execute(() -> CommandRejectedException.require(
+                MachinePermissions.allows(origin.writable(), name), Outcome.Reason.PERMISSION_DENIED));
+        CallReport.Kind kind = isCommand ? CallReport.Kind.COMMAND : CallReport.Kind.TIMER;
+        long began = rules.nanoTime();
+        try {
+            Bytes result = invoke(own, call, transaction);
+            unsettled.add(new CallReport(kind, name, rules.nanoTime() - began, null, transaction.counts()));
+            return result;
+        } catch (Throwable thrown) {
+            unsettled.add(new CallReport(kind, name, rules.nanoTime() - began, thrown, Map.of()));
+            throw thrown;
+        }
+    }
+
+    /**
+     * Reports the calls of a command or timer that has ended. Calls that were rolled back for another cause than their own
+     * exception are left out, because they may be repeated.
+     */
+    public void settle(Outcome outcome) {
+        for (CallReport report : unsettled) {
+            if (!(outcome instanceof Outcome.Failure)
+                    || (outcome instanceof Outcome.Failed && report.thrown() != null)) {
+                attempt.reports().add(report);
+            }
+        }
+        unsettled.clear();
     }
 
     private static Bytes invoke(StateMachine machine, Call call, Transaction transaction) {

@@ -20,6 +20,7 @@ public final class MachineTags {
     static final Tag RESUME = ALL.add(74, Resume::read);
     static final Tag RETRY_TIMERS = ALL.add(75, in -> new ResolveFailedTimers(false));
     static final Tag DISCARD_TIMERS = ALL.add(76, in -> new ResolveFailedTimers(true));
+    static final Tag IMPORT_KEYS = ALL.add(110, ImportKeys::read);
 
     private MachineTags() {}
 }

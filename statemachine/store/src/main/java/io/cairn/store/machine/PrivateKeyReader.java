@@ -18,8 +18,15 @@ record PrivateKeyReader(RowTable table) implements Keys {
 
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-        table.scan(
-                UserDataRows.MACHINE_KEY.range(range),
-                (key, row) -> visitor.test(UserDataRows.name(key), Bytes.unsafeWrap(row)));
+        table.scan(UserDataRows.MACHINE_KEY.range(range), ofRows(visitor));
+    }
+
+    @Override
+    public void scanBackward(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
+        table.scanBackward(UserDataRows.MACHINE_KEY.range(range), ofRows(visitor));
+    }
+
+    private static BiPredicate<Bytes, byte[]> ofRows(BiPredicate<Bytes, Bytes> visitor) {
+        return (key, row) -> visitor.test(UserDataRows.name(key), Bytes.unsafeWrap(row));
     }
 }

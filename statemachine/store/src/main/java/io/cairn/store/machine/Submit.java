@@ -31,9 +31,6 @@ import org.jspecify.annotations.Nullable;
  * @param key the idempotency key; empty for none
  */
 public record Submit(Bytes body, String key) implements Command, Operation, KeyedWrite {
-    /** Commands need the permission to write this key, and queries the permission to read it. */
-    public static final Bytes PERMISSION_KEY = Bytes.utf8("cairn:machine");
-
     public Submit(Bytes body) {
         this(body, "");
     }
@@ -58,6 +55,11 @@ public record Submit(Bytes body, String key) implements Command, Operation, Keye
     }
 
     @Override
+    public Bytes machineCommand() {
+        return body;
+    }
+
+    @Override
     public String describe() {
         return "submit " + (key.isEmpty() ? "" : "--idempotency-key=" + shown(key) + " ") + shown(body);
     }
@@ -67,7 +69,10 @@ public record Submit(Bytes body, String key) implements Command, Operation, Keye
         require(scope.get(MachineRules.class).versions().machine() != null, Reason.NO_STATE_MACHINE);
         Sender sender = scope.sender();
         return scope.get(MachineRunner.class)
-                .apply(this, new MachineRunner.Origin(sender.user(), sender.hasSpace(), scope.inTransaction()));
+                .apply(
+                        this,
+                        new MachineRunner.Origin(
+                                sender.user(), sender.writable(), sender.hasSpace(), scope.inTransaction()));
     }
 
     @Override
@@ -91,7 +96,7 @@ public record Submit(Bytes body, String key) implements Command, Operation, Keye
 
     @Override
     public boolean isAllowed(Rights rights) {
-        return rights.mayWrite(KeyRange.single(PERMISSION_KEY));
+        return MachinePermissions.allowsAnyCommand(rights);
     }
 
     @Override

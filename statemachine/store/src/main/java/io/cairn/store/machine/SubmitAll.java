@@ -85,7 +85,7 @@ public record SubmitAll(List<Submit> commands) implements Command, Operation {
 
     @Override
     public boolean isAllowed(Rights rights) {
-        return rights.mayWrite(KeyRange.single(Submit.PERMISSION_KEY));
+        return MachinePermissions.allowsAnyCommand(rights);
     }
 
     @Override

@@ -80,6 +80,7 @@ public enum StoredFormat {
                     "JobQueue",
                     "QueueRules",
                     "JobTake"),
+            new Change("A permission can allow single commands and queries of the state machine.", "Access"),
             new Change(
                     "A redaction keeps consumers and workers from committing the record.",
                     "CursorRow",

@@ -1,5 +1,6 @@
 package io.cairn.store.offline;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.store.cluster.ClusterMetadata;
 import io.cairn.store.cluster.DedupTable;
@@ -32,6 +33,7 @@ import io.cairn.store.state.Overlay;
 import io.cairn.store.state.State;
 import io.cairn.store.state.StoreMetadata;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -57,6 +59,25 @@ public final class StoreSeeder {
      */
     public static void link(Path files, Path directory) throws IOException {
         Generations.copyFiles(files, empty(directory));
+    }
+
+    /**
+     * Like {@link #link}, but with symbolic links, which cross file systems and leave no trace on the originals. The new
+     * store needs the originals for as long as it is open.
+     */
+    public static void borrow(Path files, Path directory) throws IOException {
+        Path database = empty(directory);
+        for (Path file : DurableFiles.list(files)) {
+            Path target = database.resolve(file.getFileName());
+            if (Generations.isImmutable(file.toString())) {
+                Files.createSymbolicLink(target, file.toAbsolutePath());
+            } else {
+                // A copy of the path would keep the permissions of a read-only original.
+                try (InputStream content = Files.newInputStream(file)) {
+                    Files.copy(content, target);
+                }
+            }
+        }
     }
 
     /**

@@ -20,6 +20,11 @@ public interface RowTable {
      */
     void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor);
 
+    /** Like {@link #scan}, in descending order. Only the tables that hold a state machine's keys support it. */
+    default void scanBackward(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+        throw new UnsupportedOperationException("this table cannot be scanned backward");
+    }
+
     /** Visits all rows with the prefix. */
     default void rows(Bytes prefix, BiConsumer<Bytes, byte[]> visitor) {
         scan(KeyRange.prefix(prefix), (key, row) -> {

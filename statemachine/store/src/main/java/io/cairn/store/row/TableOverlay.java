@@ -3,9 +3,11 @@ package io.cairn.store.row;
 import io.cairn.common.Bytes;
 import io.cairn.statemachine.KeyRange;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.BiPredicate;
@@ -82,11 +84,27 @@ public final class TableOverlay implements RowTable {
     @Override
     public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
         try (Step visiting = step()) {
-            visiting.before.scan(range, (key, row) -> {
-                accesses++;
-                return visitor.test(key, row);
-            });
+            visiting.before.scan(range, counting(visitor));
         }
+    }
+
+    @Override
+    public void scanBackward(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+        try (Step visiting = step()) {
+            visiting.before.scanBackward(range, counting(visitor));
+        }
+    }
+
+    private BiPredicate<Bytes, byte[]> counting(BiPredicate<Bytes, byte[]> visitor) {
+        return (key, row) -> {
+            accesses++;
+            return visitor.test(key, row);
+        };
+    }
+
+    /** Like {@link #changes}, for the current command alone. */
+    public Map<Bytes, Optional<byte[]>> commandChanges() {
+        return top.changes;
     }
 
     /** Returns how many rows were read or written so far. It measures an entry, and must not affect its outcome. */
@@ -155,29 +173,37 @@ public final class TableOverlay implements RowTable {
 
         @Override
         public void scan(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
-            if (range.isEmpty()) {
-                return;
-            }
-            Bytes end = range.end();
-            Merge merge = new Merge(
-                    end == null
-                            ? changes.tailMap(range.start(), true)
-                            : changes.subMap(range.start(), true, end, false),
-                    visitor);
+            Merge merge = new Merge(changesIn(range), visitor);
             below.scan(range, merge::stored);
             merge.visitChangesBefore(null);
         }
+
+        @Override
+        public void scanBackward(KeyRange range, BiPredicate<Bytes, byte[]> visitor) {
+            Merge merge = new Merge(changesIn(range).descendingMap(), visitor);
+            below.scanBackward(range, merge::stored);
+            merge.visitChangesBefore(null);
+        }
+
+        private NavigableMap<Bytes, Optional<byte[]>> changesIn(KeyRange range) {
+            Bytes end = range.end();
+            return end == null
+                    ? changes.tailMap(range.start(), true)
+                    : changes.subMap(range.start(), true, range.isEmpty() ? range.start() : end, false);
+        }
     }
 
-    /** Interleaves changes with the stored rows, which they replace. */
+    /** Interleaves changes with the stored rows, which they replace, in the order of the map of changes. */
     private static final class Merge {
         private final NavigableMap<Bytes, Optional<byte[]>> changed;
+        private final Comparator<? super Bytes> order;
         private final BiPredicate<Bytes, byte[]> visitor;
         private Map.@Nullable Entry<Bytes, Optional<byte[]>> next;
         private boolean wanted = true;
 
         Merge(NavigableMap<Bytes, Optional<byte[]>> changed, BiPredicate<Bytes, byte[]> visitor) {
             this.changed = changed;
+            this.order = Objects.requireNonNullElse(changed.comparator(), Comparator.<Bytes>naturalOrder());
             this.visitor = visitor;
             this.next = changed.firstEntry();
         }
@@ -196,7 +222,7 @@ public final class TableOverlay implements RowTable {
          * @param end the exclusive upper bound, or null to visit all remaining changes
          */
         void visitChangesBefore(@Nullable Bytes end) {
-            while (wanted && next != null && (end == null || next.getKey().compareTo(end) < 0)) {
+            while (wanted && next != null && (end == null || order.compare(next.getKey(), end) < 0)) {
                 Bytes key = next.getKey();
                 wanted = next.getValue().map(row -> visitor.test(key, row)).orElse(true);
                 next = changed.higherEntry(key);

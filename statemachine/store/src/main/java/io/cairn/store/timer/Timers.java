@@ -192,6 +192,11 @@ public final class Timers {
         return key.unsafeArray()[1] == 'i';
     }
 
+    /** Decodes a row whose key {@linkplain #isIdKey is that of an ID}. A missing row is due {@link #NEVER}. */
+    public static Timer ofIdRow(Bytes key, byte @Nullable [] row) {
+        return new Timer(UserDataRows.name(UserDataRows.name(key)), time(row));
+    }
+
     private Bytes idKey(Bytes id) {
         return kind.key(Bytes.utf8("i"), id);
     }

@@ -38,6 +38,11 @@ public final class Access {
         return new Access(new AuthTable(state).tokenKey(), versions);
     }
 
+    /** Returns an instance that allows everything, as while authentication is off. */
+    public Access unrestricted() {
+        return new Access(null, versions);
+    }
+
     /** Returns the key that signs tokens, or null if authentication is off. */
     public @Nullable TokenKey tokenKey() {
         return tokenKey;
@@ -65,8 +70,8 @@ public final class Access {
             return Reason.LOGGED_OUT;
         }
         if (rights != null
-                && permission.isGrantedBy(
-                        new Request(rights, principal != null, new Leases(state.leases()), new HashSet<>()))) {
+                && permission.isGrantedBy(new Request(
+                        rights, principal != null, new Leases(state.leases()), new HashSet<>(), versions.hasV21()))) {
             return null;
         }
         return principal == null ? Reason.NO_USER : Reason.PERMISSION_DENIED;
@@ -104,7 +109,8 @@ public final class Access {
      *
      * @param writableLeases a cache of the leases whose keys are all writable, since that check is linear in the number of keys
      */
-    private record Request(UserRights user, boolean isAuthenticated, Leases leases, Set<Long> writableLeases)
+    private record Request(
+            UserRights user, boolean isAuthenticated, Leases leases, Set<Long> writableLeases, boolean allowsParts)
             implements Rights {
         @Override
         public boolean isAdmin() {
@@ -119,6 +125,16 @@ public final class Access {
         @Override
         public boolean mayWrite(KeyRange range) {
             return user.mayWrite(range);
+        }
+
+        @Override
+        public boolean mayReadPartOf(KeyRange range) {
+            return allowsParts && user.readable().overlaps(range);
+        }
+
+        @Override
+        public boolean mayWritePartOf(KeyRange range) {
+            return allowsParts && user.writable().overlaps(range);
         }
 
         @Override

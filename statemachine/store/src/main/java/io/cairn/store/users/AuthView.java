@@ -38,4 +38,10 @@ public interface AuthView {
     /** Returns the permissions of a role in ascending key order, or null if there is no such role. */
     @Nullable
     List<Permission> permissionsOf(String role);
+
+    /** Returns false if there is no such user. */
+    default boolean hasRole(String user, String role) {
+        List<String> roles = rolesOf(user);
+        return roles != null && roles.contains(role);
+    }
 }

@@ -87,6 +87,11 @@ record UserRights(long password, boolean admin, KeySet readable, KeySet writable
             return range.end() == null || range.end().compareTo(key) >= 0;
         }
 
+        boolean overlaps(KeyRange range) {
+            Map.Entry<Bytes, KeyRange> after = ranges.ceilingEntry(range.start());
+            return covers(KeyRange.single(range.start())) || (after != null && range.contains(after.getKey()));
+        }
+
         private static @Nullable Bytes later(@Nullable Bytes a, @Nullable Bytes b) {
             if (a == null || b == null) {
                 return null;

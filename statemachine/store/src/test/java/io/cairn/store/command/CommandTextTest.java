@@ -1,7 +1,6 @@
 package io.cairn.store.command;
 
 import static org.junit.jupiter.api.Assertions.assertEquals;
-import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.Bytes;
 import io.cairn.store.machine.Submit;
@@ -24,8 +23,8 @@ class CommandTextTest {
     }
 
     @Test
-    void shouldKeepACommandOnOneShortLine() {
+    void shouldShowAWholeCommandOnOneLine() {
         assertEquals("submit --idempotency-key=k a\\x0ab", new Submit(Bytes.utf8("a\nb"), "k").describe());
-        assertTrue(new Submit(Bytes.utf8("x".repeat(1000))).describe().endsWith("x... (1000 bytes)"));
+        assertEquals("submit " + "x".repeat(1000), new Submit(Bytes.utf8("x".repeat(1000))).describe());
     }
 }

@@ -25,6 +25,7 @@ import io.cairn.store.logs.Trim;
 import io.cairn.store.model.Alarm;
 import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.FaultException;
+import io.cairn.store.model.MachineCode;
 import io.cairn.store.model.MachineFailure;
 import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Outcome.Reason;
@@ -39,9 +40,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.Random;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -575,5 +581,79 @@ class MachineRunnerTest {
                     "the request id was already used for another kind of write",
                     Fixture.rejection(fixture.applyOne(Envelope.of(other).with(new RequestId(0, 7, 1)))));
         }
+    }
+
+    @Test
+    void shouldScanBackwardThroughAllLayersOfChanges() {
+        activate();
+        Random random = new Random(1);
+        NavigableMap<Bytes, Bytes> model = new TreeMap<>();
+        Supplier<Bytes> anyKey = () -> Bytes.copyOf((byte) (250 + random.nextInt(8)), (byte) random.nextInt(4));
+        command = transaction -> {
+            for (int i = 0; i < 5; i++) {
+                Bytes key = anyKey.get();
+                if (random.nextInt(3) == 0) {
+                    model.remove(key);
+                    transaction.delete(key);
+                } else {
+                    model.put(key, Bytes.utf8("" + random.nextInt()));
+                    transaction.put(key, model.get(key));
+                }
+            }
+            KeyRange range = new KeyRange(anyKey.get(), random.nextInt(4) == 0 ? null : anyKey.get());
+            int limit = 1 + random.nextInt(30);
+            List<Map.Entry<Bytes, Bytes>> found = new ArrayList<>();
+            transaction.scanBackward(range, (key, value) -> found.add(Map.entry(key, value)) && found.size() < limit);
+            assertEquals(
+                    model.descendingMap().entrySet().stream()
+                            .filter(entry -> range.contains(entry.getKey()))
+                            .limit(limit)
+                            .toList(),
+                    found);
+        };
+        for (int entry = 0; entry < 200; entry++) {
+            fixture.apply(new Submit(A), new Submit(A), new Submit(A))
+                    .forEach(outcome -> assertEquals(new Outcome.MachineResult(1, A, 0), outcome));
+        }
+    }
+
+    @Test
+    void shouldReportOnlyTheCallsThatTookEffectOrThrew() {
+        StateMachine counting = (body, transaction) -> {
+            transaction.count(body.text(), 2);
+            transaction.put(body, body);
+            if (body.equals(B)) {
+                throw new Rejection("no");
+            }
+            return body;
+        };
+        List<CallReport> reports = new ArrayList<>();
+        fixture.store.drive(new MachineDriver() {
+            @Override
+            public StateMachine resolve(Versions versions, MachineCode code, Supplier<Bytes> jar) {
+                return counting;
+            }
+
+            @Override
+            public <T> EntryAttempt<T> execute(long index, Supplier<EntryAttempt<T>> attempts) {
+                EntryAttempt<T> attempt = MachineDriver.super.execute(index, attempts);
+                reports.addAll(attempt.reports());
+                return attempt;
+            }
+        });
+        activate();
+        Submit undone = new Submit(Bytes.utf8("undone"));
+
+        fixture.apply(
+                new SubmitAll(List.of(new Submit(A), new Submit(B))),
+                new Txn(List.of(), List.of(undone, new Submit(B)), List.of()),
+                noSpace(true),
+                undone);
+
+        assertEquals(
+                List.of("{a=2} false", "{} true", "{} true"),
+                reports.stream()
+                        .map(report -> report.counts() + " " + (report.thrown() != null))
+                        .toList());
     }
 }

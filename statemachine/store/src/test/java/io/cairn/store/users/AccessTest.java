@@ -30,6 +30,7 @@ import io.cairn.store.logs.DeleteLog;
 import io.cairn.store.logs.LogWrite;
 import io.cairn.store.logs.Retain;
 import io.cairn.store.logs.Trim;
+import io.cairn.store.machine.MachinePermissions;
 import io.cairn.store.machine.Submit;
 import io.cairn.store.machine.Upgrade;
 import io.cairn.store.model.Alarm;
@@ -183,7 +184,7 @@ class AccessTest {
         fixture.store.use(echo);
         fixture.apply(new Upgrade(ClusterVersion.latest(), Versions.Machine.of(echo)), ENABLE);
         Submit submit = new Submit(E);
-        Bytes key = Submit.PERMISSION_KEY;
+        Bytes key = MachinePermissions.KEY;
 
         by(ROOT, new GrantPermission("e", new Permission(Type.READ, key, Bytes.EMPTY)));
         assertDeniedInEveryForm(submit);

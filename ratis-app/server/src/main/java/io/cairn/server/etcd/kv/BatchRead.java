@@ -18,6 +18,7 @@ import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
 import io.cairn.store.command.RequiredPermission;
 import io.cairn.store.keys.Range;
+import io.cairn.store.machine.MachinePermissions;
 import io.cairn.store.model.ClusterVersion;
 import io.cairn.store.model.Outcome;
 import java.util.Arrays;
@@ -111,7 +112,7 @@ final class BatchRead {
         machine.query(
                         fromWire(request.getQuery()),
                         CompletableFuture.completedFuture(context.reads().local()),
-                        caller.client(),
+                        caller,
                         this::checkQuery)
                 .whenComplete((outcome, failure) -> {
                     if (failure == null) {
@@ -126,7 +127,7 @@ final class BatchRead {
         if (finished.isDone()) {
             throw new CancellationException();
         }
-        caller.check(view, MachineService.MAY_QUERY);
+        caller.check(view, MachinePermissions.ANY_QUERY);
     }
 
     private synchronized void add(int index, BatchedResult result) {

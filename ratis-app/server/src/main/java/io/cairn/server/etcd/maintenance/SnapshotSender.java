@@ -6,8 +6,8 @@ import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.SnapshotResponse;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
 import io.cairn.server.etcd.snapshotfile.BackupSource.Backup;
-import io.cairn.server.rpc.BackupStreams;
-import io.cairn.server.rpc.BackupStreams.Readiness;
+import io.cairn.server.rpc.BulkStreams;
+import io.cairn.server.rpc.BulkStreams.Readiness;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.Streaming;
@@ -32,18 +32,18 @@ final class SnapshotSender implements Streaming {
      */
     private static final int STREAMS_MAX = 4;
 
-    private static final BackupStreams.Errors ERRORS = new BackupStreams.Errors(
+    private static final BulkStreams.Errors ERRORS = new BulkStreams.Errors(
             ApiError.STOPPED.status(),
             ApiError.TOO_MANY_REQUESTS.status(),
             ApiError.TIMED_OUT.status(),
             "; discard this backup");
 
     private final BackupSource backups;
-    private final BackupStreams streams;
+    private final BulkStreams streams;
 
     SnapshotSender(BackupSource backups, Replies replies) {
         this.backups = backups;
-        this.streams = new BackupStreams("cairn-snapshot", STREAMS_MAX, ERRORS, replies);
+        this.streams = new BulkStreams("snapshot", STREAMS_MAX, ERRORS, replies);
     }
 
     void send(StreamObserver<SnapshotResponse> observer) {

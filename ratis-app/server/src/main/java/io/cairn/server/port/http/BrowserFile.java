@@ -35,6 +35,7 @@ final class BrowserFile implements HttpHandler {
             "keys.js",
             "login.js",
             "logs.js",
+            "machine.js",
             "page.js",
             "paging.js",
             "place.js",

@@ -31,7 +31,7 @@ class JsonReferenceIT {
     private static final Pattern ROW = Pattern.compile("\\| `([^`]+)`[^|]*\\| (.*) \\|");
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
 
-    /** These commands need a second member or cluster, an etcd, or a stalled or suspended state machine. */
+    /** These commands need a second member or cluster, an etcd, an archive, or a stalled or suspended state machine. */
     private static final Set<String> NOT_RUN = Set.of(
             "leader transfer",
             "member",
@@ -39,6 +39,8 @@ class JsonReferenceIT {
             "member … --plan",
             "machine skip",
             "machine resume",
+            "machine replay",
+            "commands --offline",
             "migrate",
             "backup take-over");
 
@@ -92,6 +94,7 @@ class JsonReferenceIT {
         administration();
         backups();
         peer.close();
+        check("snapshot inspect", "snapshot inspect " + peer.data() + " --staging=" + directory.resolve("staging"));
         check("recover inspect", "recover inspect " + peer.data());
         check("recover commit", "recover commit " + peer.data() + NEW_MEMBER + directory.resolve("recovered"));
 
@@ -99,7 +102,11 @@ class JsonReferenceIT {
         assertThat(checked).containsExactlyInAnyOrderElementsOf(rows.keySet());
     }
 
-    private void machine() {
+    private void machine() throws IOException {
+        check(
+                "machine import",
+                "machine import "
+                        + Files.writeString(directory.resolve("keys"), "{\"key\": \"aw==\", \"value\": \"\"}"));
         check("submit", "submit hello");
         check("submit", "query hello");
         check("machine reload", "machine reload");

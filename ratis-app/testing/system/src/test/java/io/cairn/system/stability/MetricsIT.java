@@ -1,6 +1,7 @@
 package io.cairn.system.stability;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatException;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.ConsumerOptions;
@@ -10,7 +11,9 @@ import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerProcess;
 import io.cairn.tls.endpoint.TestCertificates;
+import io.cairn.common.Bytes;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -39,7 +42,7 @@ class MetricsIT {
     @TempDir(cleanup = CleanupMode.ON_SUCCESS)
     Path directory;
 
-    /** Some metrics exist only with TLS, with a cursor or a queue, or on a leader that has a follower. */
+    /** Some metrics exist only with TLS, with a cursor, a queue or a state machine, or on a leader that has a follower. */
     @Test
     void shouldExportExactlyTheMetricsOfTheTable() throws IOException {
         PeerProcess leader = startWithPeerTls().awaitLeader();
@@ -47,6 +50,8 @@ class MetricsIT {
                 .requestTimeout(Await.LONG)
                 .connectTimeout(Await.LONG)
                 .build()) {
+            client.machine().submit(Bytes.utf8("counted"));
+            assertThatException().isThrownBy(() -> client.machine().submit(Bytes.EMPTY));
             client.log("orders").work("billing", ConsumerOptions.DEFAULTS, job -> List.of());
             Await.until("the queue has metrics", () -> leader.page("/metrics").contains("\n" + QUEUE_METRIC));
         }
@@ -68,9 +73,24 @@ class MetricsIT {
 
     private Cluster startWithPeerTls() throws IOException {
         new TestCertificates(directory);
+        Path machine = Files.writeString(directory.resolve("Counter.java"), """
+                import io.cairn.common.Bytes;
+                import io.cairn.statemachine.*;
+
+                public class Counter implements StateMachine {
+                    public Bytes apply(Bytes command, Transaction transaction) {
+                        if (command.isEmpty()) {
+                            throw new Rejection("empty");
+                        }
+                        transaction.count("commands", 1);
+                        return command;
+                    }
+                }
+                """);
         Cluster cluster = clusters.of(2, directory);
         for (PeerProcess peer : cluster.peers()) {
             peer.flags(List.of(
+                    "--state-machine=" + machine,
                     "--initial-cluster=" + cluster.initialCluster().replace("http:", "https:"),
                     "--listen-peer-urls=" + peer.address().secured().peerUrl(),
                     "--peer-cert-file=" + directory.resolve("port.pem"),

@@ -2,6 +2,7 @@
 
 import { byId, bytes, duration, element, fill, number, plural, setText, span } from "./elements.js";
 import { findings, leaderOf, nameOf, verdict, effectOfFailure } from "./health.js";
+import { showMachine } from "./machine.js";
 import { showRaftLogs } from "./raftlogs.js";
 import { Trend } from "./trends.js";
 
@@ -89,6 +90,7 @@ function noteFetches(members) {
 }
 
 function showFigures(members, asked) {
+  showMachine(members, leaderOf(members));
   for (const trend of trends) {
     const now = trend.add(members);
     if (now) {

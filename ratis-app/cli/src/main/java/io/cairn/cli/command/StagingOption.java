@@ -1,4 +1,4 @@
-package io.cairn.cli.backup;
+package io.cairn.cli.command;
 
 import io.cairn.tools.restore.Staging;
 import java.nio.file.Path;
@@ -6,7 +6,7 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /** The {@code --staging} option of the commands that can read from or write to an S3 bucket. */
-final class StagingOption {
+public final class StagingOption {
     @Option(
             names = "--staging",
             paramLabel = "DIR",
@@ -15,7 +15,7 @@ final class StagingOption {
                     + Staging.DEFAULT_DIRECTORY + ")")
     private @Nullable Path directory;
 
-    Staging value() {
+    public Staging value() {
         return directory == null ? Staging.inCache() : new Staging(directory);
     }
 }

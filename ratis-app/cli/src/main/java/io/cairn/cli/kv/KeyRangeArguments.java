@@ -2,15 +2,14 @@ package io.cairn.cli.kv;
 
 import static io.cairn.cli.text.CliException.badArguments;
 
-import io.cairn.cli.command.ClientCommand;
 import io.cairn.client.KeyRange;
 import io.cairn.common.Bytes;
 import java.util.ArrayList;
 import java.util.List;
 import picocli.CommandLine.Parameters;
 
-/** A command that takes a key, an interval, a prefix, or all keys from a given key on. */
-abstract class KeyRangeCommand extends ClientCommand {
+/** The arguments of a command that takes a key, an interval, a prefix, or all keys from a given key on. */
+final class KeyRangeArguments {
     static final int KEY_AND_END = 2;
 
     @Parameters(
@@ -20,11 +19,11 @@ abstract class KeyRangeCommand extends ClientCommand {
             description = "a key, or the range [KEY, RANGE_END)")
     private List<String> args = new ArrayList<>();
 
-    final List<String> args() {
+    List<String> args() {
         return args;
     }
 
-    final KeyRange range(String command, boolean prefix, boolean fromKey) {
+    KeyRange range(String command, boolean prefix, boolean fromKey) {
         if (args.isEmpty() || args.size() > KEY_AND_END) {
             throw badArguments(command + " command needs one argument as key and an optional argument as range_end");
         }

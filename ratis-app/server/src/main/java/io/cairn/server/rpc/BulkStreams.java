@@ -17,8 +17,8 @@ import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Sends each backup on a dedicated thread. A stalled client blocks only its own stream, until a timeout. */
-public final class BackupStreams {
+/** Sends each backup or export on a dedicated thread. A stalled client blocks only its own stream, until a timeout. */
+public final class BulkStreams {
     /** The time after which a client that reads nothing is dropped, because its snapshot holds disk space. */
     public static final Duration STALL_TIMEOUT = Duration.ofMinutes(1);
 
@@ -28,7 +28,7 @@ public final class BackupStreams {
      */
     private static final int UNSENT_BYTES_MAX = 1 << 20;
 
-    private static final Logger LOG = LoggerFactory.getLogger(BackupStreams.class);
+    private static final Logger LOG = LoggerFactory.getLogger(BulkStreams.class);
 
     /** @param dataLossSuffix the text that is appended to the reason why a backup could not be read */
     public record Errors(Status stopping, Status tooMany, Status stalled, String dataLossSuffix) {}
@@ -44,15 +44,18 @@ public final class BackupStreams {
         boolean await() throws InterruptedException;
     }
 
+    private final String subject;
     private final Errors errors;
     private final Replies replies;
     private final ThreadPoolExecutor threads;
 
-    public BackupStreams(String threadName, int streamsMax, Errors errors, Replies replies) {
+    /** @param subject what is sent, for the names of threads and for the log */
+    public BulkStreams(String subject, int streamsMax, Errors errors, Replies replies) {
+        this.subject = subject;
         this.errors = errors;
         this.replies = replies;
         this.threads = new ThreadPoolExecutor(
-                0, streamsMax, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named(threadName));
+                0, streamsMax, 10, TimeUnit.SECONDS, new SynchronousQueue<>(), DaemonThreads.named("cairn-" + subject));
     }
 
     /** Sends the backup once it is open, and closes it in any case. Call from the gRPC handler. */
@@ -87,7 +90,7 @@ public final class BackupStreams {
             Thread.currentThread().interrupt();
             replies.fail(call, errors.stopping().asRuntimeException());
         } catch (IOException e) {
-            LOG.error("backup aborted: {}", e.getMessage());
+            LOG.error("{} aborted: {}", subject, e.getMessage());
             String text = "cairn: " + e.getMessage() + errors.dataLossSuffix();
             replies.fail(call, Status.DATA_LOSS.withDescription(text).asRuntimeException());
         } catch (Exception e) {
@@ -101,7 +104,7 @@ public final class BackupStreams {
         }
         while (!call.isCancelled() && !call.isReady()) {
             if (!ready.tryAcquire(STALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
-                LOG.warn("backup aborted: its client read nothing for {}", STALL_TIMEOUT);
+                LOG.warn("{} aborted: its client read nothing for {}", subject, STALL_TIMEOUT);
                 replies.fail(call, errors.stalled().asRuntimeException());
                 return false;
             }
