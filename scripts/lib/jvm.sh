@@ -153,7 +153,7 @@ cli_jvm() {
   # The archive does not record what to compile, because each command runs different code.
   [[ ${archive[0]:-} != -XX:AOTCacheOutput=* ]] || jit+=(-XX:+UnlockDiagnosticVMOptions -XX:-AOTRecordTraining)
   CLI_JVM=("${jit[@]}" -XX:+UseSerialGC -Xlog:disable "${archive[@]}" "$NO_LEAK_DETECTION" -Dio.netty.transport.noNative=true)
-  if [[ -n ${archive[0]:-} || " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo)\  ]]; then
+  if [[ -n ${archive[0]:-} || " $* " =~ \ (bench|backup|import|recover|doctor|revert|undo|inspect|--offline(=[^[:space:]]*)?)\  ]]; then
     peer_jvm_flags
     access=("${PEER_FLAGS[@]}" -Djava.library.path="$dist/lib/native")
   fi

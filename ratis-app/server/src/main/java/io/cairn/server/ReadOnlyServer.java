@@ -36,6 +36,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -49,14 +50,18 @@ public final class ReadOnlyServer implements AutoCloseable {
     private final CloseStack resources = new CloseStack();
     private final GrpcServices grpc;
 
-    /** @param spoolDirectory holds the responses that do not fit into memory */
-    public ReadOnlyServer(Store store, long clusterId, Path spoolDirectory) throws IOException {
+    /**
+     * @param spoolDirectory holds the responses that do not fit into memory
+     * @param faults is told why the store could not be read, before the call fails
+     */
+    public ReadOnlyServer(Store store, long clusterId, Path spoolDirectory, Consumer<Throwable> faults)
+            throws IOException {
         MetricRegistry metrics = new MetricRegistry();
         PortBudgets budgets =
                 PortBudgets.ofClientPort(MemoryPlan.DEFAULT, new SpoolDisk(spoolDirectory, _ -> Long.MAX_VALUE));
         Replies replies = new Replies(
                 resources.push(new Workers()),
-                new Failures(_ -> {}),
+                new Failures(faults),
                 new SlowRequests(NEVER, Clock.SYSTEM),
                 budgets.spools());
         ServiceContext context =

@@ -30,7 +30,7 @@ public abstract class ReadingCommand extends ClientCommand {
             return super.run();
         }
         try (OfflineStore store = open()) {
-            return run(store.connect());
+            return store.read(this::run);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.cairn.tools.restore;
 
 import io.cairn.client.CairnClient;
+import io.cairn.client.CairnException;
 import io.cairn.client.internal.Connections;
 import io.cairn.common.CloseStack;
 import io.cairn.common.DurableFiles;
@@ -27,6 +28,9 @@ import java.util.Optional;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Consumer;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A temporary store that began with the files of a snapshot, a backup or a stopped peer. It links to those files, and
@@ -82,9 +86,31 @@ public final class OfflineStore implements AutoCloseable {
         return store;
     }
 
-    /** Returns a client that reads keys, logs and the state machine's data from the store, and is closed with it. */
-    public CairnClient connect() throws IOException {
-        ReadOnlyServer server = resources.push(new ReadOnlyServer(store, clusterId(), scratch));
+    /** Reads keys, logs or the state machine's data. */
+    public interface Reader<T> {
+        T read(CairnClient client) throws IOException, InterruptedException;
+    }
+
+    /**
+     * Runs the reader with a client of this store.
+     *
+     * @throws ToolException if a part of a file that it reads is corrupt
+     */
+    public <T> T read(Reader<T> reader) throws IOException, InterruptedException {
+        AtomicReference<@Nullable Throwable> fault = new AtomicReference<>();
+        try {
+            return reader.read(connect(fault::set));
+        } catch (CairnException e) {
+            Throwable cause = fault.get();
+            if (cause == null) {
+                throw e;
+            }
+            throw corrupt(origin.name(), cause);
+        }
+    }
+
+    private CairnClient connect(Consumer<Throwable> faults) throws IOException {
+        ReadOnlyServer server = resources.push(new ReadOnlyServer(store, clusterId(), scratch, faults));
         // A scan that has no other process to wait for ends by itself.
         return resources.push(ScopedValue.where(Connections.IN_PROCESS, server::channel)
                 .call(() -> CairnClient.builder(List.of("offline:1"))

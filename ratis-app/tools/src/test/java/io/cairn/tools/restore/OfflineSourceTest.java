@@ -7,10 +7,13 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.Start;
 import io.cairn.common.Bytes;
 import io.cairn.common.DurableFiles;
+import io.cairn.store.offline.Inspection;
+import io.cairn.store.state.MetaRows;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -23,6 +26,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.rocksdb.ColumnFamilyDescriptor;
+import org.rocksdb.ColumnFamilyHandle;
+import org.rocksdb.FlushOptions;
+import org.rocksdb.Options;
+import org.rocksdb.RocksDB;
 
 /** Reads what the real builds of all releases have saved. */
 @Tag("thorough")
@@ -62,8 +70,7 @@ class OfflineSourceTest {
                 .orElseThrow();
     }
 
-    private static List<Object> contents(OfflineStore store) throws IOException {
-        CairnClient client = store.connect();
+    private static List<Object> contents(CairnClient client) {
         List<Object> all = new ArrayList<>(client.logs("").read(Start.OLDEST).toList());
         assertThat(all).isNotEmpty();
         all.addAll(
@@ -85,7 +92,7 @@ class OfflineSourceTest {
         }
         try (OfflineStore peer = source(directory.resolve("data")).open();
                 OfflineStore last = source(directory.resolve("last")).open()) {
-            assertThat(contents(peer)).isEqualTo(contents(last));
+            assertThat(peer.read(OfflineSourceTest::contents)).isEqualTo(last.read(OfflineSourceTest::contents));
         }
         List<ArchivedStep> steps = new ArrayList<>();
         new ArchivedHistory(source(directory.resolve("backups")), 0, Long.MAX_VALUE).steps(steps::add);
@@ -118,6 +125,45 @@ class OfflineSourceTest {
         assertThatThrownBy(() -> inspect(directory.resolve("missing"))).hasMessageContaining("does not exist");
         assertThat(files()).isEqualTo(before);
         assertThat(staging).isEmptyDirectory();
+    }
+
+    @Test
+    void shouldNameTheSnapshotWhoseCorruptionAReadFinds() throws Exception {
+        SavedRelease.unpack("2.0.0", directory);
+        Path snapshot = snapshot();
+        try (OfflineStore store = source(snapshot).open()) {
+            for (Path file : DurableFiles.list(snapshot.resolve("files"))) {
+                Files.write(file, new byte[(int) Files.size(file)], StandardOpenOption.WRITE);
+            }
+            assertThatThrownBy(() -> store.read(OfflineSourceTest::contents))
+                    .hasMessageStartingWith(snapshot + " is corrupt: ");
+        }
+    }
+
+    @Test
+    void shouldSayThatAStoreIsOfANewerRelease() throws Exception {
+        SavedRelease.unpack("2.0.0", directory);
+        Path data = directory.resolve("data");
+        inspect(data);
+        String live = Inspection.live(data.resolve("store")).toString();
+        List<ColumnFamilyDescriptor> families;
+        try (Options options = new Options()) {
+            families = RocksDB.listColumnFamilies(options, live).stream()
+                    .map(ColumnFamilyDescriptor::new)
+                    .toList();
+        }
+        List<ColumnFamilyHandle> handles = new ArrayList<>();
+        try (RocksDB database = RocksDB.open(live, families, handles);
+                FlushOptions flush = new FlushOptions()) {
+            for (ColumnFamilyHandle family : handles) {
+                if (Bytes.unsafeWrap(family.getName()).text().equals("meta")) {
+                    database.put(family, MetaRows.FORMAT_ROW, new byte[] {99});
+                    database.flush(flush, family);
+                }
+            }
+        }
+
+        assertThatThrownBy(() -> inspect(data)).hasMessageContainingAll(data + " has format 99", "or a newer one");
     }
 
     private void inspect(Path path) throws IOException {

@@ -78,7 +78,9 @@ class MachineHistoryIT {
         String classPath = command.command().get(at);
         command.command().set(at, classPath.replaceAll("(cairn-client-[\\d.]+)\\.jar", "$1-unshaded.jar"));
         command.command().removeIf(flag -> flag.startsWith("-XX:AOTCache="));
-        Process process = command.redirectError(ProcessBuilder.Redirect.appendTo(directory.resolve("errors").toFile())).start();
+        Process process = command.redirectError(ProcessBuilder.Redirect.appendTo(
+                        directory.resolve("errors").toFile()))
+                .start();
         try (InputStream output = process.getInputStream()) {
             String text = new String(output.readAllBytes(), StandardCharsets.UTF_8);
             assertThat(process.onExit().join().exitValue())

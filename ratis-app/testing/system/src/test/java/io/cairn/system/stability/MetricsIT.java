@@ -5,13 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatException;
 
 import io.cairn.client.CairnClient;
 import io.cairn.client.ConsumerOptions;
+import io.cairn.common.Bytes;
 import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.testkit.Await;
 import io.cairn.testkit.Cluster;
 import io.cairn.testkit.Clusters;
 import io.cairn.testkit.PeerProcess;
 import io.cairn.tls.endpoint.TestCertificates;
-import io.cairn.common.Bytes;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
