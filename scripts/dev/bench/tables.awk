@@ -18,7 +18,7 @@ FILENAME == ARGV[2] {
   figure = $3 == "cpu" && $1 !~ /-cpu$/ ? "ms" : $3
   figures[$1, $2] = figure
   medians[$1, $2, $4] = number($5, figure)
-  if ($8 > 1) ranges[$1, $2, $4] = " (" number($6, figure) " to " number($7, figure) ")"
+  if ($8 > 1) ranges[$1, $2, $4] = " (" number($6, figure) "–" number($7, figure) ")"
   next
 }
 
@@ -65,15 +65,23 @@ function print_old_row(label,    i) {
   for (i = 1; i <= old_lines; i++) if (index(old[i], "| " label " |") == 1) print old[i]
 }
 
-function print_table(table,    row, column, line, rule, label, key) {
+# Returns the unit of a table's rows, or "" if they differ.
+function common_unit(table,    row, unit) {
+  unit = units[figures[table, labels[table, 1]]]
+  for (row = 2; row <= rows[table]; row++) if (units[figures[table, labels[table, row]]] != unit) return ""
+  return unit
+}
+
+function print_table(table,    row, column, line, rule, label, key, unit) {
+  unit = common_unit(table)
   for (column = 1; column <= columns[table]; column++) {
     line = line " " systems[table, column] " |"
     rule = rule "--:|"
   }
-  print "| Measurement | Unit |" line "\n|---|---|" rule
+  print (unit ? "| Measurement, " unit " |" line "\n|---|" : "| Measurement | Unit |" line "\n|---|---|") rule
   for (row = 1; row <= rows[table]; row++) {
     label = labels[table, row]
-    line = "| " label " | " units[figures[table, label]] " |"
+    line = "| " label " |" (unit ? "" : " " units[figures[table, label]] " |")
     for (column = 1; column <= columns[table]; column++) {
       key = table SUBSEP label SUBSEP systems[table, column]
       line = line (key in medians ? " " medians[key] ranges[key] : "") " |"
