@@ -63,6 +63,8 @@ class EveryCommandInputIT {
             "orders",
             "log import",
             "-",
+            "machine import",
+            "--resume -",
             "user add",
             "ada",
             "user passwd",
