@@ -206,7 +206,7 @@ public record OfflineSource(String path, RestoreOptions options, Staging staging
             opened = opener.open(Files.createDirectory(scratch.newPath("offline")), resources);
             return opened;
         } catch (CorruptSnapshotException | FaultException e) {
-            throw OfflineStore.corrupt(path, e);
+            throw OfflineStore.unreadable(path, e);
         } catch (StartRefusedException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);
         } finally {

@@ -105,7 +105,7 @@ public final class OfflineStore implements AutoCloseable {
             if (cause == null) {
                 throw e;
             }
-            throw corrupt(origin.name(), cause);
+            throw unreadable(origin.name(), cause);
         }
     }
 
@@ -140,9 +140,9 @@ public final class OfflineStore implements AutoCloseable {
             blocks.get();
             return StoreReport.of(origin, total, view, usage);
         } catch (CorruptSnapshotException | FaultException e) {
-            throw corrupt(origin.name(), e);
+            throw unreadable(origin.name(), e);
         } catch (ExecutionException e) {
-            throw corrupt(origin.name(), Objects.requireNonNullElse(e.getCause(), e));
+            throw unreadable(origin.name(), Objects.requireNonNullElse(e.getCause(), e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new InterruptedIOException("interrupted while verifying " + origin.name());
@@ -151,8 +151,12 @@ public final class OfflineStore implements AutoCloseable {
         }
     }
 
-    static ToolException corrupt(String name, Throwable cause) {
-        return new ToolException(name + " is corrupt: " + cause.getMessage(), cause);
+    /** Blames the files only if they are the cause, because a user might delete what is called corrupt. */
+    static ToolException unreadable(String name, Throwable cause) {
+        boolean isCorrupt = cause instanceof CorruptSnapshotException
+                || (cause instanceof FaultException fault && fault.isCorruption());
+        String verdict = isCorrupt ? " is corrupt: " : " cannot be read: ";
+        return new ToolException(name + verdict + cause.getMessage(), cause);
     }
 
     @Override
