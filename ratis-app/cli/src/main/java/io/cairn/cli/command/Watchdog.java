@@ -10,16 +10,28 @@ import org.jspecify.annotations.Nullable;
  * that because its input closes. The commands stay in this process group, so that they can use the terminal. Thread-safe.
  */
 final class Watchdog {
-    /** It stops each generation before it looks for the next, so that no process can start another unnoticed. */
-    private static final String SCRIPT = """
+    /**
+     * It reads "? MARK" before a command starts, "+ PID" after that, and "- PID" once it has ended. If the input closes
+     * between the first two, it gives the command a second to appear, and finds it by the mark in its environment. It stops
+     * each generation before it looks for the next, so that no process can start another unnoticed.
+     */
+    static final String SCRIPT = """
             trap '' HUP INT QUIT TERM
-            next=' '
+            next=' ' mark=
             while read -r change pid; do
               case $change$next in
-                +*) next="$next$pid " ;;
+                '?'*) mark=$pid ;;
+                +*) next="$next$pid " mark= ;;
                 *" $pid "*) next="${next%% $pid *} ${next#* $pid }" ;;
               esac
             done
+            if [ -n "$mark" ]; then
+              sleep 1
+              for file in $(grep -l "_CAIRN_COMMAND=$mark" /proc/[0-9]*/environ); do
+                file=${file#/proc/}
+                next="$next${file%/*} "
+              done
+            fi
             all=
             while [ "$next" != ' ' ]; do
               kill -STOP $next
@@ -37,8 +49,11 @@ final class Watchdog {
 
     private Watchdog() {}
 
-    static Process start(ProcessBuilder command) throws IOException {
+    static synchronized Process start(ProcessBuilder command) throws IOException {
         PrintStream watchdog = changes();
+        String mark = ProcessHandle.current().pid() + "-" + System.nanoTime();
+        command.environment().put("_CAIRN_COMMAND", mark);
+        watchdog.println("? " + mark);
         Process process = command.start();
         watchdog.println("+ " + process.pid());
         return process;

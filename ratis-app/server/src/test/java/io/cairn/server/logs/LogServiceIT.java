@@ -690,10 +690,14 @@ class LogServiceIT {
         Stream.of(from(3), from(1), from(9), from(1).setLog("other"), from(1).setLimit(1))
                 .forEach(read -> batch.addRequestsBuilder().setRead(read));
 
-        List<BatchedResult> results = BatchGrpc.newBlockingStub(run.server.channel)
-                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(readerOfL()))
-                .read(batch.build())
-                .getResultsList();
+        BatchGrpc.BatchBlockingStub batches = BatchGrpc.newBlockingStub(run.server.channel)
+                .withInterceptors(MetadataUtils.newAttachHeadersInterceptor(readerOfL()));
+
+        // A batch that has taken long leaves its remaining reads to calls of their own.
+        List<BatchedResult> results = Await.value(
+                "a batch reaches its last read",
+                () -> batches.read(batch.build()).getResultsList(),
+                all -> all.getLast().hasRead());
 
         assertEquals(
                 List.of(true, false, false, false, true),
