@@ -22,7 +22,7 @@
 #   million    a million keys: disk usage, reads, a snapshot and recovery
 #   flood      the latency of a quiet client while another client floods the leader
 # Further groups, which run only if you name them:
-#   variants   reads, queues and tags with TLS and users, on a follower, with JSON and with ten times the data, for --only
+#   variants   reads, queues and tags with TLS and users, on a follower, with JSON and with ten million records, for --only
 #   lone       the appends and puts of one client, for --only
 #   wide       the jobs with a million entities and keys, and records of 64 B
 #   bulky      the jobs with 10,000 entities and keys, and records of 4 KiB
@@ -196,22 +196,23 @@ group_queue() {
   take_turns
 }
 
-# variant NAME TIMES_THE_DATA: the warm-up is short, because this only looks for a loss.
+# variant NAME ENTITIES RECORDS: most rows have a short warm-up, because this only looks for a loss. Single jobs are too
+# few to warm a JVM in that time.
 variant() {
-  local period_max=$seconds
   each start_cluster
   [[ -z $certificates ]] || each enable_root
   each start_job_client
   each start_queue_client
   each start_log_client
-  each fill_jobs $((100000 * $2 / shrink)) 256 $((1000000 * $2 / shrink))
+  each fill_jobs $(($2 / shrink)) 256 $(($3 / shrink))
   each job fill-large
   read_rows ", $1"
   row "read of one log, $1" rate job read
   row "load one entity, $1" rate job load
   row "empty job, 8 at a time, $1" rate drain_queue 1000 8
-  row "append of a job until it starts, $1" rate start_each_job 0
   row "append with two headers and a tag, $1" rate append_labelled 256 4096
+  period_max=$seconds take_turns
+  row "append of a job until it starts, $1" rate start_each_job 0
   take_turns
   drop_clusters
 }
@@ -228,10 +229,10 @@ group_variants() {
   cairn cert ca --dir="$DIR/tls" >&2
   cairn cert peer --dir="$DIR/tls" --hosts=127.0.0.1 >&2
   cairn cert client --dir="$DIR/tls" --for-user=root >&2
-  BENCH_CERTIFICATES=$DIR/tls certificates=$DIR/tls variant "TLS and users" 1
-  on_follower=yes variant "on a follower" 1
-  BENCH_RECORDS=json variant "JSON" 1
-  variant "ten times the data" 10
+  BENCH_CERTIFICATES=$DIR/tls certificates=$DIR/tls variant "TLS and users" 10000 200000
+  on_follower=yes variant "on a follower" 10000 200000
+  BENCH_RECORDS=json variant "JSON" 10000 200000
+  variant "ten million records" 100000 10000000
 }
 
 group_lone() {
