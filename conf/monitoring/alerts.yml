@@ -319,6 +319,30 @@ groups:
           summary: "A spare of {{ $labels.job }} cannot replace a voter that is down."
           runbook: docs/reference/alerts.md#cairntakeoverstuck
 
+      - alert: CairnPreferredNotLeading
+        expr: max by (namespace, job) (cairn_finding{rule="preferred_not_leading"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The preferred voter of {{ $labels.job }} does not lead."
+          runbook: docs/reference/alerts.md#cairnpreferrednotleading
+
+      - alert: CairnQuorumInOneZone
+        expr: max by (namespace, job) (cairn_finding{rule="quorum_in_one_zone"}) == 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "The loss of one zone would stop {{ $labels.job }}."
+          runbook: docs/reference/alerts.md#cairnquoruminonezone
+
+      - alert: CairnLearnerBehind
+        expr: max by (namespace, job) (cairn_finding{rule="learner_behind"}) == 1
+        for: 1m
+        labels: {severity: warning}
+        annotations:
+          summary: "A learner of {{ $labels.job }} is more than 30 seconds behind."
+          runbook: docs/reference/alerts.md#cairnlearnerbehind
+
       - alert: CairnMaintenanceForgotten
         expr: max by (namespace, job) (cairn_finding{rule="maintenance_forgotten"}) == 1
         for: 1m

@@ -65,6 +65,17 @@ resources:
 #   required   leaves a peer pending until a separate node is available
 antiAffinity: preferred
 
+# The same choice for zones. With "required", a pod stays pending rather than unbalance the zones, and every node needs the
+# label topology.kubernetes.io/zone.
+zoneSpread: preferred
+
+# The nodes that all pods of this release may run on, as in a pod's spec.
+nodeSelector: {}
+tolerations: []
+
+# The priority class of the peers.
+priorityClassName: ""
+
 networkPolicy:
   # If true, only the peers can reach the peer port, and only the pods of this release and the clients below can reach the
   # client port. This has no effect unless the network plugin of the Kubernetes cluster enforces NetworkPolicies.

@@ -30,6 +30,11 @@ helm lint --strict "$CHART" >/dev/null
 expect "by default" 'valid: 8 objects' check StatefulSet
 expect "with a secret" 'valid: 8 objects' check StatefulSet tls.secret=mine replicas=5 antiAffinity=required storage.className=fast \
   'image.pullSecrets[0].name=mine' 'env[0].name=CAIRN_RAFT_LOG_MAX_BYTES' 'env[0].value=256MiB'
+placed=(zoneSpread=required nodeSelector.disk=ssd 'tolerations[0].key=dedicated' priorityClassName=high)
+expect "with a placement" 'valid: 8 objects' check StatefulSet "${placed[@]}"
+for rendered in 'whenUnsatisfiable: DoNotSchedule' 'disk: ssd' 'key: dedicated' 'priorityClassName: "high"'; do
+  expect "with a placement" "$rendered" helm template shop "$CHART" --show-only=templates/peers.yaml "${placed[@]/#/--set=}"
+done
 expect "with spares" 'valid: 8 objects' check StatefulSet spares.count=1
 for rendered in 'replicas: 4$' '[-]-spares, "3", "5m", "3"'; do
   expect "with spares" "$rendered" helm template shop "$CHART" --set=spares.count=1,spares.after=5m
@@ -46,7 +51,7 @@ done
 expect "to restore" 'valid: 10 objects' check Job bootstrap.method=restore bootstrap.from=s3://backups/shop backup.secret=s3
 expect "to recover" 'valid: 10 objects' check Job bootstrap.method=recover 'bootstrap.from=data-old-3/old-3 data-old-4/old-4'
 expect "with the values of an older chart" 'valid: 8 objects' check StatefulSet spares=null bootstrap=null storage.claimPrefix=null stateMachine=null \
-  networkPolicy=null backup.serviceAccountName=null
+  networkPolicy=null backup.serviceAccountName=null zoneSpread=null nodeSelector=null tolerations=null
 expect "with a state machine" 'valid: 8 objects' check StatefulSet stateMachine.configMap=jobs-1
 expect "to recover with one" 'valid: 10 objects' check Job stateMachine.configMap=jobs-1 tls.secret=mine bootstrap.method=recover bootstrap.from=data-old-3/old-3
 expect_failure "nonsense" 'StatefulSet.*many' check StatefulSet resources.limits=many

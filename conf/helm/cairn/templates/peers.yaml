@@ -20,6 +20,15 @@ spec:
       # A peer hands over leadership, finishes open requests and takes a snapshot.
       terminationGracePeriodSeconds: 60
       {{- include "cairn.pod" . | nindent 6 }}
+      topologySpreadConstraints:
+        - topologyKey: topology.kubernetes.io/zone
+          maxSkew: 1
+          whenUnsatisfiable: {{ eq (toString .Values.zoneSpread) "required" | ternary "DoNotSchedule" "ScheduleAnyway" }}
+          labelSelector:
+            matchLabels: {{- include "cairn.selector" . | nindent 14 }}
+      {{- with .Values.priorityClassName }}
+      priorityClassName: {{ . | quote }}
+      {{- end }}
       affinity:
         podAntiAffinity:
           {{- if eq .Values.antiAffinity "required" }}
@@ -46,6 +55,9 @@ spec:
             - {name: peer, containerPort: 2380}
             - {name: http, containerPort: 2381}
           env:
+            # Kubernetes 1.35 and later copy this label from the node. Without it, the zone is empty.
+            - name: CAIRN_ZONE
+              valueFrom: {fieldRef: {fieldPath: "metadata.labels['topology.kubernetes.io/zone']"}}
             {{- if $secret }}
             - {name: CAIRN_CERT_FILE, value: /tls/tls.crt}
             - {name: CAIRN_KEY_FILE, value: /tls/tls.key}

@@ -534,6 +534,48 @@ tests:
 
   - interval: 1m
     input_series:
+      - {series: 'cairn_finding{rule="preferred_not_leading",job="bad",instance="a"}', values: 1+0x1500}
+      - {series: 'cairn_finding{rule="preferred_not_leading",job="good",instance="a"}', values: 0+0x1500}
+    alert_rule_test:
+      - {alertname: CairnPreferredNotLeading, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnPreferredNotLeading
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: The preferred voter of bad does not lead.
+              runbook: docs/reference/alerts.md#cairnpreferrednotleading
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="quorum_in_one_zone",job="bad",instance="a"}', values: 1+0x1500}
+      - {series: 'cairn_finding{rule="quorum_in_one_zone",job="good",instance="a"}', values: 0+0x1500}
+    alert_rule_test:
+      - {alertname: CairnQuorumInOneZone, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnQuorumInOneZone
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: The loss of one zone would stop bad.
+              runbook: docs/reference/alerts.md#cairnquoruminonezone
+
+  - interval: 1m
+    input_series:
+      - {series: 'cairn_finding{rule="learner_behind",job="bad",instance="a"}', values: 1+0x1500}
+      - {series: 'cairn_finding{rule="learner_behind",job="good",instance="a"}', values: 0+0x1500}
+    alert_rule_test:
+      - {alertname: CairnLearnerBehind, eval_time: 0m, exp_alerts: []}
+      - alertname: CairnLearnerBehind
+        eval_time: 17m
+        exp_alerts:
+          - exp_labels: {job: bad, severity: warning}
+            exp_annotations:
+              summary: A learner of bad is more than 30 seconds behind.
+              runbook: docs/reference/alerts.md#cairnlearnerbehind
+
+  - interval: 1m
+    input_series:
       - {series: 'cairn_finding{rule="takeover_stuck",job="bad",instance="a"}', values: 1+0x1500}
       - {series: 'cairn_finding{rule="takeover_stuck",job="good",instance="a"}', values: 0+0x1500}
     alert_rule_test:

@@ -127,7 +127,9 @@ class ClusterCommandsIT {
                         "TOLERATES",
                         "READY",
                         "STARTUP",
-                        "TRANSFER"),
+                        "TRANSFER",
+                        "ZONE",
+                        "PRIORITY"),
                 List.of(lines.get(0).split(" +")));
         assertEquals(
                 List.of(

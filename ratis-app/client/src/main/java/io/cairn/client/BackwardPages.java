@@ -25,7 +25,7 @@ final class BackwardPages {
 
     static CompletableFuture<Optional<LogRecord>> last(LogSource source) {
         return source.calls.read(
-                request(source, 0, 1), page -> records(source, page).findFirst());
+                source, request(source, 0, 1), page -> records(source, page).findFirst());
     }
 
     private static @Nullable ReadResponse next(LogSource source, ReadResponse page) {
@@ -33,7 +33,7 @@ final class BackwardPages {
     }
 
     private static ReadResponse read(LogSource source, long from, long limit) {
-        return source.calls.read(request(source, from, limit));
+        return source.page(request(source, from, limit));
     }
 
     private static ReadRequest.Builder request(LogSource source, long from, long limit) {

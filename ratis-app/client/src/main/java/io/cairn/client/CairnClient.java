@@ -13,6 +13,7 @@ import io.cairn.client.admin.Traffic;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Connections;
 import io.cairn.client.internal.Login;
+import io.cairn.client.internal.MemberDiscovery;
 import io.cairn.common.Preview;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -80,6 +81,9 @@ public final class CairnClient implements AutoCloseable {
         this.traffic = new Traffic(calls);
         this.watches = new Watches(connections);
         this.status = new Status(calls);
+        if (builder.discoversEndpoints) {
+            MemberDiscovery.follow(calls);
+        }
     }
 
     /**
@@ -173,7 +177,7 @@ public final class CairnClient implements AutoCloseable {
 
     /** Returns the endpoints that the client was created with. */
     public List<String> endpoints() {
-        return connections.endpoints().stream().map(Endpoint::text).toList();
+        return connections.given().stream().map(Endpoint::text).toList();
     }
 
     /**
@@ -221,6 +225,7 @@ public final class CairnClient implements AutoCloseable {
         private @Nullable Tls tls;
         private @Nullable CallObserver observer;
         private boolean exactlyOnce = true;
+        private boolean discoversEndpoints = true;
         private Tracing tracing = Tracing.NONE;
 
         private Builder(List<String> endpoints) {
@@ -315,6 +320,17 @@ public final class CairnClient implements AutoCloseable {
         @Preview
         public Builder tracing(Tracing recordTracing) {
             this.tracing = Objects.requireNonNull(recordTracing, "tracing");
+            return this;
+        }
+
+        /**
+         * Sets whether the client follows the members, which it does by default. It then lists them every five seconds, also
+         * fails over to voters that are not among its endpoints, and stops calling removed members. It uses a new endpoint only
+         * after its own cluster has responded there, and never without TLS if it has TLS. Turn this off to reach only the
+         * given endpoints.
+         */
+        public Builder discoverEndpoints(boolean on) {
+            this.discoversEndpoints = on;
             return this;
         }
 

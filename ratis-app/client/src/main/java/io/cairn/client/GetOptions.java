@@ -3,6 +3,7 @@ package io.cairn.client;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeRequest.SortOrder;
 import io.cairn.api.etcd.RangeRequest.SortTarget;
+import io.cairn.client.internal.Wire;
 import io.grpc.Metadata;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -18,9 +19,6 @@ import org.jspecify.annotations.Nullable;
 public final class GetOptions {
     /** The default options, which read the whole range linearizably at the current revision, in ascending key order. */
     public static final GetOptions DEFAULTS = new GetOptions(RangeRequest.getDefaultInstance(), null, 0);
-
-    private static final Metadata.Key<String> MAX_STALENESS =
-            Metadata.Key.of("cairn-max-staleness-ms", Metadata.ASCII_STRING_MARSHALLER);
 
     private final RangeRequest template;
     private final @Nullable Duration maxStaleness;
@@ -158,7 +156,7 @@ public final class GetOptions {
     Metadata headers() {
         Metadata headers = new Metadata();
         if (maxStaleness != null) {
-            headers.put(MAX_STALENESS, Long.toString(maxStaleness.toMillis()));
+            headers.put(Wire.MAX_STALENESS, Long.toString(maxStaleness.toMillis()));
         }
         return headers;
     }

@@ -34,10 +34,15 @@ import io.cairn.client.internal.Deadline;
 import io.cairn.client.internal.FollowStream;
 import io.cairn.client.internal.SessionPool;
 import io.cairn.common.concurrent.BeforeCalls;
+import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
+import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The calls that all {@link LogSource}s of a client share. Thread-safe. */
 final class LogCalls implements AutoCloseable {
@@ -46,11 +51,16 @@ final class LogCalls implements AutoCloseable {
     private final Appends appends;
     private final FollowStream subscribers;
     private final Consumers consumers;
+    private final PageCalls linearizable;
+
+    /** The reads with a staleness bound, by the bound. Each has a stream of its own, because a bound applies to a whole call. */
+    private final Map<Duration, PageCalls> bounded = new ConcurrentHashMap<>();
 
     LogCalls(Calls calls, KvCalls keys) {
         this.calls = calls;
         this.keys = keys;
-        this.subscribers = new FollowStream(calls.connections(), calls.requestTimeout());
+        this.subscribers = new FollowStream(calls.connections(), calls.requestTimeout(), Metadata::new);
+        this.linearizable = new PageCalls(keys::read, subscribers);
         this.consumers = new Consumers(new ClusterCalls(calls, keys, subscribers), keys.tracing());
         this.appends = new Appends(
                 this::send,
@@ -85,6 +95,19 @@ final class LogCalls implements AutoCloseable {
                         map);
     }
 
+    PageCalls linearizable() {
+        return linearizable;
+    }
+
+    PageCalls bounded(Duration maxStaleness) {
+        Supplier<Metadata> headers = GetOptions.DEFAULTS.serializable(maxStaleness)::headers;
+        return bounded.computeIfAbsent(
+                maxStaleness,
+                _ -> new PageCalls(
+                        request -> keys.read(LogGrpc.getReadMethod(), request, headers),
+                        new FollowStream(calls.connections(), calls.requestTimeout(), headers)));
+    }
+
     Tracing tracing() {
         return keys.tracing();
     }
@@ -97,12 +120,9 @@ final class LogCalls implements AutoCloseable {
         return keys.read(request.build());
     }
 
-    FollowStream.Subscription continueRead(ReadRequest request, long clusterId, long limit) {
-        return subscribers.continueRead(request, clusterId, limit);
-    }
-
     Follower follow(LogSource source, Start start) {
-        return new LogSubscriber(subscribers.subscribe(source.request(start).build()), source.text(), source.tag());
+        return new LogSubscriber(
+                source.pages.subscribers().subscribe(source.request(start).build()), source.text(), source.tag());
     }
 
     LogSubscriber follow(LogSource source, CursorName cursor, CursorResponse acquired) {
@@ -138,8 +158,8 @@ final class LogCalls implements AutoCloseable {
     }
 
     /** Reads one page for the application. */
-    <R> CompletableFuture<R> read(ReadRequest.Builder request, Function<ReadResponse, R> map) {
-        return calls.startRead(() -> readAsync(request), map);
+    <R> CompletableFuture<R> read(LogSource source, ReadRequest.Builder request, Function<ReadResponse, R> map) {
+        return calls.startRead(() -> source.pages.pages().apply(request.build()), map);
     }
 
     List<RetainPrefixRequest> retentions() {
@@ -215,5 +235,6 @@ final class LogCalls implements AutoCloseable {
     @Override
     public void close() {
         subscribers.close();
+        bounded.values().forEach(reads -> reads.subscribers().close());
     }
 }

@@ -29,8 +29,7 @@ final class LogPages implements Iterator<LogRecord> {
     private @Nullable Rest rest;
 
     private LogPages(LogSource source, Start start, long limit) {
-        ReadResponse response =
-                source.calls.read(source.request(start).setRuns(true).setLimit(Math.max(1, limit)));
+        ReadResponse response = source.page(source.request(start).setRuns(true).setLimit(Math.max(1, limit)));
         this.source = source;
         this.left = limit;
         this.page = new PageRecords(response.getRecordsList(), source.text());
@@ -59,8 +58,9 @@ final class LogPages implements Iterator<LogRecord> {
     private List<StoredRecord> nextPage() {
         if (rest == null) {
 
-            FollowStream.Subscription subscription = source.calls.continueRead(
-                    source.request(Start.at(afterFirstPage)).build(), clusterId, left);
+            FollowStream.Subscription subscription = source.pages
+                    .subscribers()
+                    .continueRead(source.request(Start.at(afterFirstPage)).build(), clusterId, left);
             rest = new Rest(subscription, Rest.ABANDONED.register(this, subscription::close));
         }
         try {

@@ -32,11 +32,17 @@ import java.util.stream.Stream;
 public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
 
     final LogCalls calls;
+    final PageCalls pages;
     private final String text;
     private final boolean isPrefix;
     private final String tag;
 
     LogSource(LogCalls calls, String text, boolean isPrefix, String tag) {
+        this(calls, calls.linearizable(), text, isPrefix, tag);
+    }
+
+    LogSource(LogCalls calls, PageCalls pages, String text, boolean isPrefix, String tag) {
+        this.pages = pages;
         this.tag = tag;
         this.calls = calls;
         this.text = Objects.requireNonNull(text, "name");
@@ -257,6 +263,28 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
         return new CursorWait(this, cursor, sequence).await(timeout);
     }
 
+    /**
+     * Returns a view whose reads and subscribers get the data of the peer that they reach, which may be a learner. They see
+     * every record that was acknowledged more than {@code maxStaleness} earlier.
+     *
+     * @param maxStaleness the bound, in whole milliseconds
+     * @throws IllegalArgumentException if the bound is negative
+     */
+    @Preview
+    public final SerializableLogs serializable(Duration maxStaleness) {
+        return new SerializableLogs(this, maxStaleness);
+    }
+
+    /** Like {@link #serializable(Duration)} without a bound, so it also works while the peer has no leader. */
+    @Preview
+    public final SerializableLogs serializable() {
+        return serializable(SerializableLogs.ANY_STALENESS);
+    }
+
+    final ReadResponse page(ReadRequest.Builder request) {
+        return Calls.await(pages.pages().apply(request.build()));
+    }
+
     final boolean isPrefix() {
         return isPrefix;
     }
@@ -356,7 +384,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     /** Converts a start to an absolute form, which does not depend on when it is used. */
     private Start resolve(Start start) {
         BeforeCalls.run();
-        ReadResponse page = calls.read(request(start).setLimit(1));
+        ReadResponse page = page(request(start).setLimit(1));
         return Start.resume(Wire.beforeFirst(page), page.getChecked());
     }
 

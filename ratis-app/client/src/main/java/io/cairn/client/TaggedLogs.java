@@ -26,6 +26,11 @@ public final class TaggedLogs extends LogSource {
         super(source.calls, source.text(), source.isPrefix(), NewRecord.checkTag(tag));
     }
 
+    /** Selects what the source does, with or without a tag, and reads it with other calls. */
+    TaggedLogs(LogSource source, PageCalls pages) {
+        super(source.calls, pages, source.text(), source.isPrefix(), source.tag());
+    }
+
     /**
      * Returns the condition that none of these records follows a sequence number. See {@link Append#onlyIf}.
      *

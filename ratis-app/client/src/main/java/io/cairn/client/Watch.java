@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.api.channel.Endpoint;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.WatchCreateRequest;
 import io.cairn.api.etcd.WatchGrpc;
@@ -70,14 +71,13 @@ public final class Watch implements AutoCloseable {
     }
 
     void open() {
-        int position = connections.current();
+        Endpoint endpoint = connections.current();
         Metadata headers = new Metadata();
         headers.put(REQUIRE_LEADER, "true");
         try {
-            ClientCall<WatchRequest, WatchResponse> opened = connections
-                    .to(connections.endpoints().get(position))
-                    .newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
-            opened.start(new Responses(opened, position), headers);
+            ClientCall<WatchRequest, WatchResponse> opened =
+                    connections.to(endpoint).newCall(WatchGrpc.getWatchMethod(), CallOptions.DEFAULT);
+            opened.start(new Responses(opened, endpoint), headers);
             requestFirst(opened);
             opened.sendMessage(WatchRequest.newBuilder()
                     .setCreateRequest(request.toBuilder().setStartRevision(next))
@@ -142,13 +142,13 @@ public final class Watch implements AutoCloseable {
 
     private final class Responses extends ClientCall.Listener<WatchResponse> {
         private final ClientCall<WatchRequest, WatchResponse> stream;
-        private final int position;
+        private final Endpoint endpoint;
         /** Whether another call has replaced this one. */
         private boolean replaced;
 
-        Responses(ClientCall<WatchRequest, WatchResponse> stream, int position) {
+        Responses(ClientCall<WatchRequest, WatchResponse> stream, Endpoint endpoint) {
             this.stream = stream;
-            this.position = position;
+            this.endpoint = endpoint;
         }
 
         @Override
@@ -210,9 +210,9 @@ public final class Watch implements AutoCloseable {
                 reopen();
                 return;
             }
-            CairnException why = connections.failureAt(position, status, true, false);
+            CairnException why = connections.failureAt(endpoint, status, true, false);
             if (why.isTransient()) {
-                connections.failOver(position);
+                connections.failOver(endpoint);
                 reopen();
             } else {
                 end(why);

@@ -26,7 +26,8 @@ public record ConsensusOptions(
         DiskWatermarks disk,
         Duration electionTimeout,
         Duration slowRequest,
-        int maxLearners) {
+        int maxLearners,
+        Placement placement) {
 
     /** Election timeouts are randomized by up to this factor to avoid repeated split votes. */
     private static final int ELECTION_SPREAD = 2;

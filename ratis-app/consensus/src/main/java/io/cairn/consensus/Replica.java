@@ -1,5 +1,6 @@
 package io.cairn.consensus;
 
+import io.cairn.common.Bytes;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.raft.RaftState;
 import io.cairn.store.snapshot.SnapshotStore;
@@ -66,4 +67,10 @@ public interface Replica {
      * status omits the size of the Raft log, so that the call does not hang.
      */
     ReplicaStatus status();
+
+    /**
+     * Returns a random value that the leader shares with the running members. It is in no file, so no backup reveals it. A
+     * peer has a value of its own until the leader has reached it, and all values are lost when all peers stop.
+     */
+    Bytes sharedSecret();
 }

@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param snapshot the newest snapshot; null if there is none
  * @param toleratedFailures how many more voters may fail; -1 unless this peer is the leader
  * @param followers the other members, learners included; empty unless this peer is the leader
+ * @param topology has no content unless this peer is the leader
+ * @param learnerLag the age of the oldest write that this peer may lack; empty on a voter
  * @param notReady why clients should use another peer, as a clause such as "knows no leader"; empty if it is ready
  * @param snapshotNoSpace why a snapshot that this peer needs does not fit on its disk, as a clause; otherwise empty
  * @param snapshotFailure why this peer keeps failing to fetch a snapshot that it needs, as a clause; otherwise empty
@@ -34,6 +36,8 @@ public record ReplicaStatus(
         int toleratedFailures,
         List<FollowerStatus> followers,
         SpareStatus spares,
+        Topology topology,
+        Optional<Duration> learnerLag,
         String notReady,
         DiskSpace disk,
         Stalls stalls,

@@ -35,7 +35,10 @@ class FaultsIT {
     private static final KeyRange KEY = KeyRange.key("k");
 
     static CairnClient.Builder patient(List<String> endpoints) {
-        return CairnClient.builder(endpoints).requestTimeout(Await.LONG).connectTimeout(Await.LONG);
+        return CairnClient.builder(endpoints)
+                .discoverEndpoints(false)
+                .requestTimeout(Await.LONG)
+                .connectTimeout(Await.LONG);
     }
 
     @Test

@@ -77,7 +77,10 @@ class LogClusterIT {
     }
 
     private static CairnClient.Builder patient(List<String> endpoints) {
-        return CairnClient.builder(endpoints).requestTimeout(Await.LONG).connectTimeout(Await.LONG);
+        return CairnClient.builder(endpoints)
+                .discoverEndpoints(false)
+                .requestTimeout(Await.LONG)
+                .connectTimeout(Await.LONG);
     }
 
     private static List<String> texts(Log log) {

@@ -3,6 +3,7 @@ package io.cairn.server;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
+import io.cairn.common.Bytes;
 import io.cairn.common.CloseStack;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.PooledScheduler;
@@ -119,6 +120,11 @@ public final class ReadOnlyServer implements AutoCloseable {
     }
 
     private record NoPeer(long clusterId) implements PeerInfo {
+        @Override
+        public Bytes sharedSecret() {
+            return Bytes.EMPTY;
+        }
+
         @Override
         public long memberId() {
             return 0;

@@ -327,4 +327,9 @@ public final class PinnedView implements View {
             pin.release();
         }
     }
+
+    @Override
+    public boolean roleExists(String role) {
+        return access.roleExists(rows(), role);
+    }
 }

@@ -117,6 +117,9 @@ public interface View extends AutoCloseable {
     /** Returns the tenant of a caller according to the users and roles in this view. The principal is null if the caller is not authenticated. */
     Tenant tenant(@Nullable Principal principal);
 
+    /** Returns whether a role with one of a few fixed names exists. Reads the disk only once after each change of the roles. */
+    boolean roleExists(String role);
+
     /**
      * Returns an opaque object that identifies this version of the users and roles. A later view returns a different
      * object if the users or roles may have changed. This call is cheap.

@@ -108,6 +108,11 @@ public enum ApiError {
             "etcdserver: request timed out, waiting for the applied index took too long",
             Kind.TIMEOUT,
             Effect.NONE_EXCEPT_ON_ETCD),
+    OTHER_CLUSTER(
+            Code.UNAVAILABLE,
+            "cairn: this peer belongs to another cluster than the one that the client has been using",
+            Kind.UNAVAILABLE,
+            Effect.NONE),
     NOT_FINALIZED(
             Code.FAILED_PRECONDITION,
             "cairn: this needs a higher cluster version; upgrade all members, then run `cairn upgrade finalize`"),

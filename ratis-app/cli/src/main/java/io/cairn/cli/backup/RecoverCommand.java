@@ -15,6 +15,7 @@ import io.cairn.tools.restore.RecoveryRequest;
 import io.cairn.tools.restore.ReplayMachine;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +30,9 @@ import picocli.CommandLine.Parameters;
             "Rebuilds a cluster after a permanent loss of quorum",
             "",
             "Uses the data directories of the surviving peers. Run 'cairn recover inspect' to compare the"
-                    + " directories, and then 'cairn recover commit' to create the new cluster."
+                    + " directories, and then 'cairn recover commit' to create the new cluster. To fail over to a learner, run 'cairn recover standby'."
         },
-        subcommands = {RecoverCommand.Inspect.class, RecoverCommand.Commit.class})
+        subcommands = {RecoverCommand.Inspect.class, RecoverCommand.Commit.class, RecoverStandbyCommand.class})
 public final class RecoverCommand extends CommandGroup {
     private static final String DIRECTORIES = "data directories of stopped peers of one cluster";
 
@@ -221,7 +222,9 @@ public final class RecoverCommand extends CommandGroup {
             Recovery.Result result;
             try (ConsoleListener listener = new ConsoleListener(console())) {
                 Recovery recovery = new Recovery(listener);
-                result = plan ? new Recovery.Result(recovery.plan(request), 0, List.of()) : recovery.commit(request);
+                result = plan
+                        ? new Recovery.Result(recovery.plan(request), 0, Instant.EPOCH, List.of())
+                        : recovery.commit(request);
             }
             output(() -> json(result), () -> show(result));
             return ExitCode.OK;
@@ -245,6 +248,7 @@ public final class RecoverCommand extends CommandGroup {
                 console().line("dry run: nothing was created");
                 return;
             }
+            console().line("the last recovered entry is of " + result.time());
             printColumns(NewClusterOptions.table(result.members()));
             console().line("start a peer on each; keep the old directories until you have checked the data");
         }
@@ -260,7 +264,8 @@ public final class RecoverCommand extends CommandGroup {
                     .put("unsettled", chosen.unsettled())
                     .put("replayed", result.plan().replayed());
             if (!plan) {
-                json.put("old_revision", result.oldRevision());
+                json.put("old_revision", result.oldRevision())
+                        .put("time_ms", result.time().toEpochMilli());
             }
             return json.put("lost", result.plan().lost())
                     .put("majority", result.plan().majority())

@@ -1,5 +1,6 @@
 package io.cairn.cli.logs;
 
+import io.cairn.cli.command.Consistency;
 import io.cairn.cli.command.ReadingCommand;
 import io.cairn.cli.text.CliException;
 import io.cairn.cli.text.ExitCode;
@@ -9,6 +10,7 @@ import io.cairn.client.Cursor;
 import io.cairn.client.Follower;
 import io.cairn.client.LogRecord;
 import io.cairn.client.LogSource;
+import io.cairn.client.SerializableLogs;
 import io.cairn.client.Start;
 import java.io.PrintStream;
 import java.time.Duration;
@@ -16,7 +18,11 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.BiFunction;
 import java.util.function.Consumer;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -54,6 +60,9 @@ final class ReadCommand extends ReadingCommand.WithAt {
 
     @Mixin
     private final StartOptions start = new StartOptions();
+
+    @Mixin
+    private final Consistency consistency = new Consistency();
 
     @Option(
             names = "--cursor",
@@ -141,6 +150,10 @@ final class ReadCommand extends ReadingCommand.WithAt {
                     "the cursor would pass records that the program behind the pipe has not processed. Name that program"
                             + " after --, or add --peek to leave the cursor alone, or --at-most-once to accept the loss");
         }
+        consistency.check();
+        if (consistency.isSerializable() && (cursor != null || isOffline())) {
+            throw CliException.badArguments("--consistency=s cannot be combined with --cursor or --offline");
+        }
         start.check(console());
     }
 
@@ -162,16 +175,30 @@ final class ReadCommand extends ReadingCommand.WithAt {
         LogSource logs = cursor == null ? source.in(client) : source.forCursor(client, cursor, console());
         if (cursor != null) {
             readAt(logs, cursor);
-        } else if (reverse) {
-            logs.readBackwards().limit(limit).forEach(this::show);
+        } else if (consistency.isSerializable()) {
+            SerializableLogs stale =
+                    consistency.maxStaleness().map(logs::serializable).orElseGet(logs::serializable);
+            print(stale::readBackwards, stale::follow, stale::read);
+        } else {
+            print(logs::readBackwards, logs::follow, logs::read);
+        }
+        return ExitCode.OK;
+    }
+
+    private void print(
+            Supplier<Stream<LogRecord>> backwards,
+            Function<Start, Follower> subscribe,
+            BiFunction<Start, Long, Stream<LogRecord>> read)
+            throws InterruptedException {
+        if (reverse) {
+            backwards.get().limit(limit).forEach(this::show);
         } else if (follow) {
-            try (Follower subscriber = logs.follow(start.value())) {
+            try (Follower subscriber = subscribe.apply(start.value())) {
                 follow(subscriber, Long.MAX_VALUE, printed -> {});
             }
         } else {
-            logs.read(start.value(), limit).forEach(this::show);
+            read.apply(start.value(), limit).forEach(this::show);
         }
-        return ExitCode.OK;
     }
 
     private void readAt(LogSource logs, String name) throws InterruptedException {

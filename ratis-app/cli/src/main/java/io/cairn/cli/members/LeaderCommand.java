@@ -14,6 +14,7 @@ import io.cairn.client.CairnClient;
 import io.cairn.client.CairnException;
 import io.cairn.client.Header;
 import io.cairn.client.admin.Members.MemberProgress;
+import io.cairn.client.admin.PeerStatus;
 import io.cairn.client.admin.PeerStatus.Replication;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -50,6 +51,8 @@ public final class LeaderCommand extends ClientCommand {
             name = "transfer",
             description = {
                 "Transfers leadership to a member, or away from a member",
+                "",
+                "A voter with a higher --leader-priority takes it back after some seconds, unless it is under maintenance.",
                 "",
                 "Examples:",
                 "  cairn leader transfer n2",
@@ -128,17 +131,20 @@ public final class LeaderCommand extends ClientCommand {
         }
 
         /**
-         * Returns the responsive voters. The most up-to-date one comes first, because it can take over soonest. A voter
+         * Returns the responsive voters in the order that the leader prefers. A leader that runs 2.0.0 states none, so the most up-to-date one then comes first. A voter
          * that is not in sync comes last, because the leader would reject it.
          */
         private static List<Long> successors(CairnClient client, Peer leader) {
-            Map<Long, Replication> followers =
-                    client.status().peer(leader.endpoint()).followers();
+            PeerStatus status = client.status().peer(leader.endpoint());
+            Map<Long, Replication> followers = status.followers();
             Comparator<MemberProgress> bySync =
                     Comparator.comparing(s -> mayBeInSync(followers.getOrDefault(s.id(), Replication.UNKNOWN)));
             List<Long> voters = client.members().replication(leader.endpoint()).members().stream()
                     .filter(s -> s.voter() && s.responsive() && s.id() != leader.id())
-                    .sorted(bySync.thenComparingLong(MemberProgress::commit).reversed())
+                    .sorted(bySync.thenComparingInt(
+                                    s -> -status.topology().successors().indexOf(s.id()))
+                            .thenComparingLong(MemberProgress::commit)
+                            .reversed())
                     .map(MemberProgress::id)
                     .toList();
             if (voters.isEmpty()) {

@@ -230,6 +230,11 @@ record ClusterDiagnosis(
         String leader = leading().map(PeerStatus::name).orElse("unknown");
         return (peers.size() == 1 ? "1 member" : peers.size() + " members") + ", leader " + leader + ", "
                 + tolerated().orElse(0) + " may fail"
+                + leading()
+                        .map(status -> status.topology().zoneRisk())
+                        .filter(risk -> !risk.isEmpty())
+                        .map(risk -> "; " + risk)
+                        .orElse("")
                 + lastCheck().map(check -> "; " + check).orElse("");
     }
 

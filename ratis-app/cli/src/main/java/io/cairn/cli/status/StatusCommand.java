@@ -20,6 +20,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
@@ -38,7 +39,8 @@ public final class StatusCommand extends ClientCommand {
 
     @Option(
             names = "--wide",
-            description = "also show IDs, revisions, disk space, versions, and how each peer recovered at startup")
+            description =
+                    "also show IDs, revisions, disk space, versions, zones, priorities, and how each peer recovered at startup")
     private boolean wide;
 
     @Override
@@ -76,8 +78,8 @@ public final class StatusCommand extends ClientCommand {
             healthy = false;
         }
         output(list, wide ? table : table.only(NARROW));
-        if (!wide && !wantsJson()) {
-            Peers.successes(peers, responses).values().forEach(this::printTransfers);
+        if (!wantsJson()) {
+            Peers.successes(peers, responses).values().forEach(this::printRemarks);
         }
         return healthy ? ExitCode.OK : ExitCode.ERROR;
     }
@@ -93,8 +95,16 @@ public final class StatusCommand extends ClientCommand {
         }
     }
 
-    private void printTransfers(PeerStatus status) {
-        status.transfers().forEach(transfer -> console().line(status.name() + " is " + transfer(transfer)));
+    private void printRemarks(PeerStatus status) {
+        if (!wide) {
+            status.transfers().forEach(transfer -> console().line(status.name() + " is " + transfer(transfer)));
+        }
+        status.learnerLag()
+                .ifPresent(lag -> console()
+                        .line(status.name() + " has all writes that are older than " + GoDuration.format(lag)));
+        Stream.of(status.topology().preference(), status.topology().zoneRisk())
+                .filter(remark -> !remark.isEmpty())
+                .forEach(console()::line);
     }
 
     private static final String UNREACHABLE = "unreachable";
@@ -122,7 +132,9 @@ public final class StatusCommand extends ClientCommand {
         "tolerates",
         "ready",
         "startup",
-        "transfer"
+        "transfer",
+        "zone",
+        "priority"
     };
     private static final int ROLE_COLUMN = 3;
     private static final long SECONDS_SHOWN = 1;
@@ -146,7 +158,9 @@ public final class StatusCommand extends ClientCommand {
             status.toleratedFailures().isPresent() ? status.toleratedFailures().getAsInt() : "",
             status.ready(),
             status.startup().map(StatusCommand::startup).orElse(""),
-            transfers(status.transfers())
+            transfers(status.transfers()),
+            status.zone(),
+            status.leaderPriority()
         };
     }
 
@@ -184,8 +198,13 @@ public final class StatusCommand extends ClientCommand {
                 .put("raft_log_max_bytes", status.raftLogMaxBytes());
         status.toleratedFailures().ifPresent(failures -> json.put("tolerated_failures", failures));
         status.startup().ifPresent(startup -> json.put("startup", json(startup)));
+        status.learnerLag().ifPresent(lag -> json.put("learner_lag_ms", lag.toMillis()));
         return json.put("ready", status.ready())
                 .putUnlessEmpty("reason", status.reason())
+                .put("zone", status.zone())
+                .put("leader_priority", status.leaderPriority())
+                .putUnlessEmpty("preference", status.topology().preference())
+                .putUnlessEmpty("zone_risk", status.topology().zoneRisk())
                 .put("db_bytes", status.dbBytes())
                 .put("user_data", json(status.userData()))
                 .put("disk_free_bytes", status.disk().freeBytes())

@@ -439,7 +439,7 @@ public final class Backups {
         Context before = context.attach();
         try (BackupWriter writer = new BackupWriter(root, earlier, progress)) {
             Iterator<SaveBackupResponse> parts = ClientCalls.blockingServerStreamingCall(
-                    calls.connections().to(endpoint), AdminGrpc.getSaveBackupMethod(), options, request);
+                    calls.connections().toPeer(endpoint), AdminGrpc.getSaveBackupMethod(), options, request);
             while (parts.hasNext()) {
                 writer.take(parts.next());
             }

@@ -1,5 +1,6 @@
 package io.cairn.client.admin;
 
+import io.cairn.api.channel.Endpoint;
 import io.cairn.api.machine.ActivateRequest;
 import io.cairn.api.machine.ActivateResponse;
 import io.cairn.api.machine.ImportKeysRequest;
@@ -219,9 +220,8 @@ public final class MachineAdmin {
             return page.more();
         }
         Connections connections = calls.connections();
-        int peer = connections.current();
-        BlockingClientCall<?, MachineKeysResponse> stream = MachineAdminGrpc.newBlockingV2Stub(
-                        connections.to(connections.endpoints().get(peer)))
+        Endpoint peer = connections.current();
+        BlockingClientCall<?, MachineKeysResponse> stream = MachineAdminGrpc.newBlockingV2Stub(connections.to(peer))
                 .exportKeys(request(prefix, Bytes.EMPTY, limit, keysOnly));
         try {
             for (MachineKeysResponse next;

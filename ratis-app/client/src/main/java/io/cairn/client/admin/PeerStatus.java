@@ -64,6 +64,10 @@ import java.util.stream.Collectors;
  * @param stalls the current delays of the peer's disk and apply thread, or empty if the peer's version does not measure
  *     them
  * @param followers the replication state of each other member, by member ID. Only the leader reports these states.
+ * @param zone the peer's {@code --zone}, or empty if it has none
+ * @param leaderPriority the peer's {@code --leader-priority}
+ * @param learnerLag present on a learner, which has every write that was acknowledged longer ago than this
+ * @param topology what the leader concludes from zones and priorities. It has no content on any other peer.
  */
 public record PeerStatus(
         String name,
@@ -104,7 +108,11 @@ public record PeerStatus(
         List<String> abstentions,
         Optional<Startup> startup,
         Optional<Stalls> stalls,
-        Map<Long, Replication> followers) {
+        Map<Long, Replication> followers,
+        String zone,
+        int leaderPriority,
+        Optional<Duration> learnerLag,
+        Topology topology) {
     public PeerStatus {
         followers = Map.copyOf(followers);
         findings = List.copyOf(findings);
@@ -293,6 +301,23 @@ public record PeerStatus(
         }
     }
 
+    /**
+     * What the leader concludes from the zones and priorities of the voters.
+     *
+     * @param successors the IDs of the other voters, with the best successor of the leader first
+     * @param preference why a voter with a higher priority does not lead, or empty if there is none
+     * @param zoneRisk which zone the quorum depends on, or empty if none does
+     */
+    public record Topology(List<Long> successors, String preference, String zoneRisk) {
+        public Topology {
+            successors = List.copyOf(successors);
+        }
+
+        private static Topology of(io.cairn.api.admin.Topology wire) {
+            return new Topology(wire.getSuccessorsList(), wire.getPreference(), wire.getZoneRisk());
+        }
+    }
+
     static PeerStatus of(PeerStatusResponse wire) {
         return new PeerStatus(
                 wire.getName(),
@@ -333,7 +358,11 @@ public record PeerStatus(
                 wire.getAbstentionsList(),
                 wire.hasStartup() ? Optional.of(Startup.of(wire.getStartup())) : Optional.empty(),
                 wire.hasStalls() ? Optional.of(Stalls.of(wire.getStalls())) : Optional.empty(),
-                wire.getFollowersList().stream().collect(Collectors.toMap(Follower::getId, Replication::of)));
+                wire.getFollowersList().stream().collect(Collectors.toMap(Follower::getId, Replication::of)),
+                wire.getZone(),
+                wire.getLeaderPriority(),
+                wire.hasLearnerLagMs() ? duration(wire.getLearnerLagMs()) : Optional.empty(),
+                Topology.of(wire.getTopology()));
     }
 
     private static Role role(io.cairn.api.admin.Role wire) {

@@ -131,7 +131,10 @@ final class CallStreams implements ClientInterceptor {
         }
 
         private void sendRead() {
-            for (String key : refusesReadsUntil.left().isZero() ? READ_KEYS : List.<String>of()) {
+            // A stream has no headers for single reads.
+            boolean mayJoin = !headers.containsKey(Wire.MAX_STALENESS)
+                    && refusesReadsUntil.left().isZero();
+            for (String key : mayJoin ? READ_KEYS : List.<String>of()) {
                 Stream<?, ?> stream = open.get(key);
                 if (stream == null) {
                     new Stream<>(this, key, null).start(this);

@@ -125,13 +125,13 @@ public record Calls(Connections connections, Duration requestTimeout, Duration c
         };
         BiConsumer<Attempt<Q, A>, Status> first = (done, status) -> {
             if (connections.mayReauthenticate(status)) {
-                send(new Attempt<>(connections.to(target), method, timeout.toNanos(), end), request, result);
+                send(new Attempt<>(connections.toPeer(target), method, timeout.toNanos(), end), request, result);
             } else {
                 end.accept(done, status);
             }
         };
         try {
-            send(new Attempt<>(connections.to(target), method, timeout.toNanos(), first), request, result);
+            send(new Attempt<>(connections.toPeer(target), method, timeout.toNanos(), first), request, result);
         } catch (CairnException refused) {
             result.completeExceptionally(refused);
         }

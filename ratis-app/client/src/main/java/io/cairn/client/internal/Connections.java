@@ -4,15 +4,19 @@ import io.cairn.api.channel.Endpoint;
 import io.cairn.api.channel.Tls;
 import io.cairn.api.channel.TransportSecurity;
 import io.cairn.api.error.ApiError;
+import io.cairn.api.health.HealthCheckRequest;
+import io.cairn.api.health.HealthGrpc;
 import io.cairn.client.CairnException;
 import io.cairn.client.CairnException.Applied;
 import io.cairn.client.CairnException.Kind;
 import io.cairn.client.CallObserver;
 import io.cairn.client.DropwizardObserver;
 import io.cairn.common.concurrent.CallbackExecutor;
+import io.grpc.Channel;
 import io.grpc.ClientInterceptor;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
+import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.netty.NettyChannelBuilder;
 import io.netty.channel.ChannelOption;
@@ -20,18 +24,17 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps one connection per endpoint, opened on first use. All calls go to the same endpoint until it fails, or until
- * {@link LeaderSearch} finds the leader. The first endpoint is chosen at random, so that clients spread over the peers.
+ * Keeps one connection per endpoint, opened on first use. All calls go to the same endpoint until it fails, or until {@link LeaderSearch} finds the leader.
  */
 public final class Connections implements AutoCloseable {
     /** Time until a silent connection is probed. Servers accept pings every 5 s. */
@@ -62,7 +65,8 @@ public final class Connections implements AutoCloseable {
     /** When the current series of reconnects began. */
     private volatile long outageNanos = System.nanoTime();
 
-    private final List<Endpoint> endpoints;
+    private final Endpoints endpoints;
+    private final ClusterPin pin;
     private final Duration connectTimeout;
     private final @Nullable Login login;
     private final @Nullable CallObserver observer;
@@ -72,7 +76,7 @@ public final class Connections implements AutoCloseable {
     private final Map<String, ManagedChannel> channels = new ConcurrentHashMap<>();
     private final Map<String, CallStreams> callStreams = new ConcurrentHashMap<>();
     private final CallbackExecutor callbacks = new CallbackExecutor("cairn-client-callback");
-    private final AtomicInteger current;
+
     private final AtomicLong triedNanos = new AtomicLong(System.nanoTime());
     private volatile boolean closed;
 
@@ -89,16 +93,30 @@ public final class Connections implements AutoCloseable {
             @Nullable Login login,
             @Nullable Tls tls,
             @Nullable CallObserver observer) {
-        this.endpoints = List.copyOf(endpoints);
+        this.endpoints = new Endpoints(endpoints);
+        this.pin = new ClusterPin(this.endpoints::known);
         this.connectTimeout = connectTimeout;
         this.login = login;
         this.observer = observer;
         this.security = new TransportSecurity(endpoints, tls == null ? null : tls.context());
-        this.current = new AtomicInteger(ThreadLocalRandom.current().nextInt(endpoints.size()));
     }
 
-    public List<Endpoint> endpoints() {
+    /** Returns the endpoints that the user gave. */
+    public List<Endpoint> given() {
+        return endpoints.given();
+    }
+
+    /** Returns the endpoints that calls fail over between, which change with the members. */
+    List<Endpoint> endpoints() {
+        return endpoints.inUse();
+    }
+
+    Endpoints rotation() {
         return endpoints;
+    }
+
+    void whenPinned(Runnable action) {
+        pin.whenPinned(action);
     }
 
     /** Returns the executor for the application's code, which must never run on a network thread. */
@@ -106,9 +124,9 @@ public final class Connections implements AutoCloseable {
         return callbacks;
     }
 
-    /** Returns the index of the endpoint that calls currently use. */
-    public int current() {
-        return current.get();
+    /** Returns the endpoint that calls currently use. */
+    public Endpoint current() {
+        return endpoints.current();
     }
 
     /** Returns whether a call that failed with this status may succeed on a retry, which logs in again. */
@@ -129,23 +147,17 @@ public final class Connections implements AutoCloseable {
      * Creates the exception for a call that failed at an endpoint (see {@link Errors#of}). As in etcd's client, a
      * rejection by a learner is transient if there is another endpoint to try.
      */
-    public CairnException failureAt(int position, Status status, boolean sent, boolean write) {
-        if (endpoints.size() > 1 && LEARNER_TEXT.equals(status.getDescription())) {
+    public CairnException failureAt(Endpoint endpoint, Status status, boolean sent, boolean write) {
+        if (endpoints().size() > 1 && LEARNER_TEXT.equals(status.getDescription())) {
             return new CairnException(Kind.UNAVAILABLE, Applied.NO, LEARNER_TEXT, null);
         }
-        return Errors.of(
-                Calls.lost(status), sent, write, endpoints.get(position).text());
+        return Errors.of(Calls.lost(status), sent, write, endpoint.text());
     }
 
     /** Moves on to the next endpoint, unless another call has already done so, and reconnects broken connections. */
-    public void failOver(int position) {
-        move(position, (position + 1) % endpoints.size());
+    public void failOver(Endpoint failed) {
+        endpoints.moveOn(failed);
         reconnect();
-    }
-
-    /** Switches to the endpoint {@code to}, if {@code from} is still the current endpoint. */
-    void move(int from, int to) {
-        current.compareAndSet(from, to);
     }
 
     /** Reconnects broken connections now instead of after their backoff, unless that was just tried. */
@@ -166,13 +178,12 @@ public final class Connections implements AutoCloseable {
     }
 
     /**
-     * Returns the connection to {@code endpoint}, which need not be one of the client's configured endpoints.
+     * Returns the connection to {@code endpoint}, on which only the client's own cluster serves calls.
      *
      * @throws CairnException if the connection would lower the security that the user configured
      */
     public ManagedChannel to(Endpoint endpoint) {
-        String key = (security.usesTls(endpoint) ? "https://" : "http://") + endpoint.address();
-        ManagedChannel channel = channels.computeIfAbsent(key, absent -> open(endpoint));
+        ManagedChannel channel = channels.computeIfAbsent(key(endpoint), absent -> open(endpoint));
         if (closed) {
             channel.shutdownNow();
             throw new IllegalStateException("the client is closed");
@@ -180,12 +191,45 @@ public final class Connections implements AutoCloseable {
         return channel;
     }
 
+    /** Like {@link #to}, for requests about the peer at any endpoint, whatever its cluster. */
+    public Channel toPeer(Endpoint endpoint) {
+        return ClusterPin.exempt(to(endpoint));
+    }
+
+    private String key(Endpoint endpoint) {
+        return (security.usesTls(endpoint) ? "https://" : "http://") + endpoint.address();
+    }
+
+    /** Closes a connection, which would otherwise keep trying to reconnect. */
+    void disconnect(Endpoint endpoint) {
+        Optional.ofNullable(channels.remove(key(endpoint))).ifPresent(ManagedChannel::shutdownNow);
+    }
+
+    /** Tests an endpoint on a connection of its own, which carries no password or token. Never fails. */
+    CompletableFuture<Boolean> reachesOwnCluster(Endpoint endpoint) {
+        if (!security.allows(endpoint) || (security.isEnabled() && !security.usesTls(endpoint))) {
+            return CompletableFuture.completedFuture(false);
+        }
+        ClusterPin found = new ClusterPin(List::of);
+        ManagedChannel channel = security.channel(endpoint)
+                .directExecutor()
+                .intercept(found.at(endpoint.address()))
+                .build();
+        CompletableFuture<Boolean> reached = new CompletableFuture<>();
+        new Attempt<>(channel, HealthGrpc.getCheckMethod(), connectTimeout.toNanos(), (_, status) -> {
+                    channel.shutdown();
+                    reached.complete(status.isOk() && found.id().equals(pin.id()));
+                })
+                .send(HealthCheckRequest.getDefaultInstance(), new Metadata(), false);
+        return reached;
+    }
+
     private ManagedChannel open(Endpoint endpoint) {
         if (inProcess != null) {
             return inProcess
                     .get()
                     .maxInboundMessageSize(Integer.MAX_VALUE)
-                    .intercept(interceptors(callStreams(endpoint)))
+                    .intercept(interceptors(endpoint))
                     .build();
         }
         NettyChannelBuilder builder;
@@ -200,13 +244,13 @@ public final class Connections implements AutoCloseable {
                 // Reads have no size limit of their own, and the server sends no more than was requested.
                 .maxInboundMessageSize(Integer.MAX_VALUE)
                 .directExecutor()
-                .intercept(interceptors(callStreams(endpoint)))
+                .intercept(interceptors(endpoint))
                 .build();
     }
 
     /** Returns whether the current endpoint accepts this write while earlier writes of its session are in flight. */
     boolean canPipeline(SessionPool.Session write) {
-        return callStreams(endpoints.get(current())).canPipeline(write);
+        return callStreams(current()).canPipeline(write);
     }
 
     private CallStreams callStreams(Endpoint endpoint) {
@@ -214,10 +258,11 @@ public final class Connections implements AutoCloseable {
     }
 
     /** Returns the interceptors. gRPC calls them in reverse order. */
-    private List<ClientInterceptor> interceptors(CallStreams streams) {
+    private List<ClientInterceptor> interceptors(Endpoint endpoint) {
         return Stream.of(
                         login,
-                        streams,
+                        pin.at(endpoint.address()),
+                        callStreams(endpoint),
                         observer == null
                                 ? null
                                 : new ObservedCalls(

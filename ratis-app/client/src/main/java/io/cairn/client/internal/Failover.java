@@ -121,8 +121,7 @@ public final class Failover<Q, A> {
         if (result.isDone()) {
             return;
         }
-        int position = connections.current();
-        Endpoint endpoint = connections.endpoints().get(position);
+        Endpoint endpoint = connections.current();
         try {
             int untried = untriedEndpoints();
             long timeoutNanos = attemptNanos(untried);
@@ -130,7 +129,7 @@ public final class Failover<Q, A> {
                     connections.to(endpoint),
                     method,
                     timeoutNanos,
-                    (done, status) -> oldest.thenRun(() -> done(done, status, position)));
+                    (done, status) -> oldest.thenRun(() -> done(done, status, endpoint)));
             running = attempt;
             attempt.send(request, headers.get(), !oldest.isDone());
             if (effect == Effect.EACH_TIME && untried > 1) {
@@ -171,7 +170,7 @@ public final class Failover<Q, A> {
         };
     }
 
-    private void done(Attempt<Q, A> attempt, Status status, int position) {
+    private void done(Attempt<Q, A> attempt, Status status, Endpoint endpoint) {
         A response = attempt.response();
         if (status.isOk() && response != null) {
             result.complete(response);
@@ -184,7 +183,7 @@ public final class Failover<Q, A> {
         }
         attempts.incrementAndGet();
         reachedOne |= attempt.sent();
-        CairnException failure = connections.failureAt(position, status, attempt.sent(), effect != Effect.NONE);
+        CairnException failure = connections.failureAt(endpoint, status, attempt.sent(), effect != Effect.NONE);
         if (failure.kind() == CairnException.Kind.NO_SPACE
                 && method.getFullMethodName().startsWith("cairn.")) {
             // Only the RPCs of etcd's API apply the write that crosses the quota; Cairn's own RPCs do not.
@@ -193,7 +192,7 @@ public final class Failover<Q, A> {
         boolean settled = effect == Effect.ONCE && Errors.isRemembered(failure.kind());
         inDoubt = !settled && (inDoubt || failure.applied() == Applied.UNKNOWN);
         if (failure.isTransient()) {
-            connections.failOver(position);
+            connections.failOver(endpoint);
         }
         if (!mayRetry(failure)) {
             result.completeExceptionally(

@@ -1,5 +1,6 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.channel.Endpoint;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.FollowRequest;
@@ -29,6 +30,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -65,6 +67,7 @@ public final class FollowStream implements AutoCloseable {
 
     private final Connections connections;
     private final Duration requestTimeout;
+    private final Supplier<Metadata> headers;
     private final Lock lock = new ReentrantLock();
     private final Map<Long, Subscription> subscriptions = new LinkedHashMap<>();
     private long lastId;
@@ -80,7 +83,8 @@ public final class FollowStream implements AutoCloseable {
     /** Whether a new login was tried since a subscription was last accepted. Prevents an endless login loop. */
     private boolean reauthenticated;
 
-    public FollowStream(Connections connections, Duration requestTimeout) {
+    public FollowStream(Connections connections, Duration requestTimeout, Supplier<Metadata> headers) {
+        this.headers = headers;
         this.connections = connections;
         this.requestTimeout = requestTimeout;
     }
@@ -449,21 +453,19 @@ public final class FollowStream implements AutoCloseable {
 
     /** One stream to one endpoint. It ignores all events once it is no longer the current call. */
     private final class Call extends ClientCall.Listener<FollowResponse> {
-        private final int position;
+        private final Endpoint endpoint;
         private final ClientCall<FollowRequest, FollowResponse> stream;
         private Deadline heartbeatDeadline = nextHeartbeatDeadline();
         private boolean responded;
 
-        Call(int position) {
-            this.position = position;
-            this.stream = connections
-                    .to(connections.endpoints().get(position))
-                    .newCall(LogGrpc.getFollowMethod(), CallOptions.DEFAULT);
+        Call(Endpoint endpoint) {
+            this.endpoint = endpoint;
+            this.stream = connections.to(endpoint).newCall(LogGrpc.getFollowMethod(), CallOptions.DEFAULT);
         }
 
         void start() {
             call = this;
-            stream.start(this, new Metadata());
+            stream.start(this, headers.get());
             // Each subscription acknowledges its pages, so the stream needs no flow control of its own.
             stream.request(Integer.MAX_VALUE);
             List.copyOf(subscriptions.values()).forEach(subscription -> subscription.create(this));
@@ -538,7 +540,7 @@ public final class FollowStream implements AutoCloseable {
                     && connections.mayReauthenticate(response.getError().getMessage())) {
                 failed(status);
             } else {
-                subscription.onRejected(connections.failureAt(position, status, true, false));
+                subscription.onRejected(connections.failureAt(endpoint, status, true, false));
             }
         }
 
@@ -549,13 +551,13 @@ public final class FollowStream implements AutoCloseable {
 
         private void failed(Status status) {
             cancel();
-            CairnException why = connections.failureAt(position, status, responded, false);
+            CairnException why = connections.failureAt(endpoint, status, responded, false);
             if (!reauthenticated && connections.mayReauthenticate(status)) {
                 reauthenticated = true;
                 reopen();
             } else if (why.isTransient() || why.kind() == Kind.INTERNAL) {
                 List.copyOf(subscriptions.values()).forEach(subscription -> subscription.endUnlessAccepted(why));
-                connections.failOver(position);
+                connections.failOver(endpoint);
                 reopen();
             } else {
                 endAll(why);

@@ -1,11 +1,11 @@
 package io.cairn.client.internal;
 
+import io.cairn.api.channel.Endpoint;
 import io.cairn.api.etcd.MaintenanceGrpc;
 import io.cairn.api.etcd.StatusRequest;
 import io.cairn.api.etcd.StatusResponse;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.stream.IntStream;
 
 /**
  * Switches a client to the leader's endpoint if the client keeps appending records or submitting commands. This saves
@@ -29,10 +29,10 @@ public final class LeaderSearch {
         this.calls = calls;
     }
 
-    /** Counts a write, and starts a search if one is due. Does not block. */
+    /** Counts a write, and starts a search if one is due. Does not block. A single endpoint may be a proxy, so it is kept. */
     public void written() {
-        if (calls.connections().endpoints().size() > 1 && isDue()) {
-            int current = calls.connections().current();
+        if (calls.connections().given().size() > 1 && isDue()) {
+            Endpoint current = calls.connections().current();
             status(current).thenAccept(status -> search(current, status));
         }
     }
@@ -51,26 +51,25 @@ public final class LeaderSearch {
      * Switches to the endpoint of the leader that the current peer reports. Another peer's claim alone is not enough,
      * because a partitioned peer may still consider itself the leader.
      */
-    private void search(int current, StatusResponse ours) {
+    private void search(Endpoint current, StatusResponse ours) {
         long leader = ours.getLeader();
         if (leader == 0 || leader == ours.getHeader().getMemberId()) {
             return;
         }
-        IntStream.range(0, calls.connections().endpoints().size())
-                .filter(other -> other != current)
+        calls.connections().endpoints().stream()
+                .filter(other -> !other.equals(current))
                 .forEach(other -> status(other).thenAccept(theirs -> {
                     if (theirs.getHeader().getMemberId() == leader && theirs.getLeader() == leader) {
-                        calls.connections().move(current, other);
+                        calls.connections().rotation().move(current, other);
                     }
                 }));
     }
 
     /** Requests the status of an endpoint. If the request fails, the client keeps its current endpoint. */
-    private CompletableFuture<StatusResponse> status(int position) {
-        String endpoint = calls.connections().endpoints().get(position).text();
+    private CompletableFuture<StatusResponse> status(Endpoint endpoint) {
         try {
             return calls.only(
-                    endpoint,
+                    endpoint.text(),
                     MaintenanceGrpc.getStatusMethod(),
                     StatusRequest.getDefaultInstance(),
                     false,

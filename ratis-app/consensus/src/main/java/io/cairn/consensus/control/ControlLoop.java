@@ -6,6 +6,7 @@ import io.cairn.consensus.SpareStatus;
 import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.health.HealthLimits;
 import io.cairn.consensus.health.HealthMonitor;
+import io.cairn.consensus.membership.LeaderTransfers;
 import io.cairn.consensus.membership.MemberService;
 import io.cairn.consensus.membership.SpareMonitor;
 import io.cairn.consensus.membership.TakeoverPolicy;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -45,6 +47,7 @@ public final class ControlLoop {
     private final HealthMonitor monitor;
     private final MemberChanges raft;
     private final MemberService members;
+    private final LeaderTransfers transfers;
     private final HealthLimits limits;
     private final Clock clock;
     private final Threads threads;
@@ -59,17 +62,20 @@ public final class ControlLoop {
     private long clockOffsetMillis;
 
     private volatile SpareStatus spareStatus = SpareStatus.of(0);
+    private volatile String preference = "";
 
     public ControlLoop(
             HealthMonitor monitor,
             MemberChanges raft,
             MemberService members,
+            LeaderTransfers transfers,
             HealthLimits limits,
             Clock clock,
             Threads threads) {
         this.monitor = monitor;
         this.raft = raft;
         this.members = members;
+        this.transfers = transfers;
         this.limits = limits;
         this.clock = clock;
         this.threads = threads;
@@ -87,6 +93,11 @@ public final class ControlLoop {
         return spareStatus;
     }
 
+    /** Returns why a voter with a higher priority did not lead at the last tick; empty if there is none. Thread-safe. */
+    public String preference() {
+        return preference;
+    }
+
     private void run() {
         boolean idle = false;
         try {
@@ -100,6 +111,7 @@ public final class ControlLoop {
     private boolean tick() {
         ClusterHealth health = monitor.observe();
         leadership.decide(health).ifPresent(this::start);
+        preference = leadership.explainPreference(health);
         raft.permitHeartbeats(new HeartbeatPermit(
                 leadership.firstTerm(), clock.nanoTime() + limits.stall().toNanos()));
         spares.decide(health).ifPresent(members::start);
@@ -112,16 +124,29 @@ public final class ControlLoop {
     }
 
     private void start(LeaderAction action) {
-        if (action instanceof LeaderAction.Transfer transfer) {
-            raft.transfer(transfer.successor(), limits.electionTimeout());
-            threads.actions()
-                    .execute(() -> LOG.warn(
-                            "transferring leadership to {}: {}",
-                            Long.toHexString(transfer.successor()),
-                            action.reason()));
-        } else if (steppingDown.isDone()) {
+        switch (action) {
+            case LeaderAction.Transfer(long successor, String reason) -> {
+                raft.transfer(successor, limits.electionTimeout());
+                log(LOG::warn, successor, reason);
+            }
+            case LeaderAction.Prefer(long successor, String reason) -> {
+                transfers.prefer(successor);
+                log(LOG::info, successor, reason);
+            }
+            case LeaderAction.StepDown(String reason) -> stepDown(reason);
+        }
+    }
+
+    private void log(Consumer<String> logger, long successor, String reason) {
+        threads.actions()
+                .execute(() ->
+                        logger.accept("transferring leadership to " + Long.toHexString(successor) + ": " + reason));
+    }
+
+    private void stepDown(String reason) {
+        if (steppingDown.isDone()) {
             steppingDown = raft.transfer(null, limits.electionTimeout());
-            threads.actions().execute(() -> LOG.warn("stepping down: {}", action.reason()));
+            threads.actions().execute(() -> LOG.warn("stepping down: {}", reason));
         }
     }
 

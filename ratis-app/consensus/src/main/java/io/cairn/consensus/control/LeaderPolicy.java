@@ -41,6 +41,7 @@ final class LeaderPolicy {
     private static final Duration YIELD_INTERVAL = Duration.ofSeconds(10);
 
     private final HealthLimits limits;
+    private final LeaderPreference preference;
     private ClusterHealth previous;
 
     /** The accumulated time for which this leader has been behind. It decreases while work completes in time. */
@@ -62,6 +63,7 @@ final class LeaderPolicy {
 
     LeaderPolicy(HealthLimits limits, ClusterHealth first) {
         this.limits = limits;
+        this.preference = new LeaderPreference(limits);
         this.previous = first;
     }
 
@@ -73,6 +75,11 @@ final class LeaderPolicy {
     /** Returns whether this leader was slower than a majority at the last decision. */
     boolean isBehind() {
         return wasBehind;
+    }
+
+    /** See {@link LeaderPreference#explain}. */
+    String explainPreference(ClusterHealth health) {
+        return preference.explain(health);
     }
 
     Optional<LeaderAction> decide(ClusterHealth health) {
@@ -107,7 +114,7 @@ final class LeaderPolicy {
                     "no progress for " + limits.stall().toMillis()
                             + " ms, and no proof that the other members are as slow; run `cairn doctor`");
         }
-        return compare(health).or(() -> yieldForSpace(health));
+        return compare(health).or(() -> yieldForSpace(health)).or(() -> preference.decide(health));
     }
 
     private Optional<LeaderAction> stepDown(ClusterHealth health, String reason) {

@@ -233,6 +233,10 @@ public final class DataDirectory implements AutoCloseable {
      */
     private static void requireNoForeignFiles(Path path) throws IOException, StartRefusedException {
         List<String> others = contents(path);
+        if (new DirectorySwap(path).isInterrupted()) {
+            throw new StartRefusedException(
+                    "the recovery of " + path + " has not finished; repeat `cairn recover standby`");
+        }
         if (others.equals(List.of(RESTORED))) {
             throw new StartRefusedException(
                     "a restore into the data directory " + path + " has not finished; wait for it, or run it again");

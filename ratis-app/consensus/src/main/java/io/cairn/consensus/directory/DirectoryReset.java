@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * subdirectory, because the data directory itself may be a mount point.
  */
 public final class DirectoryReset {
-    private static final String PREFIX = "before-reset-";
+    static final String PREFIX = "before-reset-";
 
     private DirectoryReset() {}
 

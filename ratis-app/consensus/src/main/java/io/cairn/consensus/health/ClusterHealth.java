@@ -3,8 +3,10 @@ package io.cairn.consensus.health;
 import io.cairn.common.Majority;
 import io.cairn.consensus.raft.RaftState;
 import io.cairn.store.cluster.ClusterState;
+import io.cairn.store.model.Alarm;
 import io.cairn.store.model.Configuration;
 import io.cairn.store.model.Configuration.Participant;
+import java.util.Collection;
 import java.util.Comparator;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,12 +64,13 @@ public record ClusterHealth(
 
     /** Returns the other voters that match, with the best successor of this leader first. */
     public List<Long> successors(Predicate<MemberHealth> matches) {
-        Comparator<MemberHealth> fitness = Comparator.comparing(MemberHealth::isAvailable)
-                .thenComparing(MemberHealth::hasSpace)
-                .thenComparingLong(MemberHealth::matchIndex);
+        Comparator<Long> fitness = Comparator.comparing((Long id) -> member(id).isAvailable())
+                .thenComparing(id -> member(id).hasSpace())
+                .thenComparingInt(id -> isUnderMaintenance(id) ? -1 : member(id).leaderPriority())
+                .thenComparingLong(id -> member(id).matchIndex());
         return voters(matches).stream()
                 .filter(id -> id != ownId)
-                .sorted(Comparator.comparing(this::member, fitness.reversed()))
+                .sorted(fitness.reversed())
                 .toList();
     }
 
@@ -81,6 +84,22 @@ public record ClusterHealth(
         }
         int now = tolerated(configuration.current());
         return configuration.isStable() ? now : Math.min(now, tolerated(configuration.previous()));
+    }
+
+    public boolean isUnderMaintenance(long id) {
+        return cluster.spareTable().maintenance().contains(id);
+    }
+
+    /** Returns whether members disagree about the data. The operator then chooses the leader, whose data wins. */
+    public boolean isDataDisputed() {
+        return cluster.alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT);
+    }
+
+    /** Returns the zones of these voters, as far as the leader knows them. */
+    public Zones zones(Collection<Long> voters) {
+        return new Zones(voters.stream()
+                .map(id -> member(id).condition().placement().zone())
+                .toList());
     }
 
     private int tolerated(List<Participant> participants) {

@@ -1,5 +1,6 @@
 package io.cairn.consensus.health;
 
+import io.cairn.consensus.Placement;
 import io.cairn.protocol.TermResponse;
 import java.time.Duration;
 
@@ -18,9 +19,15 @@ public record Condition(
         boolean applyStalled,
         boolean blocked,
         boolean lacksSpace,
-        Duration sync) {
+        Duration sync,
+        Placement placement) {
     /** The condition of a member that has not reported any. */
-    public static final Condition UNKNOWN = new Condition(false, false, false, false, false, Duration.ZERO);
+    public static final Condition UNKNOWN = unknown(Placement.NONE);
+
+    /** Returns the condition of a member that has reported nothing lately. */
+    static Condition unknown(Placement placement) {
+        return new Condition(false, false, false, false, false, Duration.ZERO, placement);
+    }
 
     static Condition of(TermResponse response) {
         return new Condition(
@@ -29,7 +36,8 @@ public record Condition(
                 response.getApplyStalled(),
                 response.getBlocked(),
                 response.getLacksSpace(),
-                Duration.ofMillis(response.getSyncMillis()));
+                Duration.ofMillis(response.getSyncMillis()),
+                Gossip.placement(response.getPlacement()));
     }
 
     /** Returns a response that carries this condition. */
@@ -40,6 +48,7 @@ public record Condition(
                 .setApplyStalled(applyStalled)
                 .setBlocked(blocked)
                 .setLacksSpace(lacksSpace)
-                .setSyncMillis(sync.toMillis());
+                .setSyncMillis(sync.toMillis())
+                .setPlacement(Gossip.message(placement));
     }
 }

@@ -69,11 +69,13 @@ public final class EstimateService {
                                         monitor.condition().toResponse()))));
         service.serve(
                 CallCase.PING,
-                call -> CompletableFuture.completedFuture(
-                        PeerResponse.newBuilder().setPing(PingResponse.getDefaultInstance())));
+                call -> CompletableFuture.completedFuture(PeerResponse.newBuilder()
+                        .setPing(PingResponse.newBuilder()
+                                .setZone(local.placement().zone()))));
     }
 
     private CompletableFuture<EstimateResponse.Builder> estimate(long leader, EstimateRequest request) {
+        monitor.learn(request);
         ClusterHealth health = monitor.latest();
         EstimateResponse.Builder response = EstimateResponse.newBuilder();
         if (!health.configuration().hasVoter(health.ownId())) {

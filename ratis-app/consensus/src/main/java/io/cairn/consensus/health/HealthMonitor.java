@@ -1,10 +1,12 @@
 package io.cairn.consensus.health;
 
+import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.Stalls;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.MemberChanges;
 import io.cairn.consensus.raft.ReplicationState;
+import io.cairn.protocol.EstimateRequest;
 import io.cairn.store.model.Configuration;
 import java.time.Duration;
 import java.util.HashMap;
@@ -20,6 +22,7 @@ public final class HealthMonitor {
     private final MemberChanges raft;
     private final LocalSignals local;
     private final MemberReports reports;
+    private final Gossip gossip;
     private final HealthLimits limits;
     private final Clock clock;
 
@@ -44,7 +47,8 @@ public final class HealthMonitor {
         this.ownId = ownId;
         this.raft = raft;
         this.local = local;
-        this.reports = new MemberReports(raft, calls, limits, clock);
+        this.gossip = new Gossip(ownId, local::placement);
+        this.reports = new MemberReports(raft, calls, gossip, limits, clock);
         this.limits = limits;
         this.clock = clock;
 
@@ -73,7 +77,8 @@ public final class HealthMonitor {
                 stalls.apply().compareTo(limits.silenceMax()) >= 0,
                 own.eventLoopNanos() >= limits.silenceMax().toNanos(),
                 local.exceedsQuota() || !local.hasSpace(ownId),
-                stalls.sync());
+                stalls.sync(),
+                local.placement());
     }
 
     /** Measures this peer, and reads all signals. Only the tick of the control loop may call this method. */
@@ -206,5 +211,14 @@ public final class HealthMonitor {
     /** Asks a member for its condition now, and completes with whether it has responded. */
     CompletableFuture<Boolean> requestCondition(long id, Duration timeout) {
         return reports.requestCondition(id, timeout);
+    }
+
+    /** See {@link io.cairn.consensus.Replica#sharedSecret}. */
+    public Bytes sharedSecret() {
+        return gossip.secret();
+    }
+
+    void learn(EstimateRequest request) {
+        gossip.learn(request);
     }
 }

@@ -1,11 +1,14 @@
 package io.cairn.consensus.health;
 
+import io.cairn.consensus.Placement;
 import io.cairn.consensus.Stalls;
 import io.cairn.store.cluster.ClusterState;
 import java.time.Duration;
 
 /** What this peer's components know of its health. Thread-safe. No method blocks, logs or accesses the disk. */
 public interface LocalSignals {
+    Placement placement();
+
     /** Returns the index of the last entry that is applied. */
     long appliedIndex();
 

@@ -75,6 +75,10 @@ public record MemberHealth(
         return silenceNanos >= time.toNanos();
     }
 
+    public int leaderPriority() {
+        return condition.placement().leaderPriority();
+    }
+
     public boolean isAvailable() {
         return problem().isEmpty();
     }

@@ -39,6 +39,7 @@ final class MemberReports {
 
     private final MemberChanges raft;
     private final PeerCalls calls;
+    private final Gossip gossip;
     private final HealthLimits limits;
     private final Clock clock;
     private final Map<Long, Report> reports = new ConcurrentHashMap<>();
@@ -49,7 +50,8 @@ final class MemberReports {
 
     private final Set<Long> asked = ConcurrentHashMap.newKeySet();
 
-    MemberReports(MemberChanges raft, PeerCalls calls, HealthLimits limits, Clock clock) {
+    MemberReports(MemberChanges raft, PeerCalls calls, Gossip gossip, HealthLimits limits, Clock clock) {
+        this.gossip = gossip;
         this.raft = raft;
         this.calls = calls;
         this.limits = limits;
@@ -59,7 +61,9 @@ final class MemberReports {
     /** Returns a member's condition, unless it is out of date. */
     Condition condition(long member) {
         Stated stated = conditions.get(member);
-        return stated != null && isRecent(stated.nanos()) ? stated.condition() : Condition.UNKNOWN;
+        return stated != null && isRecent(stated.nanos())
+                ? stated.condition()
+                : Condition.unknown(gossip.placementOf(member));
     }
 
     /** Returns a member's estimate, or null if it has sent no recent one in this term. */
@@ -115,7 +119,12 @@ final class MemberReports {
                 .setProposalBytes(proposalBytes())
                 .setSlowCalls(hasSlowCalls(lastResponse(member)));
         long askedNanos = clock.nanoTime();
-        calls.quickCall(member, PeerRequest.newBuilder().setEstimate(request), limits.stall())
+        calls.quickCall(
+                        member,
+                        PeerRequest.newBuilder()
+                                .setEstimate(gossip.addTo(
+                                        request, health.configuration().memberIds())),
+                        limits.stall())
                 .thenApply(PeerResponse::getEstimate)
                 .whenComplete((response, failure) -> {
                     long now = clock.nanoTime();
@@ -173,6 +182,8 @@ final class MemberReports {
     }
 
     private void stated(long member, TermResponse response) {
-        conditions.put(member, new Stated(Condition.of(response), clock.nanoTime()));
+        Condition condition = Condition.of(response);
+        gossip.reported(member, condition.placement());
+        conditions.put(member, new Stated(condition, clock.nanoTime()));
     }
 }

@@ -65,6 +65,7 @@ final class ChangePlanner {
             case MemberChange.Replace replace -> replace(replace.id(), replace.by());
             case MemberChange.Update update -> update(update);
         }
+        health.zones(voters.ids()).risk().ifPresent(risk -> descriptions.add("afterwards, " + risk));
         return new Plan(descriptions, quorums, refusal);
     }
 

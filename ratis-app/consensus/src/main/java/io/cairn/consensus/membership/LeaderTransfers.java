@@ -9,7 +9,6 @@ import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.health.HealthLimits;
 import io.cairn.consensus.health.MemberCheck;
 import io.cairn.consensus.raft.MemberChanges;
-import io.cairn.store.model.Alarm;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +55,16 @@ public record LeaderTransfers(
         });
     }
 
+    /** Transfers leadership to a preferred voter if it takes a fresh entry. Writes pause for an election timeout at most. */
+    public void prefer(long member) {
+        long term = raft.term();
+        members.check(List.of(member)).thenAccept(health -> {
+            if (health.leaderTerm() == term && health.member(member).isAvailable()) {
+                raft.transfer(member, limits.electionTimeout());
+            }
+        });
+    }
+
     /**
      * Tries the voters that respond, best successor first, so that the cluster need not wait for an election timeout. Blocks
      * until another peer is the leader or no successor is left.
@@ -79,20 +88,15 @@ public record LeaderTransfers(
 
     /**
      * Rejects a member whose disk is clearly slower than the leader's. Writes would wait for several of its syncs
-     * during the transfer, and then again until it had given up the leadership.
+     * during the transfer, and then again until it had given up the leadership. During a dispute, writes are rejected anyway, and the member with the correct data has to become the leader.
      */
     private Optional<String> slowDisk(ClusterHealth health, long member) {
         Duration sync = health.member(member).condition().sync();
         Duration ownSync = health.local().stalls().sync();
-        if (ownSync.isZero() || !limits.isClearlyBehind(sync.toNanos(), ownSync.toNanos()) || isDataDisputed(health)) {
+        if (ownSync.isZero() || !limits.isClearlyBehind(sync.toNanos(), ownSync.toNanos()) || health.isDataDisputed()) {
             return Optional.empty();
         }
         return Optional.of("has a much slower disk than the leader: a sync takes at least " + sync.toMillis() + " ms");
-    }
-
-    /** During a dispute, writes are rejected anyway, and the member with the correct data has to become the leader. */
-    private static boolean isDataDisputed(ClusterHealth health) {
-        return health.cluster().alarms().stream().anyMatch(alarm -> alarm.type() == Alarm.Type.CORRUPT);
     }
 
     private static CompletableFuture<Result> refuse(String detail) {

@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /** Looks up members in the applied state, which can be an entry or two behind the configuration in the Raft log. */
-record MemberTable(ClusterState state) {
+public record MemberTable(ClusterState state) {
     Optional<Member> member(long id) {
         return state.members().stream().filter(member -> member.id() == id).findFirst();
     }
@@ -37,7 +37,7 @@ record MemberTable(ClusterState state) {
      * Returns a name for the member in messages. This is its published name, or else the name that it was added with,
      * or else its id.
      */
-    String label(long id) {
+    public String label(long id) {
         return Optional.of(publishedName(id))
                 .filter(name -> !name.isEmpty())
                 .or(() -> invitation(id).map(Invitation::name))

@@ -45,6 +45,10 @@ public enum MetricFamily {
             Type.GAUGE,
             "How far the peer's clock is ahead of the cluster time. Negative if it is behind, and 0 if the skew is"
                     + " unknown."),
+    LEARNER_LAG_SECONDS(
+            "cairn_learner_lag_seconds",
+            Type.GAUGE,
+            "A learner has all writes that are older than this. 0 on a voter."),
     TIME_STANDSTILL_SECONDS(
             "cairn_time_standstill_seconds",
             Type.GAUGE,

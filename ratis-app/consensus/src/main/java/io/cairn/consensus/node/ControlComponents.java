@@ -39,6 +39,7 @@ record ControlComponents(
         var check = new FreshEntryCheck(monitor, raft, proposer, clock, tasks);
         var changes = new MemberService(
                 new MemberChangeExecutor(raft, check, signals::cluster, proposer, calls, options.maxLearners(), tasks));
+        var transfers = new LeaderTransfers(context.id(), raft, check, limits, clock, tasks);
         var threads = new ControlLoop.Threads(
                 context.threads().timer(), tasks, context.threads().periodic());
 
@@ -58,7 +59,7 @@ record ControlComponents(
         return new ControlComponents(
                 signals.probe(),
                 monitor,
-                new ControlLoop(monitor, raft, changes, limits, clock, threads),
+                new ControlLoop(monitor, raft, changes, transfers, limits, clock, threads),
                 new MemberCalls(
                         context.id(),
                         raft,
@@ -69,7 +70,7 @@ record ControlComponents(
                         signals::cluster,
                         clock,
                         tasks),
-                new LeaderTransfers(context.id(), raft, check, limits, clock, tasks));
+                transfers);
     }
 
     /** Call once the peer port is open. */

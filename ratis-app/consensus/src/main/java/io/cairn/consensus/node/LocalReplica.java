@@ -1,5 +1,6 @@
 package io.cairn.consensus.node;
 
+import io.cairn.common.Bytes;
 import io.cairn.consensus.AppliedRaftLog;
 import io.cairn.consensus.DiskHeadroom;
 import io.cairn.consensus.DiskSpace.Level;
@@ -8,12 +9,14 @@ import io.cairn.consensus.Replica;
 import io.cairn.consensus.ReplicaStatus;
 import io.cairn.consensus.Role;
 import io.cairn.consensus.SnapshotControl;
-import io.cairn.consensus.SpareStatus;
 import io.cairn.consensus.Stalls;
+import io.cairn.consensus.Topology;
 import io.cairn.consensus.UnavailableException;
+import io.cairn.consensus.control.ControlLoop;
 import io.cairn.consensus.health.ClusterHealth;
 import io.cairn.consensus.health.HealthLimits;
 import io.cairn.consensus.health.HealthMonitor;
+import io.cairn.consensus.health.Zones;
 import io.cairn.consensus.propose.ProposalLimits;
 import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.ratis.RatisLog;
@@ -24,6 +27,7 @@ import io.cairn.store.model.Versions;
 import io.cairn.store.snapshot.SnapshotStore;
 import java.io.IOException;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -40,7 +44,7 @@ record LocalReplica(
         StorageComponents storage,
         RequestPath requests,
         HealthMonitor monitor,
-        Supplier<SpareStatus> spares,
+        ControlLoop loop,
         Versions supported,
         Supplier<String> waitingFor)
         implements Replica {
@@ -147,7 +151,9 @@ record LocalReplica(
                 storage.snapshots().control().list().stream().findFirst().orElse(null),
                 health.toleratedFailures(),
                 followers(health),
-                spares.get(),
+                loop.spares(),
+                topology(health),
+                role() == Role.LISTENER ? requests.learnerLag().get() : Optional.empty(),
                 notReady(stalls, noSpace),
                 storage.disk().space(),
                 stalls,
@@ -242,6 +248,15 @@ record LocalReplica(
         return lag > READY_LAG_MAX ? "has " + lag + " entries to apply" : "";
     }
 
+    private Topology topology(ClusterHealth health) {
+        Zones zones = health.zones(health.configuration().voterIds());
+        return new Topology(
+                health.leads() ? health.successors(_ -> true) : List.of(),
+                loop.preference(),
+                zones.risk().orElse(""),
+                zones.areSeveral());
+    }
+
     private List<FollowerStatus> followers(ClusterHealth health) {
         return health.configuration().memberIds().stream()
                 .filter(id -> health.leads() && id != memberId())
@@ -255,5 +270,10 @@ record LocalReplica(
                 .map(Member::name)
                 .findFirst()
                 .orElse(Long.toHexString(id));
+    }
+
+    @Override
+    public Bytes sharedSecret() {
+        return monitor.sharedSecret();
     }
 }

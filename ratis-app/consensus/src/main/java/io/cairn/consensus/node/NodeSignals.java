@@ -1,5 +1,6 @@
 package io.cairn.consensus.node;
 
+import io.cairn.consensus.Placement;
 import io.cairn.consensus.apply.Applier;
 import io.cairn.consensus.disk.DiskProbe;
 import io.cairn.consensus.health.LocalSignals;
@@ -80,5 +81,10 @@ record NodeSignals(
     @Override
     public void runOnEventLoop(Runnable task) {
         context.threads().eventLoop().execute(task);
+    }
+
+    @Override
+    public Placement placement() {
+        return context.options().placement();
     }
 }

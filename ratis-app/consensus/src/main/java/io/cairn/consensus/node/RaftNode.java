@@ -131,7 +131,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
                 storage,
                 requests,
                 control.monitor(),
-                control.loop()::spares,
+                control.loop(),
                 features.supported(),
                 bootstrap::waitingFor);
         context.serve(CallCase.REMOVED, new RemovalListener(this::removed, context.tasks()));
@@ -197,6 +197,7 @@ public final class RaftNode implements Consensus, AutoCloseable {
     private void startAsMember(long storedIndex) {
         storage.start();
         requests.clock().start();
+        requests.learnerLag().start();
         Identity identity = context.directory().identity();
         HelloClient hello = identity.helloClient(
                 context.controlCalls(), context.options().address().advertised());

@@ -10,6 +10,7 @@ import io.cairn.consensus.propose.GroupCommit;
 import io.cairn.consensus.propose.ProposeService;
 import io.cairn.consensus.propose.Proposer;
 import io.cairn.consensus.ratis.RatisLog;
+import io.cairn.consensus.read.LearnerLag;
 import io.cairn.consensus.read.LinearizableReads;
 import io.cairn.consensus.read.ReadIndex;
 import io.cairn.consensus.snapshot.SnapshotSchedule;
@@ -18,6 +19,7 @@ import io.cairn.consensus.time.Ticker;
 import io.cairn.consensus.transport.EventLoops;
 import io.cairn.consensus.version.VersionGate;
 import io.cairn.protocol.PeerRequest.CallCase;
+import java.time.Duration;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
@@ -30,6 +32,7 @@ record RequestPath(
         Proposer proposer,
         ReadIndex readIndex,
         LinearizableReads reads,
+        LearnerLag learnerLag,
         VersionGate gate) {
 
     /** @param hasJoined whether this peer has bootstrapped or joined its cluster */
@@ -84,6 +87,12 @@ record RequestPath(
                 local,
                 context.tasks(),
                 EventLoops::afterReading));
+        var learnerLag = new LearnerLag(
+                reads,
+                () -> raft.configuration().hasVoter(context.id()),
+                () -> Duration.ofMillis(Math.max(
+                        0, local.currentTimeMillis() - context.store().cluster().timeMillis())),
+                context.tasks());
         var gate = new VersionGate(() -> context.store().cluster().versions().cluster(), reads::linearizable, proposer);
 
         LongSupplier now = () ->
@@ -94,6 +103,6 @@ record RequestPath(
         listeners.add(ticker);
         context.serve(CallCase.CLOCK, clock);
         context.serve(CallCase.PROPOSE, new ProposeService(groupCommit, storage.snapshots()::isRaftLogFull));
-        return new RequestPath(clock, lag, groupCommit, forwarder, proposer, readIndex, reads, gate);
+        return new RequestPath(clock, lag, groupCommit, forwarder, proposer, readIndex, reads, learnerLag, gate);
     }
 }

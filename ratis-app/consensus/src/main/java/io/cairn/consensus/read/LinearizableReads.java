@@ -10,6 +10,7 @@ import io.cairn.consensus.raft.AppliedIndex;
 import io.cairn.consensus.read.ReadRound.WaitingRead;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -26,6 +27,9 @@ import java.util.function.BooleanSupplier;
 public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     /** A request for a read index, and the term in which it was sent. */
     private record Request(long term, CompletableFuture<Long> index) {}
+
+    /** No log has a control character in its name. */
+    private static final List<String> NO_LOGS = List.of("\0");
 
     private final AppliedIndex applied;
     private final ReadIndex readIndex;
@@ -102,6 +106,21 @@ public final class LinearizableReads implements ReadBarrier, AutoCloseable {
     public CompletableFuture<Long> heartbeat(List<String> logPrefixes) {
         subscribedPrefixes = logPrefixes;
         return enqueue(ReadLimits.REQUEST_TIMEOUT);
+    }
+
+    /** Renews the proof of the local state's age without counting as a reader. Completes once that index is applied. */
+    CompletableFuture<?> probe() {
+        long requested = freshness.now();
+        List<String> prefixes = subscribedPrefixes;
+        return readIndex
+                .fromLeader(prefixes.isEmpty() ? NO_LOGS : prefixes)
+                .thenCompose(applied::reach)
+                .thenRun(() -> freshness.proved(requested));
+    }
+
+    /** Returns the time since the local state was last known to be up to date; empty if it never was. */
+    Optional<Duration> age() {
+        return Optional.ofNullable(freshness.age(freshness.proof()));
     }
 
     private CompletableFuture<Long> barrier(Duration timeout) {

@@ -68,6 +68,7 @@ public final class SnapshotFetcher implements SnapshotInstaller, AutoCloseable {
     record Receiver(
             long id,
             String name,
+            String zone,
             RaftState raft,
             Path directory,
             LongSupplier freeBytes,
@@ -97,7 +98,7 @@ public final class SnapshotFetcher implements SnapshotInstaller, AutoCloseable {
                 self.raft()::term,
                 TransferLimits.REREAD_BYTES_MAX,
                 clock);
-        this.sources = new SnapshotSources(self.id());
+        this.sources = new SnapshotSources(self.id(), self.zone());
         this.space = new SpaceCheck(self.freeBytes(), clock);
         this.backoff = new FetchBackoff(clock);
     }

@@ -6,6 +6,7 @@ import io.cairn.store.model.Configuration.Participant;
 import java.net.SocketTimeoutException;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -13,14 +14,16 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
-/** Chooses snapshot sources, preferring followers to keep load off the leader. Not thread-safe. */
+/** Chooses snapshot sources, preferring this peer's zone, and then followers to keep load off the leader. Not thread-safe. */
 final class SnapshotSources {
     private final long ownId;
+    private final String ownZone;
 
     /** The sender of the partial or not yet installed snapshot, or null. */
     private @Nullable Long partialFrom;
 
-    SnapshotSources(long ownId) {
+    SnapshotSources(long ownId, String ownZone) {
+        this.ownZone = ownZone;
         this.ownId = ownId;
     }
 
@@ -50,10 +53,12 @@ final class SnapshotSources {
             // Spread concurrent receivers across sources.
             Collections.rotate(order, (int) Long.remainderUnsigned(ownId, order.size()));
         }
-        List<Long> silent = silent(order, calls.among(members));
-        order.removeAll(silent);
         order.add(leader);
-        order.addAll(silent);
+        PeerCalls among = calls.among(members);
+        Map<Long, CompletableFuture<Reach>> reach = new HashMap<>();
+        order.forEach(peer -> reach.put(peer, reach(peer, peer == leader, among)));
+        order.sort(Comparator.comparing(
+                peer -> Objects.requireNonNull(reach.get(peer)).join()));
         Long first = partialFrom;
         if (first != null && order.remove(first)) {
             order.add(0, first);
@@ -61,18 +66,28 @@ final class SnapshotSources {
         return order;
     }
 
-    private static List<Long> silent(List<Long> followers, PeerCalls calls) {
-        Map<Long, CompletableFuture<Boolean>> timedOut = new HashMap<>();
-        for (long follower : followers) {
-            timedOut.put(
-                    follower,
-                    calls.ping(follower, TransferLimits.PING_BYTES, TransferLimits.PING_TIMEOUT)
-                            .handle((response, failure) -> isTimeout(failure)));
+    /** In the order of preference. */
+    private enum Reach {
+        SAME_ZONE,
+        ELSEWHERE,
+        SILENT
+    }
+
+    /** The leader has just called, so it is pinged only for its zone. */
+    private CompletableFuture<Reach> reach(long peer, boolean isLeader, PeerCalls calls) {
+        if (isLeader && ownZone.isEmpty()) {
+            return CompletableFuture.completedFuture(Reach.ELSEWHERE);
         }
-        return followers.stream()
-                .filter(follower ->
-                        Objects.requireNonNull(timedOut.get(follower)).join())
-                .toList();
+        return calls.ping(peer, TransferLimits.PING_BYTES, TransferLimits.PING_TIMEOUT)
+                .handle((response, failure) -> {
+                    if (failure != null) {
+                        return isTimeout(failure) && !isLeader ? Reach.SILENT : Reach.ELSEWHERE;
+                    }
+                    return !ownZone.isEmpty()
+                                    && ownZone.equals(response.getPing().getZone())
+                            ? Reach.SAME_ZONE
+                            : Reach.ELSEWHERE;
+                });
     }
 
     /** Returns whether a ping timed out. Other failures do not count, because they are quick. */

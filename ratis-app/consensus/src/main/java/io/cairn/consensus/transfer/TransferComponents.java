@@ -54,7 +54,14 @@ public final class TransferComponents implements AutoCloseable {
         sender = new SnapshotService(source, outgoing, snapshotter, clock, new PooledScheduler("snapshot-sender"));
         TransferSpace space = TransferSpace.of(options.disk(), options.dataDir());
         var receiver = new SnapshotFetcher.Receiver(
-                network.ownId(), options.name(), raft, incoming, space::bytes, BlockCheck.STORE, failStop);
+                network.ownId(),
+                options.name(),
+                options.placement().zone(),
+                raft,
+                incoming,
+                space::bytes,
+                BlockCheck.STORE,
+                failStop);
         fetcher = new SnapshotFetcher(
                 receiver, state, network.calls(), snapshotter, clock, new PooledScheduler("snapshot-fetcher"));
         sender.register(network.service());

@@ -4,6 +4,7 @@ import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.MemberControl.MemberChangeException;
+import io.cairn.consensus.Placement;
 import io.cairn.store.cluster.SetMaintenance;
 import io.cairn.store.cluster.SetSpare;
 import io.cairn.store.command.Command;
@@ -63,6 +64,13 @@ final class Commands {
             case "promote" -> change(new MemberChange.Promote(id(words[1])));
             case "replace" -> change(new MemberChange.Replace(id(words[1]), id(words[2])));
             case "transfer" -> cluster.leader().ifPresent(leader -> report(leader.transfers.transfer(id(words[1]))));
+            case "why" -> cluster.events.add(cluster.leader().orElseThrow().loop.preference());
+            case "plan-remove" ->
+                cluster.leader()
+                        .orElseThrow()
+                        .members
+                        .plan(new MemberChange.Remove(id(words[1])))
+                        .thenAccept(plan -> cluster.events.add(plan.steps().getLast()));
             case "status" -> cluster.events.add(status());
             default -> throw new IllegalArgumentException(String.join(" ", words));
         }
@@ -85,6 +93,8 @@ final class Commands {
             case "snapshot" -> host.cutOff = value.equals("fetching");
             case "quota" -> host.overQuota = value.equals("exceeded");
             case "space" -> host.diskFull = value.equals("low");
+            case "priority" -> host.placement = new Placement(host.placement.zone(), Integer.parseInt(value));
+            case "zone" -> host.placement = new Placement(value, host.placement.leaderPriority());
             case "term-write" -> host.failsTermWrite = value.equals("fails");
             default -> throw new IllegalArgumentException(setting[0]);
         }

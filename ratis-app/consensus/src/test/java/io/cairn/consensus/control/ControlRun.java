@@ -53,6 +53,10 @@ final class ControlRun {
     private final List<String> transcript = new ArrayList<>();
     private final Set<Long> victims = new TreeSet<>();
     private long faultyTerms = 1;
+
+    /** The term in which the fault began. */
+    private long firstTerm = 1;
+
     private int voters;
     private boolean hasSpare;
 
@@ -87,9 +91,55 @@ final class ControlRun {
         execute("run " + random.nextInt(idle ? 14_000 : 2000) + "ms");
         if (random.nextInt(6) == 0) {
             equalFault(idle);
+        } else if (random.nextInt(4) == 0) {
+            recurringFault(idle);
         } else {
+            if (random.nextInt(3) == 0) {
+                prioritize();
+            }
             minorityFault(idle);
         }
+    }
+
+    /** Gives the voters random priorities, and returns the one with the highest, which must then become the leader. */
+    private long prioritize() {
+        long preferred = 1 + random.nextInt(voters);
+        for (long id = 1; id <= voters; id++) {
+            execute("set n" + id + " priority=" + (id == preferred ? 9 : random.nextInt(3)));
+        }
+        pass(10_000);
+        assertEquals(preferred, leader(), "the preferred voter does not lead");
+        firstTerm = term();
+        return preferred;
+    }
+
+    /** The preferred voter fails twice, and must get the leadership back each time. */
+    private void recurringFault(boolean idle) {
+        long preferred = prioritize();
+        if (idle) {
+            execute("write all 100 300ms");
+        }
+        String name = "n" + preferred;
+        victims.add(preferred);
+        if (hasSpare) {
+            execute("spare n" + (voters + 1) + " 60m");
+        }
+        String fault = oneOf(List.of("stop", "disk", "apply", "event-loop"));
+        for (int failure = 0; failure < 2; failure++) {
+            firstTerm = term();
+            execute(fault.equals("stop") ? "stop " + name : "set " + name + " " + fault + "=hung");
+            pass(12_000);
+            assertTrue(leader() != preferred, "the preferred voter leads although it has a fault");
+            execute(fault.equals("stop") ? "start " + name : "set " + name + " " + fault + "=ok");
+            for (int seconds = 0; leader() != preferred; seconds++) {
+                assertTrue(seconds < 30, "the preferred voter does not lead 30 s after its recovery");
+                pass(1000);
+            }
+        }
+    }
+
+    private long leader() {
+        return commands.cluster().leader().map(peer -> peer.host.id).orElse(0L);
     }
 
     private void equalFault(boolean idle) {
@@ -169,7 +219,7 @@ final class ControlRun {
                     .leader()
                     .filter(leader -> !victims.contains(leader.host.id))
                     .isPresent();
-            faultyTerms = Math.max(faultyTerms, term() - (healthyLeader ? 1 : 0));
+            faultyTerms = Math.max(faultyTerms, term() - firstTerm + (healthyLeader ? 0 : 1));
             Duration limit = WAIT_MAX.multipliedBy(Math.min(TERMS_MAX, faultyTerms));
             for (long voter : configuration().voterIds()) {
                 assertTrue(

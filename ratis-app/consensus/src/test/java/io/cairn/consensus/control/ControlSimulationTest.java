@@ -34,6 +34,7 @@ class ControlSimulationTest {
         A_CANDIDATE_HAS_A_DEADLINE("ratis.workaround.ElectionTimer", "return current != NO_TERM &&", "return false &&"),
         LINKS_ARE_COMPARED_UNDER_LOAD(
                 "health.EstimateService", "Math.max(LOAD_BYTES_MIN, 2 * bytes)", "Math.min(64 << 10, bytes)"),
+        PRIORITIES_MOVE_THE_LEADER("control.LeaderPreference", "fit.isEmpty() ||", "true ||"),
         A_HUNG_VOTER_IS_DOWN("health.MemberHealth", "|| condition.diskStalled() ||", "||");
 
         final String type;

@@ -1,5 +1,6 @@
 package io.cairn.consensus.control;
 
+import io.cairn.consensus.Placement;
 import io.cairn.consensus.raftmodel.ModelRaftLog;
 import io.cairn.store.state.StoreMetadata;
 import java.time.Duration;
@@ -39,6 +40,9 @@ final class Host {
     boolean overQuota;
     boolean diskFull;
     boolean failsTermWrite;
+
+    /** Takes effect at once, although a real peer needs a restart. */
+    Placement placement = Placement.NONE;
 
     final ModelRaftLog log = new ModelRaftLog();
     int applied;

@@ -2,6 +2,7 @@ package io.cairn.consensus.control;
 
 import io.cairn.common.concurrent.Clock;
 import io.cairn.common.concurrent.Scheduler;
+import io.cairn.consensus.Placement;
 import io.cairn.consensus.Proposals;
 import io.cairn.consensus.health.EstimateService;
 import io.cairn.consensus.health.FreshEntryCheck;
@@ -36,7 +37,7 @@ final class ModelPeer extends HostedRaft implements LocalSignals {
     final LeaderTransfers transfers;
     final PeriodicTasks periodic = new PeriodicTasks();
     private final PeerService service;
-    private final ControlLoop loop;
+    final ControlLoop loop;
     private long proposalBytes;
     private Long testWriteNanos;
     private Duration testWriteLatency = Duration.ZERO;
@@ -58,7 +59,13 @@ final class ModelPeer extends HostedRaft implements LocalSignals {
                 host.id, this, monitor::current, changes, calls, visible, this::cluster, clock, process);
         transfers = new LeaderTransfers(host.id, this, check, limits, clock, process);
         loop = new ControlLoop(
-                monitor, this, changes, limits, clock, new ControlLoop.Threads(new Timer(), process, periodic));
+                monitor,
+                this,
+                changes,
+                transfers,
+                limits,
+                clock,
+                new ControlLoop.Threads(new Timer(), process, periodic));
         new EstimateService(this, this, monitor, calls, limits, clock).register(service);
         service.serve(CallCase.MEMBER_CHANGE, changes);
         service.serve(
@@ -209,5 +216,10 @@ final class ModelPeer extends HostedRaft implements LocalSignals {
         public void close() {
             process.close();
         }
+    }
+
+    @Override
+    public Placement placement() {
+        return host.placement;
     }
 }

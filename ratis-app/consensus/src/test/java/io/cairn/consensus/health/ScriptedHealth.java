@@ -3,6 +3,7 @@ package io.cairn.consensus.health;
 import static org.junit.jupiter.api.Assertions.assertTrue;
 
 import io.cairn.common.concurrent.SimulatedTime;
+import io.cairn.consensus.Placement;
 import io.cairn.consensus.peer.PeerCalls;
 import io.cairn.consensus.raft.ReplicationState;
 import io.cairn.consensus.raft.ScriptedRaft;
@@ -148,5 +149,10 @@ public final class ScriptedHealth implements LocalSignals {
     /** Advances the time without a tick, as a pause of the process does. */
     public void pause(Duration duration) {
         time.advance(duration);
+    }
+
+    @Override
+    public Placement placement() {
+        return Placement.NONE;
     }
 }

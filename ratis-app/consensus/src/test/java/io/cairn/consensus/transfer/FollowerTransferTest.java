@@ -144,6 +144,7 @@ class FollowerTransferTest {
         var self = new SnapshotFetcher.Receiver(
                 1,
                 "n1",
+                "",
                 raft,
                 directory.resolve("receiver/incoming"),
                 () -> freeBytes,

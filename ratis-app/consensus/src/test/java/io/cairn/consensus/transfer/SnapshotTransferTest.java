@@ -100,6 +100,7 @@ class SnapshotTransferTest {
         var self = new SnapshotFetcher.Receiver(
                 1,
                 "n1",
+                "",
                 new ScriptedRaft(),
                 directory.resolve("follower/incoming"),
                 () -> Long.MAX_VALUE,

@@ -483,8 +483,9 @@ class LogReplicaIT {
                     .log(name)
                     .append(Stream.of("x", "y", "z").map(Bytes::utf8).toList());
             restored.stop("n1");
-            List<String> both =
-                    List.of(shared.endpoints().get(0), restored.endpoints().get(0));
+            // A client changes its cluster only for one that has most of its endpoints.
+            String next = restored.endpoints().get(0);
+            List<String> both = List.of(shared.endpoints().get(0), next, next.replace("127.0.0.1", "localhost"));
             try (CairnClient moving = CairnClient.builder(both).build();
                     LogReplica<Words> replica = LogReplica.open(moving, name, Words::new)) {
                 replica.submit("a");

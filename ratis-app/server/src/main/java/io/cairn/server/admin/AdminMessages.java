@@ -15,6 +15,7 @@ import io.cairn.api.admin.Snapshot;
 import io.cairn.api.admin.SpareStatus;
 import io.cairn.api.admin.Standing;
 import io.cairn.api.admin.Startup;
+import io.cairn.api.admin.Topology;
 import io.cairn.api.admin.Transfer;
 import io.cairn.api.admin.UserDataSize;
 import io.cairn.api.admin.VersionSet;
@@ -85,6 +86,15 @@ public final class AdminMessages {
                 .setDiskMs(stalls.disk().toMillis())
                 .setSyncMs(stalls.sync().toMillis())
                 .setApplyMs(stalls.apply().toMillis())
+                .build();
+    }
+
+    static Topology topology(io.cairn.consensus.Topology topology) {
+        return Topology.newBuilder()
+                .addAllSuccessors(topology.successors())
+                .setPreference(topology.preference())
+                .setZoneRisk(topology.zoneRisk())
+                .setSpansZones(topology.spansZones())
                 .build();
     }
 

@@ -59,6 +59,7 @@ import io.cairn.server.etcd.snapshotfile.BackupSource;
 import io.cairn.server.health.HealthRules;
 import io.cairn.server.integrity.CheckControl;
 import io.cairn.server.rpc.Audit;
+import io.cairn.server.rpc.BackupRole;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Failures;
@@ -315,7 +316,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void readEntries(ReadEntriesRequest request, StreamObserver<ReadEntriesResponse> call) {
         Caller caller = Caller.ofCall();
         replies.respond(context.reads().linearizable(), replies.reader(), call, view -> {
-            caller.check(view, RequiredPermission.ADMIN);
+            ApiError denial = BackupRole.denial(caller, view);
+            if (denial != null) {
+                throw denial.exception();
+            }
             if (request.getSchedule() != 0 && request.getClusterId() == peer.clusterId()) {
                 report(request);
             }

@@ -2,6 +2,7 @@ package io.cairn.server.admin;
 
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
+import io.cairn.common.Bytes;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.ReplicaStatus;
@@ -87,7 +88,11 @@ public record ReplicaInfo(
         Optional.ofNullable(status.startup())
                 .map(startup -> AdminMessages.startup(startup, status.startupPhases()))
                 .ifPresent(response::setStartup);
+        status.learnerLag().ifPresent(lag -> response.setLearnerLagMs(lag.toMillis()));
         return response.setName(options.name())
+                .setZone(options.placement().zone())
+                .setLeaderPriority(options.placement().leaderPriority())
+                .setTopology(AdminMessages.topology(status.topology()))
                 .setId(memberId())
                 .setClusterId(clusterId())
                 .setRole(role())
@@ -134,5 +139,10 @@ public record ReplicaInfo(
         return RepairEvidence.in(options.dataDir())
                 .recentTime()
                 .map(time -> Math.max(0, System.currentTimeMillis() - time.toEpochMilli()));
+    }
+
+    @Override
+    public Bytes sharedSecret() {
+        return replica.sharedSecret();
     }
 }

@@ -2,11 +2,13 @@ package io.cairn.server.config;
 
 import io.cairn.common.HostPort;
 import io.cairn.consensus.ConsensusOptions;
+import io.cairn.consensus.Placement;
 import io.cairn.server.port.http.HttpOptions;
 import io.cairn.server.rpc.ClientAddresses;
 import io.cairn.server.rpc.RequestLimits;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.stream.Stream;
 
@@ -86,7 +88,16 @@ final class ConfigAssembly {
                 MaintenanceSettings.diskMarks(layers),
                 electionTimeout(),
                 Quantities.duration(given(Setting.WARNING_UNARY_REQUEST_DURATION)),
-                count(Setting.MAX_LEARNERS, Limits.LEARNERS_MIN, Limits.LEARNERS_MAX));
+                count(Setting.MAX_LEARNERS, Limits.LEARNERS_MIN, Limits.LEARNERS_MAX),
+                placement());
+    }
+
+    /** Zones that differ only in letter case are one zone, so that a slip does not hide a risk. */
+    private Placement placement() throws ConfigException {
+        SettingValue zone = given(Setting.ZONE);
+        return new Placement(
+                zone.text().isEmpty() ? "" : zone.peerName(zone.text()).toLowerCase(Locale.ROOT),
+                count(Setting.LEADER_PRIORITY, 0, Placement.PRIORITY_MAX));
     }
 
     private ApiOptions api() throws ConfigException {

@@ -184,6 +184,8 @@ enum Setting {
             "NAME", "", "service.instance.id reported in traces; defaults to the name of this peer"),
     DISTRIBUTED_TRACING_SAMPLING_RATE(
             "COUNT", "0", "number of requests to trace per million, in addition to those already traced by the client"),
+    LEADER_PRIORITY("COUNT", "0", "the healthy voter with the highest priority becomes the leader; 0 to 100"),
+    ZONE("NAME", "", "name of the zone, rack or region whose peers may fail together"),
     MAX_LEARNERS("COUNT", "1", "maximum number of learners; the leader's setting applies"),
     AUTH_TOKEN(
             "simple|jwt,...",

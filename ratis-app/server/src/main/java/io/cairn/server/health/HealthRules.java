@@ -106,7 +106,7 @@ public final class HealthRules {
     /**
      * Adds the gauge {@code cairn_finding} for each rule. It is 1 while the status has a finding for the rule, and NaN
      * while the peer cannot evaluate the rule. Prometheus ignores NaN when it computes the minimum over all peers. Also
-     * adds the gauges of the clocks.
+     * adds the gauges of the clocks and of a learner's lag.
      */
     public void register(Supplier<PeerStatusResponse> status) {
         Gauge<PeerStatusResponse> cached = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {
@@ -121,6 +121,9 @@ public final class HealthRules {
         metrics.<Gauge<Double>>register(
                 MetricFamily.TIME_STANDSTILL_SECONDS.series(),
                 () -> cached.getValue().getStandstillMs() / 1e3);
+        metrics.<Gauge<Double>>register(
+                MetricFamily.LEARNER_LAG_SECONDS.series(),
+                () -> cached.getValue().getLearnerLagMs() / 1e3);
         for (Rule rule : Rule.values()) {
             Gauge<Double> found = () -> value(rule.label(), cached.getValue());
             metrics.register(MetricFamily.FINDING.series(rule.label()), found);
@@ -172,6 +175,7 @@ public final class HealthRules {
                 .toList();
         return status.toBuilder()
                 .addAllFindings(findings)
+                .addAllFindings(TopologyRules.evaluate(status))
                 .addAllAbstentions(abstentions(status))
                 .build();
     }

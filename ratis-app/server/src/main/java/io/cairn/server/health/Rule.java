@@ -39,6 +39,9 @@ enum Rule {
     TAKEOVER_STUCK(
             "start the voter, or fix the members that `cairn doctor` lists; the takeover then continues automatically"),
     MAINTENANCE_FORGOTTEN("when the maintenance is over, run: cairn member maintenance NAME --off"),
+    PREFERRED_NOT_LEADING("fix that voter, or wait; the leadership then moves automatically"),
+    QUORUM_IN_ONE_ZONE("spread the voters over three zones, or keep a standby; see docs/guides/regions.md"),
+    LEARNER_BEHIND("check its link to the leader, its disk and its CPU; a recovery from it would lose these writes"),
     UPGRADE_NOT_FINALIZED("when you no longer need to be able to roll back, run `cairn upgrade finalize`"),
     BACKUP_OVERDUE("check the output of 'cairn backup schedule'" + Rule.UNSCHEDULE),
     ARCHIVE_BEHIND("check the output of 'cairn backup schedule --continuous'" + Rule.UNSCHEDULE);

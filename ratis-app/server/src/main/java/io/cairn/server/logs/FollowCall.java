@@ -76,6 +76,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
     private final JobDispatch dispatch;
     private final ServerCallStreamObserver<FollowResponse> call;
     private final Caller caller = Caller.ofCall();
+    private final LogViews views;
 
     /**
      * The work that waits for the next turn. The queue holds at most {@link #STEPS_PER_TURN} requests, and two events
@@ -106,6 +107,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
             StreamObserver<FollowResponse> call) {
         this.dispatch = dispatch;
         this.context = context;
+        this.views = LogViews.ofCall(context);
 
         this.subscriptions = subscriptions;
         this.call = (ServerCallStreamObserver<FollowResponse>) call;
@@ -241,7 +243,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
                 : Lane.SMALL;
         context.replies()
                 .query(
-                        context.reads().linearizable(),
+                        views.forRead(request),
                         context.replies().lane(lane, caller.client()),
                         view -> seek(view, logs, request.getTag(), start))
                 .whenComplete((bookmark, failure) -> submit(() -> begin(subscriber, bookmark, failure)));
@@ -410,8 +412,7 @@ final class FollowCall implements StreamObserver<FollowRequest> {
      * log from a partitioned peer.
      */
     private void scheduleHeartbeat() {
-        AFTER_INTERVAL.execute(() -> submit(() -> context.reads()
-                .heartbeat(subscriptions.prefixes())
+        AFTER_INTERVAL.execute(() -> submit(() -> views.forHeartbeat(subscriptions.prefixes())
                 .thenAccept(this::requireUser)
                 .whenComplete((done, failure) -> {
                     submit(failure == null ? this::sendHeartbeat : () -> fail(failure));

@@ -261,7 +261,7 @@ public final class LogService implements LogGrpc.AsyncService, BindableService {
             LogRead read = new LogRead(context, Caller.ofCall(), request);
             context.replies()
                     .encode(
-                            context.reads().linearizable(),
+                            LogViews.ofCall(context).forRead(request),
                             call,
                             (view, attempt, out) -> read.encode(view, attempt::count, out));
         }

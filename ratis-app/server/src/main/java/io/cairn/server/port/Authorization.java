@@ -8,6 +8,7 @@ import io.cairn.consensus.Requester;
 import io.cairn.server.etcd.auth.Tokens;
 import io.cairn.server.etcd.auth.UnconfirmedTokens;
 import io.cairn.server.port.MethodRules.Rule;
+import io.cairn.server.rpc.BackupRole;
 import io.cairn.server.rpc.Caller;
 import io.cairn.server.rpc.Origin;
 import io.cairn.server.rpc.PeerInfo;
@@ -117,6 +118,7 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
             case PUBLIC, HANDLER -> null;
             case OPTIONAL_TOKEN -> caller.unknownToken() ? ApiError.INVALID_TOKEN : null;
             case USER -> caller.denial(view, RequiredPermission.USER);
+            case BACKUP -> BackupRole.denial(caller, view);
             case ADMIN -> caller.denial(view, RequiredPermission.ADMIN);
         };
     }
@@ -154,7 +156,8 @@ final class Authorization implements ServerInterceptor, AutoCloseable {
                 requester(client));
     }
 
-    private @Nullable Principal owner(String token, TokenKey key, View view) {
+    private @Nullable Principal owner(String token, TokenKey stored, View view) {
+        TokenKey key = BackupRole.signingKey(stored, view, peer);
         return UnconfirmedTokens.isOne(token)
                 ? unconfirmed.identify(token, key, view.auth())
                 : tokens.identify(token, key, view.auth());

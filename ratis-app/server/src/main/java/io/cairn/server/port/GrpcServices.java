@@ -88,6 +88,7 @@ public final class GrpcServices implements AutoCloseable {
         for (BindableService service : services) {
             ServerServiceDefinition admitted = ServerInterceptors.interceptForward(
                     NestedTxnParser.readableIn(service.bindService()),
+                    new ClusterInterceptor(context.peer()),
                     admission,
                     authorization,
                     new TrafficInterceptor(telemetry.traffic()),

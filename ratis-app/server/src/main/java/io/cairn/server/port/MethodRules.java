@@ -1,6 +1,7 @@
 package io.cairn.server.port;
 
 import static io.cairn.server.port.MethodRules.Rule.ADMIN;
+import static io.cairn.server.port.MethodRules.Rule.BACKUP;
 import static io.cairn.server.port.MethodRules.Rule.HANDLER;
 import static io.cairn.server.port.MethodRules.Rule.OPTIONAL_TOKEN;
 import static io.cairn.server.port.MethodRules.Rule.PUBLIC;
@@ -47,6 +48,8 @@ final class MethodRules {
         HANDLER,
         /** An authenticated user. The handler may require more. */
         USER,
+        /** The root role, or the role for backups. */
+        BACKUP,
         /** The root role. */
         ADMIN
     }
@@ -170,7 +173,7 @@ final class MethodRules {
                 entry(MaintenanceGrpc.getDefragmentMethod(), ADMIN),
                 entry(MaintenanceGrpc.getHashMethod(), ADMIN),
                 entry(MaintenanceGrpc.getHashKVMethod(), ADMIN),
-                entry(MaintenanceGrpc.getSnapshotMethod(), ADMIN),
+                entry(MaintenanceGrpc.getSnapshotMethod(), BACKUP),
                 entry(MaintenanceGrpc.getMoveLeaderMethod(), ADMIN),
                 entry(MaintenanceGrpc.getDowngradeMethod(), ADMIN),
                 entry(HealthGrpc.getCheckMethod(), PUBLIC),
@@ -218,7 +221,7 @@ final class MethodRules {
                 .collect(Collectors.toMap(method -> method, method -> ADMIN));
     }
 
-    /** Reading a backup or the Raft log needs the root role, because both contain all keys and password hashes. */
+    /** Reading a backup or the Raft log needs its own role or root, because both contain all keys and password hashes. */
     private static Map<MethodDescriptor<?, ?>, Rule> own() {
         return Map.ofEntries(
                 entry(AdminGrpc.getStatusMethod(), USER),
@@ -235,11 +238,11 @@ final class MethodRules {
                 entry(AdminGrpc.getFinalizeUpgradeMethod(), ADMIN),
                 entry(AdminGrpc.getBeginCheckMethod(), ADMIN),
                 entry(AdminGrpc.getDescribeCheckMethod(), ADMIN),
-                entry(AdminGrpc.getSaveBackupMethod(), ADMIN),
-                entry(AdminGrpc.getReadEntriesMethod(), ADMIN),
+                entry(AdminGrpc.getSaveBackupMethod(), BACKUP),
+                entry(AdminGrpc.getReadEntriesMethod(), BACKUP),
                 entry(AdminGrpc.getDescribeOverdueMethod(), ADMIN),
                 entry(AdminGrpc.getReleaseOverdueMethod(), ADMIN),
                 entry(AdminGrpc.getIdempotencyKeysMethod(), ADMIN),
-                entry(AdminGrpc.getNoteBackupMethod(), ADMIN));
+                entry(AdminGrpc.getNoteBackupMethod(), BACKUP));
     }
 }

@@ -33,15 +33,19 @@ final class RoleInterceptor implements ServerInterceptor {
     private static final Metadata.Key<byte[]> CLIENT_API_VERSION =
             InternalMetadata.keyOf("client-api-version", new AsSent());
 
-    /** Methods that etcd's learners serve. The KV service further restricts ranges to serializable ones. */
+    /** The methods that a learner serves. The KV service further restricts ranges to serializable ones. */
     private static final Set<String> FOR_LEARNERS = Set.of(
             "etcdserverpb.KV/Range",
             "etcdserverpb.Maintenance/Status",
             "etcdserverpb.Maintenance/Snapshot",
+            "etcdserverpb.Auth/Authenticate",
             "cairn.v1.Machine/Query");
 
     private static final Set<String> READS_OF_KEYS =
             Set.of("etcdserverpb.KV/Range", "etcdserverpb.KV/Txn", "cairn.v1.Machine/Query");
+
+    /** A learner serves these only with a staleness bound. */
+    private static final Set<String> READS_OF_LOGS = Set.of("cairn.v1.Log/Read", "cairn.v1.Log/Follow");
 
     private static final String OWN_SERVICES = "cairn.";
     private static final Set<String> OWN_DATA_SERVICES =
@@ -78,31 +82,43 @@ final class RoleInterceptor implements ServerInterceptor {
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         ApiError error = check(call.getMethodDescriptor(), headers);
         if (error == null) {
-            if (MaxStaleness.isPresent(headers)) {
-                return bounded(call, headers, next);
-            }
-            return OpenStreams.isStream(call.getMethodDescriptor())
-                    ? streams.start(call, headers, next, needsLeader(headers))
-                    : next.startCall(call, headers);
+            return MaxStaleness.isPresent(headers) ? bounded(call, headers, next) : start(call, headers, next);
         }
         call.close(error.status(), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 
     /**
-     * Starts a call that has a staleness bound. Staleness bounds apply only to unary key reads. Other calls are
+     * Starts a call that has a staleness bound. Staleness bounds apply only to reads of keys and records. Other calls are
      * rejected rather than served without the bound.
      */
-    private static <Q, R> ServerCall.Listener<Q> bounded(
+    private <Q, R> ServerCall.Listener<Q> bounded(
             ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
         Duration atMost = MaxStaleness.read(headers);
-        boolean read = READS_OF_KEYS.contains(call.getMethodDescriptor().getFullMethodName());
+        String method = call.getMethodDescriptor().getFullMethodName();
+        boolean read = READS_OF_KEYS.contains(method) || READS_OF_LOGS.contains(method);
         if (atMost != null && read) {
-            return Contexts.interceptCall(MaxStaleness.context(atMost), call, headers, next);
+            return Contexts.interceptCall(
+                    MaxStaleness.context(atMost), call, headers, (admitted, same) -> start(admitted, same, next));
         }
-        String why = read ? " must be a number of milliseconds" : " is only for Range and Txn, and for Query";
+        String why = read
+                ? " must be a number of milliseconds"
+                : " is only for Range and Txn, for Query, and for Read and Follow";
         call.close(Status.INVALID_ARGUMENT.withDescription("cairn: " + MaxStaleness.NAME + why), new Metadata());
         return new ServerCall.Listener<>() {};
+    }
+
+    private <Q, R> ServerCall.Listener<Q> start(ServerCall<Q, R> call, Metadata headers, ServerCallHandler<Q, R> next) {
+        return OpenStreams.isStream(call.getMethodDescriptor())
+                ? streams.start(call, headers, next, needsLeader(headers))
+                : next.startCall(call, headers);
+    }
+
+    private static boolean isForLearners(MethodDescriptor<?, ?> called, Metadata headers) {
+        String method = called.getFullMethodName();
+        return FOR_LEARNERS.contains(method)
+                || isAdministration(called)
+                || (READS_OF_LOGS.contains(method) && MaxStaleness.isPresent(headers));
     }
 
     private @Nullable ApiError check(MethodDescriptor<?, ?> called, Metadata headers) {
@@ -110,7 +126,7 @@ final class RoleInterceptor implements ServerInterceptor {
         if (!open && !SERVED_EARLY.contains(method)) {
             return ApiError.NOT_READY;
         }
-        if (peer.isReadReplica() && !FOR_LEARNERS.contains(method) && !isAdministration(called)) {
+        if (peer.isReadReplica() && !isForLearners(called, headers)) {
             return ApiError.LEARNER;
         }
         byte[] version = first(headers, CLIENT_API_VERSION);

@@ -18,6 +18,9 @@ public final class MaxStaleness {
 
     private static final int DIGITS_MAX = 12;
 
+    /** A bound of this length, which is 31 years, admits even a peer that has never heard from a leader. */
+    public static final Duration ANY = Duration.ofMillis(999_999_999_999L);
+
     private MaxStaleness() {}
 
     public static boolean isPresent(Metadata headers) {

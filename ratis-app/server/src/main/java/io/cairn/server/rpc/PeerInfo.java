@@ -2,6 +2,7 @@ package io.cairn.server.rpc;
 
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.Role;
+import io.cairn.common.Bytes;
 
 /**
  * Information about this peer that is cheap to read, for response headers and status. Safe for any thread; never
@@ -39,4 +40,7 @@ public interface PeerInfo {
      * not call it for every request.
      */
     PeerStatusResponse status();
+
+    /** See {@link io.cairn.consensus.Replica#sharedSecret}. */
+    Bytes sharedSecret();
 }

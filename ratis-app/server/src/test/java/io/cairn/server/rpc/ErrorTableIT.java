@@ -6,6 +6,7 @@ import static org.junit.jupiter.api.Assertions.assertEquals;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.admin.Role;
+import io.cairn.api.channel.ClusterHeader;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.etcd.AlarmRequest;
 import io.cairn.api.etcd.AlarmType;
@@ -494,6 +495,15 @@ class ErrorTableIT {
     }
 
     @Test
+    void shouldRejectACallForAnotherCluster() {
+        Metadata headers = new Metadata();
+        headers.put(ClusterHeader.KEY, "abc");
+        assertEquals(
+                wire(ApiError.OTHER_CLUSTER),
+                RawCalls.end(run.server.inside(), KVGrpc.getRangeMethod(), headers, RawCalls.EMPTY));
+    }
+
+    @Test
     void shouldHaveARowForEveryError() {
         Set<String> known = new TreeSet<>(Set.of(wire(LogErrors.fenced())));
         // The services' own tests provoke the errors whose message continues, and the expiry of a session.
@@ -502,7 +512,7 @@ class ErrorTableIT {
                         && error != ApiError.SESSION_EXPIRED
                         && error != ApiError.CONNECTION_LOST)
                 .forEach(error -> known.add(wire(error)));
-        Set<String> provoked = new TreeSet<>(Set.of(wire(ApiError.CLIENT_API_VERSION)));
+        Set<String> provoked = new TreeSet<>(Set.of(wire(ApiError.CLIENT_API_VERSION), wire(ApiError.OTHER_CLUSTER)));
         rows().forEach(row -> provoked.add(row.expected()));
         assertEquals(String.join("\n", known), String.join("\n", provoked));
     }

@@ -40,7 +40,7 @@ class EveryMethodIT {
     /** A field that claims to be longer than the message is. */
     private static final byte[] MALFORMED = {10, 50};
 
-    private static final Set<String> FOR_LEARNERS = Set.of("Status", "Snapshot");
+    private static final Set<String> FOR_LEARNERS = Set.of("Status", "Snapshot", "Authenticate");
 
     private TestServer server;
 

@@ -437,6 +437,11 @@ public final class FakePeer
 
     private final class FakeView implements View {
         @Override
+        public boolean roleExists(String role) {
+            return false;
+        }
+
+        @Override
         public Tenant tenant(Principal principal) {
             if (denial(principal, RequiredPermission.ADMIN) == null) {
                 return Tenant.ADMIN;
@@ -674,5 +679,10 @@ public final class FakePeer
             }
             openViews.decrementAndGet();
         }
+    }
+
+    @Override
+    public Bytes sharedSecret() {
+        return Bytes.utf8("shared by the running members");
     }
 }

@@ -82,7 +82,7 @@ class MaxStalenessIT {
     void shouldRejectTheBoundOnOtherMethods() {
         assertEquals(
                 "Status{code=INVALID_ARGUMENT, description=cairn: cairn-max-staleness-ms is only for Range and Txn,"
-                        + " and for Query, cause=null}",
+                        + " for Query, and for Read and Follow, cause=null}",
                 rejection(
                         () -> kv("1500").put(PutRequest.newBuilder().setKey(KEY).build())));
     }

@@ -18,6 +18,7 @@ import io.cairn.store.offline.Inspection;
 import io.cairn.store.offline.StoreSeeder;
 import io.cairn.store.rocksdb.StoreOptions;
 import io.cairn.store.snapshot.FileCopy;
+import io.cairn.store.snapshot.Snapshot;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
 import java.io.IOException;
@@ -26,6 +27,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
+import java.util.function.ToIntFunction;
 
 /**
  * Fills the data directories of a new cluster with a store's files. Fills all directories or none, because a member
@@ -92,13 +94,32 @@ final class NewDataDirectories implements AutoCloseable {
         listener.progress("verifying the copy", 0, 1);
         source.verifyCopy(copied, workspace());
         restoreMachine(workspace(), runsKeptCode);
-        Contents contents = contents(source);
+        listener.progress("hashing the data", 0, 1);
+        Contents contents = contents(source.clusterId(), View::stateHash);
         CrashPoint.RESTORE_VERIFIED.reached();
         listener.progress("waiting for the disk", 0, 1);
         syncs.finish();
         for (Path store : stores().subList(1, targets.size())) {
             restoreMachine(store, runsKeptCode);
         }
+        return complete(contents, copied, highestRevision);
+    }
+
+    /**
+     * Gives the files of a snapshot on the same file system to the only member, without reading them. It has no other member to
+     * compare a hash with, so its hash is 0.
+     */
+    List<RestoredMember> adopt(Snapshot source) throws IOException {
+        StoreSeeder.link(source.files(), workspace());
+        restoreMachine(workspace(), true);
+        return complete(
+                contents(source.manifest().info().clusterId(), _ -> 0),
+                source.manifest().files(),
+                0);
+    }
+
+    private List<RestoredMember> complete(Contents contents, List<FileSum> copied, long highestRevision)
+            throws IOException {
         RestoredData data = new RestoredData(
                 contents,
                 new RestoredData.Options(
@@ -161,13 +182,12 @@ final class NewDataDirectories implements AutoCloseable {
         StoreSeeder.restoreMachine(store, runsKeptCode);
     }
 
-    private Contents contents(StoreFiles source) throws IOException {
-        listener.progress("hashing the data", 0, 1);
+    private Contents contents(long clusterId, ToIntFunction<View> hash) throws IOException {
         try (Store store = Store.open(workspace(), StoreOptions.DEFAULTS);
                 View view = store.view()) {
             warnOfUserData(view);
             warnOfInactiveMachine(view.machineState());
-            return new Contents(source.clusterId(), view.lastEntry().index(), view.revision(), view.stateHash());
+            return new Contents(clusterId, view.lastEntry().index(), view.revision(), hash.applyAsInt(view));
         }
     }
 

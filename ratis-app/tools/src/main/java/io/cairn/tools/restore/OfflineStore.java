@@ -114,6 +114,7 @@ public final class OfflineStore implements AutoCloseable {
         // A scan that has no other process to wait for ends by itself.
         return resources.push(ScopedValue.where(Connections.IN_PROCESS, server::channel)
                 .call(() -> CairnClient.builder(List.of("offline:1"))
+                        .discoverEndpoints(false)
                         .requestTimeout(Duration.ofHours(1))
                         .build()));
     }

@@ -10,9 +10,11 @@ import io.cairn.server.machine.ReplayDriver;
 import io.cairn.store.model.FaultException;
 import io.cairn.tools.ToolException;
 import io.cairn.tools.ToolListener;
+import io.cairn.tools.restore.SurvivorReader.Depth;
 import java.io.IOException;
 import java.nio.file.AccessDeniedException;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -35,15 +37,18 @@ public record Recovery(ToolListener listener) {
         }
     }
 
-    /** @param oldRevision the old cluster's revision after applying its whole Raft log */
-    public record Result(Plan plan, long oldRevision, List<RestoredMember> members) {}
+    /**
+     * @param oldRevision the old cluster's revision after applying its whole Raft log
+     * @param time the old cluster's time at its last recovered entry
+     */
+    public record Result(Plan plan, long oldRevision, Instant time, List<RestoredMember> members) {}
 
     /** @param token the cluster's {@code --initial-cluster-token}, if the moved files recorded it */
     public record Reset(Path movedTo, Optional<String> token) {}
 
     /** Reports which directory is the most advanced, and what a recovery would lose. Changes nothing. */
     public RecoveryReport inspect(List<Path> directories) throws IOException {
-        try (Survivors survivors = Survivors.read(directories, listener)) {
+        try (Survivors survivors = Survivors.read(directories, Depth.EVERYTHING, listener)) {
             return RecoveryReport.of(survivors);
         } catch (FaultException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);
@@ -54,7 +59,7 @@ public record Recovery(ToolListener listener) {
     public Plan plan(RecoveryRequest request) throws IOException {
         request.machine().load();
         NewDataDirectories.requireEmpty(request.cluster());
-        try (Survivors survivors = Survivors.read(request.directories(), listener)) {
+        try (Survivors survivors = Survivors.read(request.directories(), Depth.EVERYTHING, listener)) {
             return new RecoveryChoice(survivors, request).plan();
         } catch (FaultException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);
@@ -65,17 +70,22 @@ public record Recovery(ToolListener listener) {
     public Result commit(RecoveryRequest request) throws IOException {
         MachineFile machine = request.machine().load();
         NewDataDirectories.requireEmpty(request.cluster());
-        try (Survivors survivors = Survivors.read(request.directories(), listener)) {
-            Plan plan = new RecoveryChoice(survivors, request).plan();
-            try (NewDataDirectories members = NewDataDirectories.open(request.cluster(), listener)) {
-                Path scratch = members.workspace().resolveSibling("replay");
-                ReplayedState state = replay(survivors, survivors.in(plan.from().path()), machine, scratch);
-                Result result = new Result(plan, state.revision(), members.fill(state, 0, true));
-                DurableFiles.delete(scratch);
-                return result;
-            }
+        try (Survivors survivors = Survivors.read(request.directories(), Depth.EVERYTHING, listener)) {
+            return create(request.cluster(), survivors, new RecoveryChoice(survivors, request).plan(), machine);
         } catch (FaultException e) {
             throw new ToolException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    Result create(NewCluster cluster, Survivors survivors, Plan plan, @Nullable MachineFile machine)
+            throws IOException {
+        try (NewDataDirectories members = NewDataDirectories.open(cluster, listener)) {
+            Path scratch = members.workspace().resolveSibling("replay");
+            ReplayedState state = replay(survivors, survivors.in(plan.from().path()), machine, scratch);
+            List<RestoredMember> filled =
+                    cluster.addresses().size() == 1 ? members.adopt(state.snapshot()) : members.fill(state, 0, true);
+            DurableFiles.delete(scratch);
+            return new Result(plan, state.revision(), state.time(), filled);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.DurableFiles;
 import io.cairn.common.snapshot.Manifest.FileSum;
 import io.cairn.common.snapshot.SnapshotInfo;
 import io.cairn.common.snapshot.Verification;
@@ -19,13 +20,15 @@ import io.cairn.store.snapshot.SnapshotStore;
 import io.cairn.tools.ToolListener;
 import io.cairn.tools.restore.Survivor.Base;
 import java.io.IOException;
+import java.nio.file.FileSystemException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.Function;
 
-/** A store's state with a Raft log replayed onto it. Built from copies, leaving the old cluster's files untouched. */
+/** A store's state with a Raft log replayed onto it. The old cluster's files are not modified. */
 record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implements StoreFiles {
 
     /**
@@ -39,10 +42,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         OwnerOnly.create(scratch);
         Path directory = scratch.resolve("store");
         Base base = from.base();
-        if (base != null) {
-            listener.progress("copying the state of " + from.name(), 0, 1);
-            StoreSeeder.copy(base.files(), directory);
-        }
+        boolean linked = base != null && seed(base.files(), directory, from.name(), listener);
         listener.progress("applying the Raft log of " + from.name(), 0, 1);
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
             store.drive(machine);
@@ -50,7 +50,10 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
                 from.readRaftLog(new Replay(store, from.end()));
             }
             listener.progress("saving the state", 0, 1);
-            return write(store, scratch, from.directory().identity().clusterId());
+            ReplayedState state =
+                    write(store, scratch, from.directory().identity().clusterId());
+            // Linked files have just been verified as those of the survivor.
+            return linked ? state : state.verified();
         }
     }
 
@@ -68,7 +71,7 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
         try (Store store = Store.open(directory, StoreOptions.DEFAULTS)) {
             archive.replay(store, code, listener);
             listener.progress("saving the state", 0, 1);
-            return write(store, scratch, from.clusterId());
+            return write(store, scratch, from.clusterId()).verified();
         }
     }
 
@@ -89,8 +92,29 @@ record ReplayedState(Snapshot snapshot, Instant time, boolean hasLogs) implement
                 Instant.ofEpochMilli(store.status().timeMillis()),
                 store.usage().logs() > 0);
         Inspection.requireIncluded(recovered.files(), store.lastEntry());
-        Inspection.verify(recovered.files());
+
         return recovered;
+    }
+
+    /** Links the files if the file system allows that, and otherwise copies them. Returns whether it has linked them. */
+    private static boolean seed(Path files, Path directory, String peer, ToolListener listener) throws IOException {
+        try {
+            // The files that are not linked would stay read-only.
+            if (Files.isWritable(files)) {
+                StoreSeeder.link(files, directory);
+                return true;
+            }
+        } catch (FileSystemException _) {
+            DurableFiles.delete(directory);
+        }
+        listener.progress("copying the state of " + peer, 0, 1);
+        StoreSeeder.copy(files, directory);
+        return false;
+    }
+
+    private ReplayedState verified() throws IOException {
+        Inspection.verify(files());
+        return this;
     }
 
     /** Applies the entries of a Raft log up to an end. */

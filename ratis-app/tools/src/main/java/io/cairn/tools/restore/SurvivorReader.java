@@ -29,6 +29,13 @@ final class SurvivorReader {
             "its Raft log is missing: entries that it acknowledged but did not apply are lost";
     static final String DIVERGED = "its data may be wrong: the peer stopped to replace it with that of other members";
 
+    /** How much of the directory is verified. */
+    enum Depth {
+        EVERYTHING,
+        /** Leaves out the snapshots that the store has passed, each of which may be as large as the store. */
+        NEWEST_STATE
+    }
+
     private final SurvivingDirectory directory;
     private final ToolListener listener;
     private final List<String> problems = new ArrayList<>();
@@ -42,7 +49,7 @@ final class SurvivorReader {
         this.listener = listener;
     }
 
-    Survivor read() throws IOException {
+    Survivor read(Depth depth) throws IOException {
         List<Path> snapshots = snapshots();
         RaftLogFiles files = directory.raftLog();
         boolean logged = files.exists();
@@ -52,7 +59,7 @@ final class SurvivorReader {
         }
         live();
         for (Path snapshot : snapshots) {
-            snapshot(snapshot);
+            snapshot(snapshot, depth);
         }
         LastConfiguration last = new LastConfiguration();
         long covered = base == null ? 0 : base.lastEntry().index();
@@ -100,10 +107,15 @@ final class SurvivorReader {
         }
     }
 
-    private void snapshot(Path path) {
+    private void snapshot(Path path, Depth depth) {
         try {
             progress("the snapshot " + path.getFileName());
             Manifest manifest = Manifest.read(path.resolve(Manifest.NAME));
+            if (depth == Depth.NEWEST_STATE
+                    && base != null
+                    && base.lastEntry().index() >= manifest.info().index()) {
+                return;
+            }
             Verification.shape(path, manifest);
             Path files = path.resolve(Manifest.FILES);
             Verification.contents(files, manifest);

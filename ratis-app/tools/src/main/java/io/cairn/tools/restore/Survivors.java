@@ -25,8 +25,8 @@ final class Survivors implements AutoCloseable {
 
     private Survivors() {}
 
-    /** Reads every directory in full. */
-    static Survivors read(List<Path> directories, ToolListener listener) throws IOException {
+    static Survivors read(List<Path> directories, SurvivorReader.Depth depth, ToolListener listener)
+            throws IOException {
         if (directories.isEmpty()) {
             throw ToolException.badArguments("no directory is given");
         }
@@ -36,7 +36,7 @@ final class Survivors implements AutoCloseable {
                 survivors.open(directory.toAbsolutePath().normalize());
             }
             for (SurvivingDirectory directory : survivors.open) {
-                survivors.all.add(new SurvivorReader(directory, listener).read());
+                survivors.all.add(new SurvivorReader(directory, listener).read(depth));
             }
             return survivors;
         } catch (IOException | RuntimeException e) {

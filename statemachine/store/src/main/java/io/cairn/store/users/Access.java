@@ -28,6 +28,7 @@ public final class Access {
     private final Versions versions;
 
     private final ConcurrentMap<String, UserRights> rightsByUser = new ConcurrentHashMap<>();
+    private final ConcurrentMap<String, Boolean> existingRoles = new ConcurrentHashMap<>();
 
     private Access(@Nullable TokenKey tokenKey, Versions versions) {
         this.versions = versions;
@@ -91,6 +92,11 @@ public final class Access {
     public boolean mayWrite(RowTables state, Tenant tenant, KeyRange range) {
         UserRights rights = tenant.kind() == Tenant.Kind.USER ? rights(state, tenant.user()) : null;
         return tenant.equals(Tenant.ADMIN) || rights != null && rights.mayWrite(range);
+    }
+
+    /** @param role one of a few fixed names, because the result is cached */
+    public boolean roleExists(RowTables state, String role) {
+        return existingRoles.computeIfAbsent(role, _ -> new AuthTable(state.meta()).permissionsOf(role) != null);
     }
 
     private @Nullable UserRights rights(RowTables state, String user) {

@@ -3,6 +3,7 @@ package io.cairn.server.etcd.auth;
 import io.cairn.api.error.ApiError;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.TooStaleException;
+import io.cairn.server.rpc.BackupRole;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.store.View;
 import io.cairn.store.model.PasswordHash;
@@ -115,7 +116,7 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens,
         return failure instanceof CompletionException ? failure.getCause() : failure;
     }
 
-    private static Credentials credentials(View view, String user) {
+    private Credentials credentials(View view, String user) {
         TokenKey key = view.auth().tokenKey();
         if (key == null) {
             throw ApiError.AUTH_NOT_ENABLED.exception();
@@ -123,6 +124,10 @@ record PasswordLogin(ServiceContext context, Passwords passwords, Tokens tokens,
         if (view.auth().isWithoutPassword(user)) {
             throw NO_PASSWORD_USER.asRuntimeException();
         }
-        return new Credentials(key, view.auth().passwordOf(user), view.auth().revision(), view.revision());
+        return new Credentials(
+                BackupRole.signingKey(key, view, context.peer()),
+                view.auth().passwordOf(user),
+                view.auth().revision(),
+                view.revision());
     }
 }

@@ -57,7 +57,7 @@ final class ClusterRestore {
         PeerUnderTest mismatched = context.peer(Target.ANY);
         makeDirectories(method, mismatched);
         long seen = clients.recorder().revision();
-        start();
+        start(cluster.peers());
         if (method == Method.MIXED) {
             expectRefusal(mismatched);
         }
@@ -68,6 +68,33 @@ final class ClusterRestore {
                 .toList()
                 .get(0);
         recordFirstState(mismatched);
+        return resume(first, seen);
+    }
+
+    /** Like {@link #run}, for the loss of the voters' region. The standby takes over, grows to the former size, and leaves. */
+    boolean failOver() {
+        clients.allowCompaction(false);
+        PeerUnderTest standby = cluster.peers().getLast();
+        List<PeerUnderTest> lost = cluster.others(standby);
+        lost.forEach(PeerUnderTest::kill);
+        lost.forEach(PeerUnderTest::wipe);
+        context.log("destroyed the voters; " + standby.name() + " takes over");
+        cluster.cli().run("recover standby", List.of(standby.data()));
+        long seen = clients.recorder().revision();
+        start(List.of(standby));
+        ClusterUnderTest.awaitReady(standby);
+        long first = recordFirstState(standby);
+        for (PeerUnderTest peer : lost) {
+            MemberOperations.addAgain(context, peer);
+            MemberOperations.promote(context, peer);
+            recordFirstState(peer);
+        }
+        MemberOperations.remove(context, standby);
+        cluster.awaitFaultTolerant();
+        return resume(first, seen);
+    }
+
+    private boolean resume(long first, long seen) {
         context.log("restored at revision " + first);
         if (first <= seen) {
             violations.add("revisions: the restored cluster began at " + first + ", but clients had seen " + seen);
@@ -100,11 +127,11 @@ final class ClusterRestore {
         cluster.cli().run(from.command(), arguments);
     }
 
-    private void start() {
+    private void start(List<PeerUnderTest> peers) {
         String source = copy.command() + " " + copy.path().getFileName();
         clients.recorder()
                 .record(new Restored(source, copy.taken(), copy.revisionMin(), copy.revisionMax(), System.nanoTime()));
-        cluster.peers().forEach(PeerUnderTest::start);
+        peers.forEach(PeerUnderTest::start);
         context.log("started");
     }
 

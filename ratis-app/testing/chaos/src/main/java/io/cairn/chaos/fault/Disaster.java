@@ -20,6 +20,8 @@ record Disaster(List<Restore> restores) implements Fault {
         SNAPSHOT_FILE,
         /** A follower's data directory, through {@code cairn recover commit}. */
         SURVIVOR,
+        /** A learner, which {@code cairn recover standby} turns into the new cluster. The other peers then join it. */
+        STANDBY,
         /** The same source as in the previous restore, with no backup in between. */
         SAME_AGAIN
     }
@@ -46,7 +48,13 @@ record Disaster(List<Restore> restores) implements Fault {
     static Disaster draw(Random random) {
         List<Restore> restores = new ArrayList<>();
         restores.add(draw(
-                random, List.of(Source.NEWEST_BACKUP, Source.OLDER_BACKUP, Source.SNAPSHOT_FILE, Source.SURVIVOR)));
+                random,
+                List.of(
+                        Source.NEWEST_BACKUP,
+                        Source.OLDER_BACKUP,
+                        Source.SNAPSHOT_FILE,
+                        Source.SURVIVOR,
+                        Source.STANDBY)));
         if (random.nextInt(2) == 0) {
             // Restoring earlier data is what could make revisions repeat, so it is chosen most often.
             Source again = random.nextBoolean() ? Source.SAME_AGAIN : Source.OLDER_BACKUP;
@@ -82,9 +90,11 @@ record Disaster(List<Restore> restores) implements Fault {
                 }
                 case SNAPSHOT_FILE -> copies.snapshotFile();
                 case SURVIVOR -> copies.survivor();
+                case STANDBY -> copies.standby();
                 case SAME_AGAIN -> requireNonNull(copy);
             };
-            if (!new ClusterRestore(context, copies, copy).run(restore.method())) {
+            ClusterRestore next = new ClusterRestore(context, copies, copy);
+            if (!(restore.source() == Source.STANDBY ? next.failOver() : next.run(restore.method()))) {
                 return;
             }
         }

@@ -2,7 +2,6 @@ package io.cairn.chaos.fault;
 
 import io.cairn.api.admin.PeerStatusResponse;
 import io.cairn.api.admin.ReplaceMemberRequest;
-import io.cairn.api.etcd.MemberAddRequest;
 import io.cairn.api.etcd.MemberRemoveRequest;
 import io.cairn.api.etcd.MoveLeaderRequest;
 import io.cairn.chaos.cluster.ClusterUnderTest;
@@ -141,16 +140,7 @@ sealed interface MemberFault extends Fault {
                     leader -> leader.cluster(MemberOperations.CALL_TIMEOUT)
                             .memberRemove(
                                     MemberRemoveRequest.newBuilder().setID(id).build()));
-            MemberAddRequest request =
-                    MemberAddRequest.newBuilder().addPeerURLs(victim.peerUrl()).build();
-            MemberOperations.retryUntilDone(
-                    context,
-                    victim.name() + " is added again",
-                    members ->
-                            members.stream().anyMatch(m -> m.getPeerURLsList().contains(victim.peerUrl())),
-                    leader -> leader.cluster(MemberOperations.CALL_TIMEOUT).memberAdd(request));
-            context.cluster().configureRejoin(victim);
-            victim.start();
+            MemberOperations.addAgain(context, victim);
         }
     }
 }

@@ -40,6 +40,19 @@ final class MemberOperations {
         return joiner;
     }
 
+    /** Adds a peer without data at its former address, and starts it. */
+    static void addAgain(FaultContext context, PeerUnderTest peer) {
+        MemberAddRequest request =
+                MemberAddRequest.newBuilder().addPeerURLs(peer.peerUrl()).build();
+        retryUntilDone(
+                context,
+                peer.name() + " is added again",
+                members -> members.stream().anyMatch(m -> m.getPeerURLsList().contains(peer.peerUrl())),
+                leader -> leader.cluster(CALL_TIMEOUT).memberAdd(request));
+        context.cluster().configureRejoin(peer);
+        peer.start();
+    }
+
     /** Makes a running member a voter, unless it is one. */
     static void promote(FaultContext context, PeerUnderTest member) {
         ClusterUnderTest.awaitReady(member);

@@ -22,6 +22,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import java.util.function.UnaryOperator;
 
 /** Copies the state of a cluster under load, so that a {@link Disaster} can restore it. Not thread-safe. */
 final class RestoreSources {
@@ -138,11 +139,21 @@ final class RestoreSources {
      * entries that the follower may have. If the leader changes in the meantime, it starts over.
      */
     Copy survivor() {
+        return survivor(leader -> context.oneOf(context.cluster().others(leader)));
+    }
+
+    /** Like {@link #survivor}, for a new learner, which is then the last of the peers. */
+    Copy standby() {
+        PeerUnderTest learner = MemberOperations.learner(context);
+        return survivor(_ -> learner);
+    }
+
+    private Copy survivor(UnaryOperator<PeerUnderTest> followerOf) {
         return take("a follower's directory survives", () -> {
             context.cluster().peers().stream().filter(peer -> !peer.alive()).forEach(PeerUnderTest::start);
             context.cluster().awaitFaultTolerant();
             PeerUnderTest leader = context.cluster().awaitLeader();
-            PeerUnderTest follower = context.oneOf(context.cluster().others(leader));
+            PeerUnderTest follower = followerOf.apply(leader);
             PeerStatusResponse before = leader.client().status();
             Await.until(follower.name() + " follows", TIMEOUT, () -> follower.hasApplied(before.getRevision() + 1));
             follower.kill();

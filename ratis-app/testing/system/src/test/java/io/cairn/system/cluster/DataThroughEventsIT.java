@@ -130,6 +130,7 @@ class DataThroughEventsIT {
 
     private CairnClient connect(String user) {
         return CairnClient.builder(List.of(peer.address().clientUrl()))
+                .discoverEndpoints(false)
                 .user(user, "secret")
                 .requestTimeout(Await.LONG)
                 .connectTimeout(Await.LONG)

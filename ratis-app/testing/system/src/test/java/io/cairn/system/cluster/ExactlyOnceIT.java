@@ -89,6 +89,7 @@ class ExactlyOnceIT {
         AtomicBoolean opened = new AtomicBoolean();
         Await.until("a session", () -> {
             try (CairnClient client = CairnClient.builder(List.of(peer.address().clientUrl()))
+                    .discoverEndpoints(false)
                     .requestTimeout(Await.LONG)
                     .observer((method, outcome, took) ->
                             opened.compareAndSet(false, method.equals("Session/Open") && outcome.equals("OK")))

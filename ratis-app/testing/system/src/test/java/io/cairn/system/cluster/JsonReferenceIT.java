@@ -97,6 +97,7 @@ class JsonReferenceIT {
         check("snapshot inspect", "snapshot inspect " + peer.data() + " --staging=" + directory.resolve("staging"));
         check("recover inspect", "recover inspect " + peer.data());
         check("recover commit", "recover commit " + peer.data() + NEW_MEMBER + directory.resolve("recovered"));
+        check("recover standby", "recover standby " + peer.data());
 
         checks.assertAll();
         assertThat(checked).containsExactlyInAnyOrderElementsOf(rows.keySet());

@@ -65,6 +65,7 @@ class WrongClockIT {
         PeerProcess leader = cluster.awaitLeader();
         List<PeerProcess> others = cluster.others(leader);
         try (CairnClient client = CairnClient.builder(List.of(leader.address().clientUrl()))
+                .discoverEndpoints(false)
                 .requestTimeout(Await.LONG)
                 .build()) {
             OwnClocks.set(directory, leader, YEAR.negated());
