@@ -218,7 +218,7 @@ record ClusterDiagnosis(
                         + clusters.entrySet().stream()
                                 .map(cluster -> cluster.getValue() + " to " + Long.toHexString(cluster.getKey()))
                                 .collect(Collectors.joining(", ")),
-                "correct --endpoints and the endpoints of your clients. If the peers are meant to form one"
+                "correct --endpoints and the endpoints of your clients. After a failover to a standby, stop the old voters. If the peers are meant to form one"
                         + " cluster, first save a backup of each cluster. Then move the peers to the cluster that you"
                         + " keep, one at a time. For each peer, run `cairn member add` on that cluster unless it"
                         + " already lists the peer. Start the peer with an empty data directory,"

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
+import java.util.Set;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import picocli.CommandLine.Command;
@@ -77,11 +78,23 @@ public final class StatusCommand extends ClientCommand {
             console().error("cannot get the member list, so only the given endpoints are shown");
             healthy = false;
         }
+        if (areOfSeveralClusters(survey.statuses(client.endpoints()))) {
+            console().error("the endpoints belong to different clusters, and only one is shown; run cairn doctor");
+            healthy = false;
+        }
         output(list, wide ? table : table.only(NARROW));
         if (!wantsJson()) {
             Peers.successes(peers, responses).values().forEach(this::printRemarks);
         }
         return healthy ? ExitCode.OK : ExitCode.ERROR;
+    }
+
+    private static boolean areOfSeveralClusters(List<Response<PeerStatus>> responses) {
+        Set<Long> clusters = responses.stream()
+                .filter(Response::isSuccess)
+                .map(response -> response.either(PeerStatus::clusterId, _ -> 0L))
+                .collect(Collectors.toSet());
+        return clusters.size() > 1;
     }
 
     private static Response<PeerStatus> ownResponse(Peer peer, Response<PeerStatus> response) {

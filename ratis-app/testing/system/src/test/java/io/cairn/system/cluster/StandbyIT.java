@@ -95,6 +95,11 @@ class StandbyIT {
         assertEquals("a\nb\n", cairn(0, recovered, "log read l"));
         assertEquals("a\nlost\n", cairn(0, old, "log read l"));
 
+        String endpoints = "--endpoints=" + old.address().clientUrl() + ","
+                + recovered.address().clientUrl();
+        assertTrue(CliInProcess.run(1, endpoints, "--dial-timeout=1m", "--command-timeout=1m", "status")
+                .contains("different clusters"));
+
         recovered.kill();
         try (CairnClient both = client(Duration.ofSeconds(3), old, recovered)) {
             Await.response("a write to the old cluster", () -> both.kv().put("k", "old cluster"));
