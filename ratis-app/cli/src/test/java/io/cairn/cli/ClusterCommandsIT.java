@@ -161,7 +161,9 @@ class ClusterCommandsIT {
                         "12.0",
                         "MB/s",
                         "eta",
-                        "9s"),
+                        "9s",
+                        "-",
+                        "0"),
                 List.of(lines.get(2).split(" +")));
     }
 
