@@ -21,7 +21,7 @@ class RecoverCommandTest {
             delimiter = '|',
             quoteCharacter = '"',
             value = {
-                "recover | cairn recover needs a command: inspect, commit",
+                "recover | cairn recover needs a command: inspect, commit, standby",
                 "recover inspect | Missing required parameter: 'DIR'",
                 "recover commit d | Missing required option: '--initial-cluster=n1=http://…'",
                 "recover commit d --initial-cluster n1=http://h:1 | give --all DATA-ROOT, or --name NAME and"

@@ -38,15 +38,26 @@ class TidyTest {
 
     /** The tests whose subject is the passing of real time, and why. All others wait with Await or simulate time. */
     private static final Map<String, String> MAY_SLEEP = Map.of(
-            "ClientProtocolsIT.java", "a client sends its request one byte at a time",
-            "DelayingPortIT.java", "a message must overtake one that was sent clearly before it",
-            "EtcdctlIT.java", "etcdctl does not signal that its watch has started",
-            "GatewayIT.java", "clients read slowly or not at all",
-            "LeaseIT.java", "leases age on real peers between renewals and leader changes",
-            "PeerPortIT.java", "an event loop stays busy while the port closes",
-            "PingRulesIT.java", "gRPC measures the time between pings with its own clock",
-            "RequestBudgetIT.java", "requests wait for longer than the stall timeout",
-            "WakeupTest.java", "parking threads is what it tests");
+            "ClientProtocolsIT.java",
+            "a client sends its request one byte at a time",
+            "DelayingPortIT.java",
+            "a message must overtake one that was sent clearly before it",
+            "EtcdctlIT.java",
+            "etcdctl does not signal that its watch has started",
+            "GatewayIT.java",
+            "clients read slowly or not at all",
+            "LeaseIT.java",
+            "leases age on real peers between renewals and leader changes",
+            "PeerPortIT.java",
+            "an event loop stays busy while the port closes",
+            "PingRulesIT.java",
+            "gRPC measures the time between pings with its own clock",
+            "RequestBudgetIT.java",
+            "requests wait for longer than the stall timeout",
+            "StandbyIT.java",
+            "a client looks for new members at fixed intervals",
+            "WakeupTest.java",
+            "parking threads is what it tests");
 
     /** The quick tier runs the classes named *Test. One that needs a port belongs to a later tier, and is named *IT. */
     @Test
