@@ -1,9 +1,9 @@
 package io.cairn.client;
 
+import io.cairn.api.channel.StalenessHeader;
 import io.cairn.api.etcd.RangeRequest;
 import io.cairn.api.etcd.RangeRequest.SortOrder;
 import io.cairn.api.etcd.RangeRequest.SortTarget;
-import io.cairn.client.internal.Wire;
 import io.grpc.Metadata;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
@@ -156,7 +156,7 @@ public final class GetOptions {
     Metadata headers() {
         Metadata headers = new Metadata();
         if (maxStaleness != null) {
-            headers.put(Wire.MAX_STALENESS, Long.toString(maxStaleness.toMillis()));
+            headers.put(StalenessHeader.KEY, Long.toString(maxStaleness.toMillis()));
         }
         return headers;
     }

@@ -1,5 +1,6 @@
 package io.cairn.client;
 
+import io.cairn.api.channel.StalenessHeader;
 import io.cairn.api.log.AcquireCursorRequest;
 import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
@@ -267,7 +268,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      * Returns a view whose reads and subscribers get the data of the peer that they reach, which may be a learner. They see
      * every record that was acknowledged more than {@code maxStaleness} earlier.
      *
-     * @param maxStaleness the bound, in whole milliseconds
+     * @param maxStaleness the bound, which is rounded down to milliseconds and to two significant digits
      * @throws IllegalArgumentException if the bound is negative
      */
     @Preview
@@ -278,7 +279,7 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
     /** Like {@link #serializable(Duration)} without a bound, so it also works while the peer has no leader. */
     @Preview
     public final SerializableLogs serializable() {
-        return serializable(SerializableLogs.ANY_STALENESS);
+        return serializable(StalenessHeader.ANY);
     }
 
     final ReadResponse page(ReadRequest.Builder request) {

@@ -1,9 +1,11 @@
 package io.cairn.client;
 
+import io.cairn.api.channel.StalenessHeader;
 import io.cairn.common.Preview;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.math.RoundingMode;
 import java.time.Duration;
-import java.util.Collections;
-import java.util.List;
 import java.util.stream.Stream;
 
 /**
@@ -13,14 +15,24 @@ import java.util.stream.Stream;
  */
 @Preview
 public final class SerializableLogs {
-    /** The longest bound that a peer accepts, which it takes as no bound. */
-    static final Duration ANY_STALENESS = Duration.ofMillis(999_999_999_999L);
+    private static final MathContext PRECISION = new MathContext(2, RoundingMode.DOWN);
 
     /** Stays hidden, because the cursors and consumers of a source must not rely on stale reads. */
     private final LogSource source;
 
     SerializableLogs(LogSource logs, Duration maxStaleness) {
-        source = new TaggedLogs(logs, logs.calls.bounded(Collections.min(List.of(maxStaleness, ANY_STALENESS))));
+        source = new TaggedLogs(logs, logs.calls.bounded(rounded(maxStaleness)));
+    }
+
+    /** The client keeps a stream for each distinct bound. Rounding limits them to a thousand, even if a caller computes its bounds. */
+    static Duration rounded(Duration bound) {
+        if (bound.isNegative()) {
+            throw new IllegalArgumentException("the staleness bound is negative: " + bound);
+        }
+        return bound.compareTo(StalenessHeader.ANY) >= 0
+                ? StalenessHeader.ANY
+                : Duration.ofMillis(
+                        BigDecimal.valueOf(bound.toMillis()).round(PRECISION).longValue());
     }
 
     /** See {@link LogSource#read(Start)}. */

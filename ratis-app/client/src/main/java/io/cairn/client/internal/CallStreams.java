@@ -1,6 +1,7 @@
 package io.cairn.client.internal;
 
 import com.google.protobuf.MessageLite;
+import io.cairn.api.channel.StalenessHeader;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
 import io.cairn.client.internal.SessionPool.Session;
@@ -132,7 +133,7 @@ final class CallStreams implements ClientInterceptor {
 
         private void sendRead() {
             // A stream has no headers for single reads.
-            boolean mayJoin = !headers.containsKey(Wire.MAX_STALENESS)
+            boolean mayJoin = !headers.containsKey(StalenessHeader.KEY)
                     && refusesReadsUntil.left().isZero();
             for (String key : mayJoin ? READ_KEYS : List.<String>of()) {
                 Stream<?, ?> stream = open.get(key);

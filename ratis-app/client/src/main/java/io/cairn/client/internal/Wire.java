@@ -11,7 +11,6 @@ import io.cairn.client.Header;
 import io.cairn.client.LogRecord;
 import io.cairn.common.Bytes;
 import io.cairn.common.Shard;
-import io.grpc.Metadata;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Map;
@@ -20,9 +19,6 @@ import java.util.concurrent.TimeUnit;
 
 /** Converts values from and to protobuf, which the client's API hides. Keys and values are not copied. */
 public final class Wire {
-    public static final Metadata.Key<String> MAX_STALENESS =
-            Metadata.Key.of("cairn-max-staleness-ms", Metadata.ASCII_STRING_MARSHALLER);
-
     private Wire() {}
 
     public static Header header(ResponseHeader wire) {

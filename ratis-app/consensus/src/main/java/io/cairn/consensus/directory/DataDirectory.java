@@ -144,7 +144,7 @@ public final class DataDirectory implements AutoCloseable {
         List<Path> copies = new ArrayList<>();
         for (String name : DurableFiles.names(path)) {
             boolean isCopy = DirectoryReset.isSetAside(name)
-                    || Set.of(CORRUPT_STORE, RepairEvidence.NAME, INCOMING, RESTORED)
+                    || Set.of(CORRUPT_STORE, RepairEvidence.NAME, INCOMING, RESTORED, DirectorySwap.NEXT)
                             .contains(name);
             if (isCopy
                     && Files.isDirectory(path.resolve(name))

@@ -15,7 +15,7 @@ import java.util.List;
  * old identity leaves first and the new one arrives last, so no peer starts on a mixture, and a swap can be resumed.
  */
 public record DirectorySwap(Path directory) {
-    private static final String NEXT = "cairn-recover";
+    static final String NEXT = "cairn-recover";
 
     /** Returns whether a swap was interrupted after its first step, so that only {@link #run} is left to do. */
     public boolean isInterrupted() {

@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Set;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,5 +47,13 @@ class DirectorySwapTest {
         assertEquals(Set.of("identity", "store"), Set.copyOf(DurableFiles.names(aside)));
         assertEquals(Set.of("identity", "cairn-restore"), Set.copyOf(DataDirectory.contents(directory)));
         assertFalse(swap.isInterrupted());
+    }
+
+    @Test
+    void shouldReportTheCopyOfARecoveryThatWasGivenUp() throws Exception {
+        Path next = new DirectorySwap(directory).prepare();
+        Files.createDirectory(next.resolve("cairn-restore"));
+
+        assertEquals(List.of(next), DataDirectory.unusedCopies(directory));
     }
 }

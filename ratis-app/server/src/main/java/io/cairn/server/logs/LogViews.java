@@ -1,5 +1,6 @@
 package io.cairn.server.logs;
 
+import io.cairn.api.channel.StalenessHeader;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.server.rpc.MaxStaleness;
 import io.cairn.server.rpc.Reads;
@@ -31,7 +32,7 @@ record LogViews(ServiceContext context, @Nullable Duration staleness) {
         }
         return context.replies()
                 .query(within(staleness), view -> isBeyondEnd(request, view))
-                .thenCompose(beyond -> within(beyond ? Duration.ZERO : MaxStaleness.ANY));
+                .thenCompose(beyond -> within(beyond ? Duration.ZERO : StalenessHeader.ANY));
     }
 
     /** Also tells the leader which appends this peer wants to learn of at once. */
@@ -45,7 +46,7 @@ record LogViews(ServiceContext context, @Nullable Duration staleness) {
     }
 
     private CompletableFuture<View> within(Duration bound) {
-        return bound.equals(MaxStaleness.ANY)
+        return bound.equals(StalenessHeader.ANY)
                 ? CompletableFuture.completedFuture(context.reads().local())
                 : context.reads().fresh(bound);
     }

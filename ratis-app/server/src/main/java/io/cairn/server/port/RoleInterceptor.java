@@ -2,6 +2,7 @@ package io.cairn.server.port;
 
 import com.google.protobuf.ByteString;
 import io.cairn.api.batch.BatchGrpc;
+import io.cairn.api.channel.StalenessHeader;
 import io.cairn.api.error.ApiError;
 import io.cairn.api.log.LogGrpc;
 import io.cairn.api.machine.MachineGrpc;
@@ -104,7 +105,8 @@ final class RoleInterceptor implements ServerInterceptor {
         String why = read
                 ? " must be a number of milliseconds"
                 : " is only for Range and Txn, for Query, and for Read and Follow";
-        call.close(Status.INVALID_ARGUMENT.withDescription("cairn: " + MaxStaleness.NAME + why), new Metadata());
+        call.close(
+                Status.INVALID_ARGUMENT.withDescription("cairn: " + StalenessHeader.KEY.name() + why), new Metadata());
         return new ServerCall.Listener<>() {};
     }
 

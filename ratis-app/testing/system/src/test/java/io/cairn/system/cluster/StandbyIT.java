@@ -71,6 +71,7 @@ class StandbyIT {
                     texts(reader.log("l").serializable(Duration.ZERO).read(Start.OLDEST)));
             assertEquals(List.of("a"), texts(subscriber.poll(Await.LONG).stream()));
             assertThrows(CairnException.class, () -> reader.log("l").read(Start.OLDEST));
+            assertEquals("a\n", cairn(0, standby, "log read l --consistency=s --max-staleness=1m"));
             String status = cairn(0, voter, "status");
             assertTrue(status.contains("n2 has all writes that are older than "), status);
             assertTrue(status.contains("the loss of the zone east would end the quorum"), status);
