@@ -2,7 +2,6 @@ package io.cairn.client;
 
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.ReadResponse;
-import io.cairn.client.internal.Errors;
 import io.cairn.client.internal.Wire;
 import java.util.Objects;
 import java.util.Optional;
@@ -41,10 +40,6 @@ final class BackwardPages {
     }
 
     private static Stream<LogRecord> records(LogSource source, ReadResponse page) {
-        if (!page.hasBackwardsFrom()) {
-            throw Errors.ignored("read backwards");
-        }
-        return page.getRecordsList().stream()
-                .map(record -> Wire.record(record, source.text()).requireTag(source.tag()));
+        return page.getRecordsList().stream().map(record -> Wire.record(record, source.text()));
     }
 }

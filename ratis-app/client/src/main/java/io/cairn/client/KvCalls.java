@@ -27,7 +27,6 @@ import io.cairn.client.internal.Batches;
 import io.cairn.client.internal.CallQueue;
 import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.Deadline;
-import io.cairn.client.internal.Errors;
 import io.cairn.client.internal.Failover.Effect;
 import io.cairn.client.internal.LeaderSearch;
 import io.cairn.client.internal.PendingCall;
@@ -256,7 +255,7 @@ final class KvCalls {
             String message = "the server has neither logs nor state machines: it is etcd or an older Cairn";
             return new CairnException(Kind.UNIMPLEMENTED, known.applied(), message, known);
         }
-        return Errors.explained(failure);
+        return failure;
     }
 
     /** Sends a write through an RPC that takes a request id but does not require one. */

@@ -122,11 +122,11 @@ final class LogCalls implements AutoCloseable {
 
     Follower follow(LogSource source, Start start) {
         return new LogSubscriber(
-                source.pages.subscribers().subscribe(source.request(start).build()), source.text(), source.tag());
+                source.pages.subscribers().subscribe(source.request(start).build()), source.text());
     }
 
     LogSubscriber follow(LogSource source, CursorName cursor, CursorResponse acquired) {
-        return new LogSubscriber(subscribers.subscribe(cursor, acquired, () -> {}), source.text(), source.tag());
+        return new LogSubscriber(subscribers.subscribe(cursor, acquired, () -> {}), source.text());
     }
 
     ListDelayedResponse delayed(ListDelayedRequest request) {

@@ -75,7 +75,7 @@ final class LogPages implements Iterator<LogRecord> {
         if (!hasNext()) {
             throw new NoSuchElementException();
         }
-        LogRecord record = page.next().requireTag(source.tag());
+        LogRecord record = page.next();
         if (--left == 0) {
             close();
         }

@@ -1,6 +1,5 @@
 package io.cairn.client;
 
-import io.cairn.client.internal.Errors;
 import io.cairn.common.Bytes;
 import io.cairn.common.Codec;
 import java.time.Instant;
@@ -44,18 +43,6 @@ public record LogRecord(
     /** Creates a record without headers and tags. */
     public LogRecord(String log, long position, long sequence, Instant time, Bytes value) {
         this(log, position, sequence, time, value, Map.of(), Set.of(), false);
-    }
-
-    /**
-     * Returns this record, unless the peer has ignored the tag of a read.
-     *
-     * @param tag the tag that was requested, or empty
-     */
-    LogRecord requireTag(String tag) {
-        if (!tag.isEmpty() && !tags.contains(tag)) {
-            throw Errors.ignored("read by tag");
-        }
-        return this;
     }
 
     /** Returns the value, decoded with {@code codec}. See also {@link Log#typed}. */

@@ -13,7 +13,7 @@ import java.util.Optional;
 final class LogSubscriber implements Follower {
     private final FollowStream.Subscription subscription;
     private final String log;
-    private final String tag;
+
     private PageRecords page = PageRecords.NONE;
     private long checked;
 
@@ -22,8 +22,8 @@ final class LogSubscriber implements Follower {
 
     private volatile boolean closed;
 
-    LogSubscriber(FollowStream.Subscription subscription, String log, String tag) {
-        this.tag = tag;
+    LogSubscriber(FollowStream.Subscription subscription, String log) {
+
         this.subscription = subscription;
         this.log = log;
     }
@@ -43,7 +43,7 @@ final class LogSubscriber implements Follower {
             page = new PageRecords(taken.records(), log);
             checked = taken.checked();
         }
-        LogRecord record = page.next().requireTag(tag);
+        LogRecord record = page.next();
         last = record.sequence();
         return Optional.of(record);
     }

@@ -175,7 +175,7 @@ public final class Appends implements Protocol<Append, Sequenced<Long>> {
         CompletableFuture<List<CompletableFuture<Sequenced<Long>>>> results(
                 List<List<Append>> runs, CompletableFuture<List<AppendResponse>> call) {
             return call.thenApply(responses -> completed(runs, responses))
-                    .exceptionallyCompose(failure -> isolate(runs, Errors.explained(Calls.cause(failure))));
+                    .exceptionallyCompose(failure -> isolate(runs, Calls.cause(failure)));
         }
 
         /** Splits the first {@code count} appends into runs, each of which can be sent as one request. */

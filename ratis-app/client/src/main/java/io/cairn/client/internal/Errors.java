@@ -114,23 +114,6 @@ public final class Errors {
                 || ApiError.NOT_FINALIZED.text().equals(failure.getMessage());
     }
 
-    /** Explains a failed write. This client sends no empty append, so a peer that sees one is too old for its entries. */
-    public static @Nullable Throwable explained(@Nullable Throwable failure) {
-        return failure instanceof CairnException known
-                        && ApiError.NO_RECORDS.text().equals(known.getMessage())
-                ? of(ApiError.NOT_FINALIZED.status(), true, true, "")
-                : failure;
-    }
-
-    /** Creates the exception for a peer that has ignored a part of a read. */
-    public static CairnException ignored(String feature) {
-        return new CairnException(
-                Kind.UNIMPLEMENTED,
-                Applied.NO,
-                "the peer cannot " + feature + "; upgrade all members to Cairn 2.0",
-                null);
-    }
-
     private static Kind kind(ApiError.Kind kind) {
         return Kind.valueOf(kind.name());
     }

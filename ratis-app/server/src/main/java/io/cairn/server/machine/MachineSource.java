@@ -29,8 +29,8 @@ import org.slf4j.Logger;
 
 /** Compiles one source file in memory. Needs the module {@code jdk.compiler}. */
 final class MachineSource {
-    /** The oldest Java release of a member, which runs version 1.2 during a rolling upgrade. */
-    private static final int RELEASE_MIN = 17;
+    /** The oldest Java release that a member can run. */
+    private static final int RELEASE_MIN = 25;
 
     private MachineSource() {}
 

@@ -35,7 +35,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("thorough")
@@ -94,11 +93,10 @@ class MachineFileTest {
         assertEquals("A", MachineFile.load(jar(files)).code().name());
     }
 
-    @ParameterizedTest
-    @CsvSource({"17, int i;", "21, java.util.List.of(1).getFirst();", "22, int _ = 1;", "25, IO.println();"})
-    void shouldCompileForTheOldestReleaseThatTheSourceAllows(int release, String statement) throws IOException {
-        Map<String, byte[]> files = MachineSource.compile("A.java", "class A { void m() { " + statement + " } }");
-        assertEquals(new JavaRelease(release), JavaRelease.of(new MachineJar(new TreeMap<>(files))));
+    @Test
+    void shouldCompileForTheOldestReleaseOfAMember() throws IOException {
+        Map<String, byte[]> files = MachineSource.compile("A.java", "class A { void m() { IO.println(); } }");
+        assertEquals(new JavaRelease(25), JavaRelease.of(new MachineJar(new TreeMap<>(files))));
     }
 
     @Test
