@@ -18,7 +18,7 @@ import java.util.function.BiPredicate;
 import org.jspecify.annotations.Nullable;
 
 /** Forwards a call to another transaction, and records what the call reads and changes. */
-final class RecordingTransaction implements Transaction {
+final class RecordingTransaction extends ForwardingTransaction {
     private final Transaction transaction;
     private final RecordedCall call;
     private final RecordingKeys own;
@@ -63,21 +63,6 @@ final class RecordingTransaction implements Transaction {
     }
 
     @Override
-    public @Nullable Bytes get(Bytes key) {
-        return own.get(key);
-    }
-
-    @Override
-    public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-        own.scan(range, visitor);
-    }
-
-    @Override
-    public void scanBackward(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-        own.scanBackward(range, visitor);
-    }
-
-    @Override
     public boolean hasRole(String role) {
         boolean has = transaction.hasRole(role);
         call.roles().put(role, has);
@@ -90,13 +75,8 @@ final class RecordingTransaction implements Transaction {
     }
 
     @Override
-    public void put(Bytes key, Bytes value) {
-        own.put(key, value);
-    }
-
-    @Override
-    public void delete(Bytes key) {
-        own.delete(key);
+    MutableKeys own() {
+        return own;
     }
 
     @Override

@@ -8,7 +8,6 @@ import io.cairn.common.NewRecord;
 import io.cairn.common.TagCondition;
 import io.cairn.statemachine.KeyRange;
 import io.cairn.statemachine.MutableKeys;
-import io.cairn.statemachine.Transaction;
 import java.time.Instant;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -21,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * A transaction that serves the values that a {@link RecordedCall} has read. It keeps changes to keys, and discards all
  * other changes.
  */
-class ReplayTransaction implements Transaction {
+class ReplayTransaction extends ForwardingTransaction {
     /**
      * Thrown if the replay reads a key that the recorded call did not read, which means that it took a different code
      * path.
@@ -50,23 +49,8 @@ class ReplayTransaction implements Transaction {
     }
 
     @Override
-    public @Nullable Bytes get(Bytes key) {
-        return own.get(key);
-    }
-
-    @Override
-    public void scan(KeyRange range, BiPredicate<Bytes, Bytes> visitor) {
-        own.scan(range, visitor);
-    }
-
-    @Override
-    public void put(Bytes key, Bytes value) {
-        own.put(key, value);
-    }
-
-    @Override
-    public void delete(Bytes key) {
-        own.delete(key);
+    MutableKeys own() {
+        return own;
     }
 
     @Override

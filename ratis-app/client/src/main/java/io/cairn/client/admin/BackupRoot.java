@@ -1,5 +1,6 @@
 package io.cairn.client.admin;
 
+import io.cairn.common.DeletedAtExit;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.PrivateFiles;
 import java.io.IOException;
@@ -22,8 +23,16 @@ record BackupRoot(Path path) {
         return new BackupRoot(absolute);
     }
 
-    Partial begin() throws IOException {
-        return Partial.in(path);
+    /** Creates the directory of an unfinished backup, under a name that no other process uses. */
+    DeletedAtExit begin() throws IOException {
+        String name = ".saving-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
+        Path partial = PrivateFiles.createDirectory(path.resolve(name));
+        try {
+            return new DeletedAtExit(partial);
+        } catch (IllegalStateException shuttingDown) {
+            Files.delete(partial);
+            throw new IOException("the process is shutting down", shuttingDown);
+        }
     }
 
     /** Renames a complete backup to its final name. The revision is zero-padded, so that names sort by revision. */
@@ -35,61 +44,5 @@ record BackupRoot(Path path) {
         DurableFiles.rename(complete, target);
         DurableFiles.sync(path);
         return target;
-    }
-
-    /**
-     * The directory of an unfinished backup. It is deleted on close and on process exit, unless the backup was
-     * completed and renamed.
-     */
-    static final class Partial implements AutoCloseable {
-        private final Path partialDir;
-        private final Thread shutdownHook = new Thread(this::abandon, "abandon-backup");
-
-        private Partial(Path partialDir) {
-            this.partialDir = partialDir;
-        }
-
-        /** Creates the directory under a name that no other process uses. */
-        static Partial in(Path root) throws IOException {
-            String name = ".saving-" + ProcessHandle.current().pid() + "-" + System.nanoTime();
-            Partial partial = new Partial(PrivateFiles.createDirectory(root.resolve(name)));
-            try {
-                Runtime.getRuntime().addShutdownHook(partial.shutdownHook);
-                return partial;
-            } catch (IllegalStateException shuttingDown) {
-                Files.delete(partial.partialDir);
-                throw new IOException("the process is shutting down", shuttingDown);
-            }
-        }
-
-        Path partialDir() {
-            return partialDir;
-        }
-
-        /**
-         * Deletes the directory. Renames it first, so that a thread that still writes cannot add files to a directory
-         * that is being deleted.
-         */
-        private void abandon() {
-            Path abandoned = partialDir.resolveSibling(partialDir.getFileName() + "-abandoned");
-            try {
-                DurableFiles.rename(partialDir, abandoned);
-                DurableFiles.delete(abandoned);
-            } catch (IOException complete) {
-                // Either the backup was published, or deletion failed and cannot be reported during shutdown.
-                return;
-            }
-        }
-
-        @Override
-        public void close() throws IOException {
-            try {
-                Runtime.getRuntime().removeShutdownHook(shutdownHook);
-            } catch (IllegalStateException shuttingDown) {
-                // The shutdown hook deletes the directory.
-                return;
-            }
-            DurableFiles.delete(partialDir);
-        }
     }
 }

@@ -5,6 +5,7 @@ import io.cairn.api.admin.BackupHead;
 import io.cairn.api.admin.SaveBackupResponse;
 import io.cairn.client.admin.Backups.BackupSaved;
 import io.cairn.client.admin.ReusableFiles.CorruptFilesException;
+import io.cairn.common.DeletedAtExit;
 import io.cairn.common.DurableFiles;
 import io.cairn.common.PrivateFiles;
 import io.cairn.common.concurrent.TaskGroup;
@@ -34,7 +35,7 @@ final class BackupWriter implements AutoCloseable {
     private final BackupRoot root;
     private final ReusableFiles earlier;
     private final Backups.Progress progress;
-    private final BackupRoot.Partial partial;
+    private final DeletedAtExit partial;
     private final Path files;
     private final TaskGroup verifications = TaskGroup.onOwnThread("cairn-sync");
 
@@ -60,7 +61,7 @@ final class BackupWriter implements AutoCloseable {
         this.earlier = earlier;
         this.progress = progress;
         this.partial = root.begin();
-        this.files = PrivateFiles.createDirectory(partial.partialDir().resolve(Manifest.FILES));
+        this.files = PrivateFiles.createDirectory(partial.directory().resolve(Manifest.FILES));
     }
 
     /** The peer broke the protocol or sent corrupt data. */
@@ -163,8 +164,8 @@ final class BackupWriter implements AutoCloseable {
         DurableFiles.sync(files);
         write(STATE, proof);
         write(Manifest.NAME, begun.head().getManifest());
-        DurableFiles.sync(partial.partialDir());
-        Path directory = root.publish(partial.partialDir(), begun.head().getRevision());
+        DurableFiles.sync(partial.directory());
+        Path directory = root.publish(partial.directory(), begun.head().getRevision());
         int count = begun.manifest().files().size();
         long bytes = begun.manifest().bytes();
         return new BackupSaved(
@@ -197,7 +198,7 @@ final class BackupWriter implements AutoCloseable {
     }
 
     private void write(String name, ByteString content) throws IOException {
-        DurableFiles.write(PrivateFiles.createFile(partial.partialDir().resolve(name)), content.toByteArray());
+        DurableFiles.write(PrivateFiles.createFile(partial.directory().resolve(name)), content.toByteArray());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.cairn.tools.restore;
 
+import io.cairn.common.DeletedAtExit;
 import io.cairn.common.DurableFiles;
 import io.cairn.consensus.disk.OwnerOnly;
 import java.io.IOException;
@@ -10,13 +11,13 @@ import java.util.concurrent.ThreadLocalRandom;
 /** A temporary directory next to a file, on the same file system. Deleted on close and on JVM shutdown. */
 final class ScratchDirectory implements AutoCloseable {
     private final Path directory;
-    private final Thread shutdownHook = new Thread(this::abandon, "abandon-scratch");
+    private final DeletedAtExit deletion;
 
     ScratchDirectory(Path sibling) {
         // The name is random, because containers that share a volume may have the same process ID.
         this.directory = DurableFiles.parent(sibling.toAbsolutePath().normalize())
                 .resolve(".cairn-scratch-" + ThreadLocalRandom.current().nextLong(Long.MAX_VALUE));
-        Runtime.getRuntime().addShutdownHook(shutdownHook);
+        this.deletion = new DeletedAtExit(directory);
     }
 
     /** Returns a path for a new subdirectory. Creates its parent lazily, since a backup may be on read-only storage. */
@@ -30,26 +31,8 @@ final class ScratchDirectory implements AutoCloseable {
         }
     }
 
-    /** Deletes the directory at shutdown. Renames it first, so that concurrent writers cannot add files meanwhile. */
-    private void abandon() {
-        Path abandoned = directory.resolveSibling(directory.getFileName() + "-abandoned");
-        try {
-            DurableFiles.rename(directory, abandoned);
-            DurableFiles.delete(abandoned);
-        } catch (IOException missing) {
-            // Either the directory does not exist, or the deletion failed, which cannot be reported during shutdown.
-            return;
-        }
-    }
-
     @Override
     public void close() throws IOException {
-        try {
-            Runtime.getRuntime().removeShutdownHook(shutdownHook);
-        } catch (IllegalStateException shuttingDown) {
-            // The shutdown hook deletes the directory.
-            return;
-        }
-        DurableFiles.delete(directory);
+        deletion.close();
     }
 }
