@@ -49,6 +49,7 @@ public final class ApiServer implements AutoCloseable {
 
     private final PeerInfo info;
     private final Backend backend;
+    private final Proposals proposals;
     private final ServerPorts ports;
     private final long quotaBytes;
     private volatile boolean started;
@@ -72,6 +73,7 @@ public final class ApiServer implements AutoCloseable {
         info = new ReplicaInfo(
                 replicated.consensus().replica(), host.consensus(), () -> serves, replicated.store()::cluster);
         backend = Backend.open(replicated, options, host, resources);
+        proposals = WritePath.withinQuotas(backend);
         frontend = resources.push(new CloseStack());
         Services services = new Services(backend, info, options, host, frontend);
         ports = new ServerPorts(services, replicated.network(), options, host, frontend);
@@ -101,7 +103,7 @@ public final class ApiServer implements AutoCloseable {
 
     /** Returns the entry point for proposals to the Raft log, which enforces the quotas. */
     public Proposals proposals() {
-        return backend.spaceMaintenance().proposals();
+        return proposals;
     }
 
     /**

@@ -37,7 +37,6 @@ record Backend(
         resources.push(new WatchHeartbeat(replicated.consensus(), watches));
         SpaceMaintenance spaceMaintenance = resources.push(new SpaceMaintenance(
                 replicated,
-                leases.proposals(),
                 options.quotaBytes(),
                 options.autoCompaction(),
                 () -> EtcdOrigin.isMarked(host.consensus().dataDir()),

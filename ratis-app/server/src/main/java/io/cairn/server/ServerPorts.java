@@ -54,17 +54,12 @@ final class ServerPorts {
         OverviewCollector overview = resources.push(new OverviewCollector(
                 network,
                 new LocalOverview(
-                        services.admin()::status,
+                        services.status()::get,
                         host.metrics(),
                         host.machineHost().metrics()),
                 context.reads()));
         HttpEndpoints http = new HttpEndpoints(
-                metricsBudgets,
-                context.peer(),
-                context.reads(),
-                host.metrics(),
-                services.admin()::statusJson,
-                overview);
+                metricsBudgets, context.peer(), context.reads(), host.metrics(), services.status()::json, overview);
         resources.push(() -> http.close(HTTP_GRACE_PERIOD));
         listen(http, options.http());
 

@@ -8,7 +8,6 @@ import io.cairn.common.concurrent.Clock;
 import io.cairn.consensus.Consensus;
 import io.cairn.consensus.ConsensusOptions;
 import io.cairn.consensus.MemberControl;
-import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Replica;
 import io.cairn.consensus.WriteTrace;
 import io.cairn.consensus.metrics.ComputedCounter;
@@ -18,6 +17,7 @@ import io.cairn.server.admin.AdminService;
 import io.cairn.server.admin.ArchiveProgress;
 import io.cairn.server.admin.DiskPurge;
 import io.cairn.server.admin.EntrySender;
+import io.cairn.server.admin.StatusReport;
 import io.cairn.server.admin.UpgradeWarnings;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.SpoolDisk;
@@ -42,6 +42,7 @@ import io.cairn.server.etcd.snapshotfile.SnapshotBackups;
 import io.cairn.server.etcd.watch.WatchPump;
 import io.cairn.server.etcd.watch.WatchService;
 import io.cairn.server.health.HealthRules;
+import io.cairn.server.health.StatusGauges;
 import io.cairn.server.logs.CursorGauges;
 import io.cairn.server.logs.CursorLags;
 import io.cairn.server.logs.LogService;
@@ -51,15 +52,12 @@ import io.cairn.server.machine.MachineHost;
 import io.cairn.server.machine.MachineService;
 import io.cairn.server.metrics.BudgetGauges;
 import io.cairn.server.metrics.KvCounts;
-import io.cairn.server.metrics.MeteredProposals;
 import io.cairn.server.metrics.PeerGauges;
 import io.cairn.server.metrics.ProcessGauges;
 import io.cairn.server.overview.ConnectivityWarnings;
 import io.cairn.server.overview.Reachability;
 import io.cairn.server.overview.SharedProbe;
 import io.cairn.server.port.GrpcServices;
-import io.cairn.server.rpc.AuthenticatedWrites;
-import io.cairn.server.rpc.DuplicateWrites;
 import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.PeerInfo;
@@ -86,7 +84,7 @@ final class Services {
     private final ServiceContext context;
     private final MemberControl members;
     private final BackupSource backups;
-    private final AdminService admin;
+    private final StatusReport status;
     private final GrpcServices grpc;
     private final Subscriptions subscriptions;
     private final CursorLags cursorLags = new CursorLags(Clock.SYSTEM);
@@ -114,12 +112,8 @@ final class Services {
                 failures,
                 new SlowRequests(host.consensus().slowRequest(), Clock.SYSTEM),
                 budgets.spools());
-        Proposals proposals = machineHost.explaining(new DuplicateWrites(
-                new MeteredProposals(backend.spaceMaintenance().proposals(), host.metrics()),
-                replicated,
-                client -> replies.lane(Workers.Lane.SMALL, client)));
         context = new ServiceContext(
-                peer, new AuthenticatedWrites(proposals, replicated), replicated, options.limits(), replies);
+                peer, WritePath.ofCalls(backend, host, replies), replicated, options.limits(), replies);
         members = new AuthorizedMembers(context, replicated.consensus().members());
         backups = new SnapshotBackups(
                 replicated.consensus().replica().snapshotFiles(),
@@ -129,9 +123,18 @@ final class Services {
         EntrySender entries = new EntrySender(replicated.consensus().replica().committed(), peer::clusterId);
         ArchiveProgress archives = ArchiveProgress.sharedWith(replicated.network());
         PeerGauges.registerArchive(host.metrics(), peer, replicated, archives::worstAgeMillis);
-        HealthRules health = new HealthRules(host.metrics());
+
         var probes = new SharedProbe(reachability(host.consensus(), resources));
-        admin = new AdminService(
+        UpgradeWarnings warnings = new UpgradeWarnings(probes, machineHost::loadFailures);
+        status = new StatusReport(
+                context,
+                backend.spaceMaintenance().size(),
+                archives,
+                warnings,
+                backend.checks(),
+                machineHost::health,
+                new HealthRules(host.metrics()));
+        AdminService admin = new AdminService(
                 context,
                 replicated.consensus().snapshots(),
                 new DiskPurge(
@@ -143,15 +146,13 @@ final class Services {
                 backups,
                 entries,
                 archives,
-                backend.spaceMaintenance().size(),
                 members,
                 replicated.consensus().upgrades(),
                 probes,
-                new UpgradeWarnings(probes, machineHost::loadFailures),
+                warnings,
                 backend.checks(),
-                machineHost::health,
-                health);
-        health.register(admin::status);
+                status);
+        StatusGauges.register(host.metrics(), status::get);
         registerGauges(host.metrics());
         resources.push(new CursorGauges(host.metrics(), replicated, cursorLags)).start();
 
@@ -161,7 +162,7 @@ final class Services {
         TrafficMonitor traffic = new TrafficMonitor(Clock.SYSTEM);
         grpc = resources.push(new GrpcServices(
                 context,
-                all(counts, passwords, tokens, traffic),
+                all(admin, counts, passwords, tokens, traffic),
                 tokens,
                 budgets,
                 new GrpcServices.Telemetry(host.metrics(), traffic, traces),
@@ -169,7 +170,8 @@ final class Services {
                 replicated.consensus().backgroundScheduler("leader-check")));
     }
 
-    private List<BindableService> all(KvCounts counts, Passwords passwords, Tokens tokens, TrafficMonitor traffic) {
+    private List<BindableService> all(
+            AdminService admin, KvCounts counts, Passwords passwords, Tokens tokens, TrafficMonitor traffic) {
         ReplicatedStore replicated = backend.replicated();
         SpaceMaintenance space = backend.spaceMaintenance();
         LeaseTimes leases = backend.leases().times();
@@ -243,8 +245,8 @@ final class Services {
         return budgets;
     }
 
-    AdminService admin() {
-        return admin;
+    StatusReport status() {
+        return status;
     }
 
     GrpcServices grpc() {

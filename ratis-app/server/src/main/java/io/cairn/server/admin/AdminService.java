@@ -1,11 +1,8 @@
 package io.cairn.server.admin;
 
-import com.google.protobuf.InvalidProtocolBufferException;
-import com.google.protobuf.util.JsonFormat;
 import io.cairn.api.admin.AdminGrpc;
 import io.cairn.api.admin.BeginCheckRequest;
 import io.cairn.api.admin.BeginCheckResponse;
-import io.cairn.api.admin.Checks;
 import io.cairn.api.admin.CreateSnapshotRequest;
 import io.cairn.api.admin.CreateSnapshotResponse;
 import io.cairn.api.admin.DescribeCheckRequest;
@@ -22,7 +19,6 @@ import io.cairn.api.admin.ListSnapshotsRequest;
 import io.cairn.api.admin.ListSnapshotsResponse;
 import io.cairn.api.admin.ListStandingsRequest;
 import io.cairn.api.admin.ListStandingsResponse;
-import io.cairn.api.admin.MachineHealth;
 import io.cairn.api.admin.NoteBackupRequest;
 import io.cairn.api.admin.NoteBackupResponse;
 import io.cairn.api.admin.PeerStatusRequest;
@@ -47,54 +43,39 @@ import io.cairn.api.admin.SetSpareRequest;
 import io.cairn.api.admin.SetSpareResponse;
 import io.cairn.api.error.ApiError;
 import io.cairn.common.GoDuration;
-import io.cairn.common.Version;
 import io.cairn.consensus.MemberControl;
 import io.cairn.consensus.MemberControl.MemberChange;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.SnapshotControl;
-import io.cairn.consensus.UnavailableException;
 import io.cairn.consensus.UpgradeControl;
 import io.cairn.protocol.ArchiveReport;
 import io.cairn.server.etcd.snapshotfile.BackupSource;
-import io.cairn.server.health.HealthRules;
 import io.cairn.server.integrity.CheckControl;
 import io.cairn.server.rpc.Audit;
 import io.cairn.server.rpc.BackupRole;
 import io.cairn.server.rpc.Caller;
-import io.cairn.server.rpc.EtcdVersion;
 import io.cairn.server.rpc.Failures;
 import io.cairn.server.rpc.PeerInfo;
 import io.cairn.server.rpc.Replies;
 import io.cairn.server.rpc.ServiceContext;
 import io.cairn.server.rpc.Streaming;
-import io.cairn.server.rpc.Workers;
-import io.cairn.server.space.StoreSize;
 import io.cairn.store.View;
 import io.cairn.store.cluster.MemberCommand;
 import io.cairn.store.cluster.RecordBackup;
-import io.cairn.store.cluster.ReleaseHold;
 import io.cairn.store.cluster.SetMaintenance;
 import io.cairn.store.cluster.SetSpare;
-import io.cairn.store.cluster.Tick;
 import io.cairn.store.command.RequiredPermission;
-import io.cairn.store.model.BackupStatus;
-import io.cairn.store.model.Outcome;
 import io.cairn.store.model.Tenant;
 import io.cairn.store.sessions.IdempotencyKeys;
 import io.cairn.store.sessions.RetainIdempotencyKeys;
-import io.cairn.store.timer.RestorePause;
 import io.grpc.Status;
 import io.grpc.stub.StreamObserver;
 import java.io.IOException;
 import java.time.Duration;
-import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -112,14 +93,14 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private final PeerInfo peer;
     private final SnapshotControl snapshots;
     private final DiskPurge purge;
-    private final StoreSize size;
+
     private final MemberControl members;
     private final UpgradeControl upgrades;
     private final Supplier<CompletableFuture<ProbePeersResponse>> probes;
     private final UpgradeWarnings warnings;
     private final CheckControl checks;
-    private final Function<View, MachineHealth> machine;
-    private final HealthRules health;
+    private final OverdueCalls overdue;
+    private final StatusReport status;
     private final Replies replies;
 
     /**
@@ -139,28 +120,27 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
             BackupSource backups,
             EntrySender entries,
             ArchiveProgress archives,
-            StoreSize size,
             MemberControl members,
             UpgradeControl upgrades,
             Supplier<CompletableFuture<ProbePeersResponse>> probes,
             UpgradeWarnings warnings,
             CheckControl checks,
-            Function<View, MachineHealth> machine,
-            HealthRules health) {
-        this.machine = machine;
+            StatusReport status) {
+
         this.context = context;
         this.peer = context.peer();
         this.snapshots = snapshots;
         this.purge = purge;
         this.entries = entries;
         this.archives = archives;
-        this.size = size;
+
         this.members = members;
         this.upgrades = upgrades;
         this.probes = probes;
         this.warnings = warnings;
         this.checks = checks;
-        this.health = health;
+        this.status = status;
+        this.overdue = new OverdueCalls(context);
         this.replies = context.replies();
         this.backups = new BackupSender(backups, () -> peer.status().getName(), replies);
     }
@@ -170,10 +150,10 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     public void status(PeerStatusRequest request, StreamObserver<PeerStatusResponse> call) {
         if (peer.isDiskStalled()) {
             // Respond on this thread, without reading the store, because every worker may be blocked on the disk.
-            call.onNext(health.evaluate(withoutStore().build()));
+            call.onNext(status.withoutStore());
             call.onCompleted();
         } else {
-            replies.respond(call, this::status);
+            replies.respond(call, status::get);
         }
     }
 
@@ -353,56 +333,12 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
 
     @Override
     public void describeOverdue(DescribeOverdueRequest request, StreamObserver<DescribeOverdueResponse> call) {
-        Executor lane = replies.lane(Workers.Lane.SCAN, Caller.ofCall().client());
-        replies.respond(
-                context.reads().linearizable(),
-                lane,
-                call,
-                view -> AdminMessages.overdue(view, pause(view)).toBuilder()
-                        .setClusterTimeMs(view.timeMillis())
-                        .setIgnoredClockMs(peer.ignoresClockJump() ? System.currentTimeMillis() : 0)
-                        .build());
-    }
-
-    /** While a jump of the clock is ignored, nothing becomes due by that clock. */
-    private RestorePause pause(View view) {
-        return peer.ignoresClockJump()
-                ? new RestorePause(true, true)
-                : view.logs().hold();
+        overdue.describe(call);
     }
 
     @Override
     public void releaseOverdue(ReleaseOverdueRequest request, StreamObserver<ReleaseOverdueResponse> call) {
-        if (peer.ignoresClockJump() && !request.getAcceptClock()) {
-            replies.fail(
-                    call,
-                    Status.FAILED_PRECONDITION
-                            .withDescription("cairn: the peer's clock has jumped to "
-                                    + Instant.now().truncatedTo(ChronoUnit.SECONDS)
-                                    + "; correct it, or add --accept-clock if that time is right")
-                            .asRuntimeException());
-            return;
-        }
-        Audit audit = Audit.ofCall();
-        CompletableFuture<Outcome> released = Caller.ofCall().propose(context.proposals(), new ReleaseHold());
-        replies.write(
-                released.thenCompose(outcome -> request.getAcceptClock()
-                        ? confirmClockJump(outcome)
-                        : CompletableFuture.completedFuture(outcome)),
-                call,
-                outcome -> {
-                    audit.changed("the timers and retention that were paused were resumed");
-                    return ReleaseOverdueResponse.getDefaultInstance();
-                });
-    }
-
-    /** Runs after the release, which has checked the caller's permission. The tick stores the new time. */
-    private CompletableFuture<Outcome> confirmClockJump(Outcome released) {
-        if (!(released instanceof Outcome.Published) || !peer.ignoresClockJump()) {
-            return CompletableFuture.completedFuture(released);
-        }
-        peer.confirmClockJump();
-        return context.proposals().propose(new Tick(), Requester.CLUSTER);
+        overdue.release(request, call);
     }
 
     @Override
@@ -457,7 +393,7 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     private CompletableFuture<FinalizeUpgradeResponse> planUpgrade() {
         return upgrades.plan()
                 .thenCombine(
-                        warnings.find(status()),
+                        warnings.find(status.get()),
                         (plan, found) -> AdminMessages.upgrade(plan).toBuilder()
                                 .addAllWarnings(found)
                                 .build());
@@ -480,62 +416,5 @@ public final class AdminService extends AdminGrpc.AdminImplBase implements Strea
     @Override
     public void endStreams() {
         backups.endStreams();
-    }
-
-    /** Returns this peer's status. Thread-safe; accesses the disk unless that is stalled. */
-    public PeerStatusResponse status() {
-        PeerStatusResponse.Builder response = withoutStore();
-        if (!peer.isDiskStalled()) {
-            addStore(response);
-        }
-        return health.evaluate(response.build());
-    }
-
-    private PeerStatusResponse.Builder withoutStore() {
-        return peer.status().toBuilder()
-                .setCairnVersion(Version.current())
-                .setEtcdVersion(EtcdVersion.SERVER)
-                .setBackupAgeMs(-1)
-                .setBackupArchiveAgeMs(-1);
-    }
-
-    private void addStore(PeerStatusResponse.Builder response) {
-        response.setDbBytes(size.bytesOnDisk());
-        try (View view = context.reads().local()) {
-            BackupStatus schedule = BackupStatus.mostUrgent(view.backups());
-            response.setRevision(view.revision())
-                    .setBackupArchiveAgeMs(archives.worstAgeMillis(view))
-                    .addAllBackupSchedules(BackupSchedules.describe(view, archives).stream()
-                            .map(warnings::withRelease)
-                            .toList())
-                    .setCompactRevision(view.compactedRevision())
-                    .setUserData(AdminMessages.userData(view))
-                    .setMachine(machine.apply(view))
-                    .setHoldsOverdue(!pause(view).equals(RestorePause.NONE))
-                    .setBackupAgeMs(schedule.ageMillis(System.currentTimeMillis()))
-                    .setBackupContinuous(schedule.continuous())
-                    .setBackupIntervalMs(schedule.intervalMillis());
-            response.setChecks(Checks.newBuilder()
-                    .setAgeMs(view.checks().ageMillis(System.currentTimeMillis()))
-                    .setIntervalMs(checks.interval().toMillis())
-                    .setIncomplete(view.checks().incomplete())
-                    .setDamage(checks.corruption()));
-        } catch (UnavailableException e) {
-            response.setRevision(0).setCompactRevision(0).setBackupAgeMs(-1);
-        }
-    }
-
-    /**
-     * Returns the {@link #status()} as JSON for the HTTP port, where it is available even while the client port is
-     * closed.
-     */
-    public String statusJson() {
-        JsonFormat.Printer printer =
-                JsonFormat.printer().preservingProtoFieldNames().alwaysPrintFieldsWithNoPresence();
-        try {
-            return printer.print(status()) + "\n";
-        } catch (InvalidProtocolBufferException impossible) {
-            throw new IllegalStateException(impossible);
-        }
     }
 }

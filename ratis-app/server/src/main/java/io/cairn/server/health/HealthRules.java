@@ -1,7 +1,5 @@
 package io.cairn.server.health;
 
-import com.codahale.metrics.CachedGauge;
-import com.codahale.metrics.Gauge;
 import com.codahale.metrics.MetricRegistry;
 import io.cairn.api.admin.BackupScheduleStatus;
 import io.cairn.api.admin.Checks;
@@ -15,7 +13,6 @@ import io.cairn.common.ByteSize;
 import io.cairn.common.GoDuration;
 import io.cairn.consensus.MemoryPlan;
 import io.cairn.consensus.Stalls;
-import io.cairn.consensus.metrics.MetricFamily;
 import io.cairn.consensus.snapshot.SnapshotPolicy;
 import io.cairn.store.model.ClockStall;
 import java.time.Duration;
@@ -24,7 +21,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -70,12 +66,6 @@ public final class HealthRules {
     private static final Duration ARCHIVE_AGE_MAX = Duration.ofMinutes(1);
 
     /**
-     * How long the findings are cached. A scrape reads the gauges of all rules, and computing the status accesses the
-     * disk.
-     */
-    private static final Duration SCRAPE_CACHE_TIME = Duration.ofMillis(200);
-
-    /**
      * How long a timer that was dropped before cluster version 7 is reported, unless different code is activated. A day
      * gives an operator time to notice.
      */
@@ -90,7 +80,6 @@ public final class HealthRules {
     /** How long a member may be under maintenance. This is longer than a typical maintenance window. */
     private static final Duration MAINTENANCE_MAX = Duration.ofHours(6);
 
-    private final MetricRegistry metrics;
     private final GaugeReader gauges;
 
     /**
@@ -99,42 +88,8 @@ public final class HealthRules {
      * @param metrics the registry with the gauges for the data size, the quota and certificate expiry
      */
     public HealthRules(MetricRegistry metrics) {
-        this.metrics = metrics;
+
         this.gauges = new GaugeReader(metrics);
-    }
-
-    /**
-     * Adds the gauge {@code cairn_finding} for each rule. It is 1 while the status has a finding for the rule, and NaN
-     * while the peer cannot evaluate the rule. Prometheus ignores NaN when it computes the minimum over all peers. Also
-     * adds the gauges of the clocks and of a learner's lag.
-     */
-    public void register(Supplier<PeerStatusResponse> status) {
-        Gauge<PeerStatusResponse> cached = new CachedGauge<>(SCRAPE_CACHE_TIME.toMillis(), TimeUnit.MILLISECONDS) {
-            @Override
-            protected PeerStatusResponse loadValue() {
-                return status.get();
-            }
-        };
-        metrics.<Gauge<Double>>register(
-                MetricFamily.CLOCK_SKEW_SECONDS.series(),
-                () -> cached.getValue().getClockSkewMs() / 1e3);
-        metrics.<Gauge<Double>>register(
-                MetricFamily.TIME_STANDSTILL_SECONDS.series(),
-                () -> cached.getValue().getStandstillMs() / 1e3);
-        metrics.<Gauge<Double>>register(
-                MetricFamily.LEARNER_LAG_SECONDS.series(),
-                () -> cached.getValue().getLearnerLagMs() / 1e3);
-        for (Rule rule : Rule.values()) {
-            Gauge<Double> found = () -> value(rule.label(), cached.getValue());
-            metrics.register(MetricFamily.FINDING.series(rule.label()), found);
-        }
-    }
-
-    private static double value(String rule, PeerStatusResponse status) {
-        if (status.getAbstentionsList().contains(rule)) {
-            return Double.NaN;
-        }
-        return status.getFindingsList().stream().map(Finding::getRule).anyMatch(rule::equals) ? 1 : 0;
     }
 
     /** Returns the status with its findings added. */

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * reach the Raft log; the replicated alarm makes all other peers reject them too. While this peer's alarm is active, it
  * defragments periodically to reclaim what clients delete and compact, and then clears the alarm.
  */
-final class Quota implements Proposals, AutoCloseable {
+final class Quota implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(Quota.class);
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
     private static final Duration REQUEST_TIMEOUT = Duration.ofSeconds(10);
@@ -98,6 +98,7 @@ final class Quota implements Proposals, AutoCloseable {
     /**
      * Creates the quota.
      *
+     * @param proposals where the alarms go
      * @param scheduler runs the polls, which block, and is closed with this quota
      */
     Quota(
@@ -124,8 +125,12 @@ final class Quota implements Proposals, AutoCloseable {
         scheduler.every(POLL_INTERVAL, this::pollOrStop);
     }
 
-    @Override
-    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+    /** Returns a step that passes on the commands that fit. */
+    Proposals before(Proposals next) {
+        return (sent, requester) -> propose(sent, requester, next);
+    }
+
+    private CompletableFuture<Outcome> propose(Envelope sent, Requester requester, Proposals next) {
         Terms terms = sent.command().terms();
         long growth = terms.growthBytes();
         boolean cursorCommit =
@@ -137,7 +142,7 @@ final class Quota implements Proposals, AutoCloseable {
             admitted.addAndGet(growth);
             inFlight.addAndGet(growth);
         }
-        CompletableFuture<Outcome> outcome = proposals.propose(sent, requester);
+        CompletableFuture<Outcome> outcome = next.propose(sent, requester);
         if (growth > 0) {
             outcome.whenComplete((applied, failure) -> inFlight.addAndGet(-growth));
         }

@@ -25,7 +25,7 @@ public final class SpaceMaintenance implements AutoCloseable {
     private final Reclaimer reclaimer;
     private final CompactionGuard compactions;
     private final Quota quota;
-    private final Proposals admission;
+    private final long quotaBytes;
     private final @Nullable AutoCompactor autoCompactor;
 
     /**
@@ -36,13 +36,13 @@ public final class SpaceMaintenance implements AutoCloseable {
      */
     public SpaceMaintenance(
             ReplicatedStore replicated,
-            Proposals proposals,
             long quotaBytes,
             AutoCompaction compaction,
             BooleanSupplier isFromEtcd,
             LongSupplier watched,
             FailStop failStop) {
         this.replicated = replicated;
+        this.quotaBytes = quotaBytes;
         Store store = replicated.store();
         Replica replica = replicated.consensus().replica();
         size = new LiveSize(store);
@@ -65,12 +65,10 @@ public final class SpaceMaintenance implements AutoCloseable {
                 replica.memberId(),
                 quotaBytes,
                 inputs,
-                proposals,
+                replicated,
                 Clock.SYSTEM,
                 failStop,
                 replicated.consensus().backgroundScheduler("quota"));
-        admission = new IdempotencyKeyLimit(
-                quota, quotaBytes, size::bytes, () -> store.tables().idempotencyBytes(), Clock.SYSTEM);
         autoCompactor = compaction.mode() == AutoCompaction.Mode.OFF
                 ? null
                 : new AutoCompactor(
@@ -79,7 +77,7 @@ public final class SpaceMaintenance implements AutoCloseable {
                         new PooledScheduler("auto-compactor"),
                         () -> read(View::revision),
                         () -> replica.raft().leadsReady() && !(compaction.isDefault() && isFromEtcd.getAsBoolean()),
-                        proposals);
+                        replicated);
         // A peer that is still joining applies compactions too.
         garbage.start();
         compactions.start();
@@ -114,9 +112,15 @@ public final class SpaceMaintenance implements AutoCloseable {
         return defragmenter;
     }
 
-    /** Returns the entry point for proposals to the Raft log, which rejects commands that would exceed the quota. */
-    public Proposals proposals() {
-        return admission;
+    /** Returns a step that rejects commands that would exceed the quota. */
+    public Proposals limitBytes(Proposals next) {
+        return quota.before(next);
+    }
+
+    /** Returns a step that keeps idempotency keys from filling the quota. */
+    public Proposals limitIdempotencyKeys(Proposals next) {
+        return new IdempotencyKeyLimit(
+                next, quotaBytes, size::bytes, () -> replicated.store().tables().idempotencyBytes(), Clock.SYSTEM);
     }
 
     /**

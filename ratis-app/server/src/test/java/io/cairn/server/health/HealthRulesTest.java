@@ -101,7 +101,8 @@ class HealthRulesTest {
 
     @Test
     void shouldExportEachFindingAsAMetric() {
-        rules.register(() -> rules.evaluate(status.setReady(true).setLag(1001).build()));
+        StatusGauges.register(
+                metrics, () -> rules.evaluate(status.setReady(true).setLag(1001).build()));
 
         assertThat(metrics.getGauges(
                         (name, metric) -> ((Gauge<?>) metric).getValue().equals(1.0)))
@@ -110,7 +111,7 @@ class HealthRulesTest {
 
     @Test
     void shouldAbstainWhileItIsNotReadyAndKnowsOfNoSchedule() {
-        rules.register(() -> rules.evaluate(status.build()));
+        StatusGauges.register(metrics, () -> rules.evaluate(status.build()));
 
         assertThat(metrics.getGauges(
                         (name, metric) -> ((Gauge<?>) metric).getValue().equals(Double.NaN)))

@@ -24,6 +24,7 @@ import io.cairn.protocol.FeaturesResponse;
 import io.cairn.server.admin.AdminService;
 import io.cairn.server.admin.ArchiveProgress;
 import io.cairn.server.admin.EntrySender;
+import io.cairn.server.admin.StatusReport;
 import io.cairn.server.admin.UpgradeWarnings;
 import io.cairn.server.budget.PortBudgets;
 import io.cairn.server.budget.TestBudgets;
@@ -143,6 +144,10 @@ public final class TestServer implements AutoCloseable {
             view.close();
             throw ApiError.NO_STATE_MACHINE.exception();
         });
+        ArchiveProgress archives = new ArchiveProgress(report -> {}, Clock.SYSTEM);
+        UpgradeWarnings warnings = new UpgradeWarnings(
+                () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
+                () -> CompletableFuture.completedFuture(List.of()));
         List<BindableService> services = List.of(
                 new KvService(context, peer, counts),
                 new LogService(context, subscriptions, new CursorLags(Clock.SYSTEM)),
@@ -163,8 +168,7 @@ public final class TestServer implements AutoCloseable {
                         peer,
                         new EntrySender(
                                 (first, last, bytes) -> new AppliedRaftLog.Page(first, List.of()), peer::clusterId),
-                        new ArchiveProgress(report -> {}, Clock.SYSTEM),
-                        peer,
+                        archives,
                         members,
                         new UpgradeFinalizer(
                                 () -> CompletableFuture.completedFuture(peer.cluster()),
@@ -172,12 +176,16 @@ public final class TestServer implements AutoCloseable {
                                         List.of(), Map.of(FakePeer.MEMBER, FeaturesResponse.getDefaultInstance()))),
                                 peer),
                         () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
-                        new UpgradeWarnings(
-                                () -> CompletableFuture.completedFuture(ProbePeersResponse.getDefaultInstance()),
-                                () -> CompletableFuture.completedFuture(List.of())),
+                        warnings,
                         peer,
-                        view -> MachineHealth.getDefaultInstance(),
-                        new HealthRules(registry)));
+                        new StatusReport(
+                                context,
+                                peer,
+                                archives,
+                                warnings,
+                                peer,
+                                view -> MachineHealth.getDefaultInstance(),
+                                new HealthRules(registry))));
         InetSocketAddress anyPort = new InetSocketAddress(InetAddress.getLoopbackAddress(), 0);
         try {
             http = new HttpEndpoints(

@@ -9,6 +9,7 @@ import io.cairn.common.Bytes;
 import io.cairn.common.concurrent.Scheduler;
 import io.cairn.common.concurrent.SimulatedTime;
 import io.cairn.consensus.DiskHeadroom;
+import io.cairn.consensus.Proposals;
 import io.cairn.consensus.Requester;
 import io.cairn.consensus.UnavailableException;
 import io.cairn.statemachine.KeyRange;
@@ -99,6 +100,7 @@ class QuotaTest {
     };
 
     private final Scheduler scheduler = time.newScheduler();
+    private final Proposals log = (sent, requester) -> apply(sent.command(), requester);
     private final Quota quota = new Quota(
             ME,
             QUOTA,
@@ -111,7 +113,7 @@ class QuotaTest {
                     () -> voter,
                     () -> true,
                     this::defragment),
-            (sent, requester) -> apply(sent.command(), requester),
+            log,
             time,
             (what, cause) -> stops.add(what),
             scheduler);
@@ -141,7 +143,7 @@ class QuotaTest {
     }
 
     private boolean takes(Command command) {
-        CompletableFuture<Outcome> outcome = quota.propose(command);
+        CompletableFuture<Outcome> outcome = quota.before(log).propose(command);
         if (!outcome.isCompletedExceptionally()) {
             return true;
         }
@@ -206,6 +208,7 @@ class QuotaTest {
         for (int i = 0; i < 10 * QUOTA / PUT_BYTES; i++) {
             assertTrue(takes(PUT), "the store does not grow");
         }
+        Proposals unresponsive = (command, requester) -> new CompletableFuture<>();
         Quota stalled = new Quota(
                 ME,
                 QUOTA,
@@ -218,15 +221,15 @@ class QuotaTest {
                         () -> voter,
                         () -> true,
                         this::defragment),
-                (command, requester) -> new CompletableFuture<>(),
+                unresponsive,
                 time,
                 (what, cause) -> stops.add(what),
                 time.newScheduler());
         for (int i = 0; i < (QUOTA - 1) / PUT_BYTES; i++) {
-            assertFalse(stalled.propose(PUT).isDone());
+            assertFalse(stalled.before(unresponsive).propose(PUT).isDone());
             stalled.poll();
         }
-        assertTrue(stalled.propose(PUT).isCompletedExceptionally());
+        assertTrue(stalled.before(unresponsive).propose(PUT).isCompletedExceptionally());
     }
 
     @Test
@@ -386,6 +389,8 @@ class QuotaTest {
 
     @Test
     void shouldNotCountWritesThatAFullQueueRejected() {
+        Proposals fullQueue = (command, requester) ->
+                CompletableFuture.failedFuture(new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
         Quota flooded = new Quota(
                 ME,
                 QUOTA,
@@ -398,14 +403,14 @@ class QuotaTest {
                         () -> voter,
                         () -> true,
                         this::defragment),
-                (command, requester) -> CompletableFuture.failedFuture(
-                        new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS)),
+                fullQueue,
                 time,
                 (what, cause) -> stops.add(what),
                 time.newScheduler());
         Put tenth = Put.of(Bytes.utf8("k"), Bytes.unsafeWrap(new byte[Math.toIntExact(QUOTA / 10)]));
         for (int i = 0; i < 20; i++) {
-            Throwable rejection = assertThrows(CompletionException.class, flooded.propose(tenth)::join)
+            Throwable rejection = assertThrows(
+                            CompletionException.class, flooded.before(fullQueue).propose(tenth)::join)
                     .getCause();
             assertEquals(UnavailableException.Reason.TOO_MANY_REQUESTS, ((UnavailableException) rejection).reason());
         }
@@ -420,8 +425,9 @@ class QuotaTest {
         for (long bytes : List.of(QUOTA / 2, QUOTA, QUOTA + QUOTA / 10)) {
             used = bytes;
             quota.poll();
-            assertTrue(quota.propose(PUT, Requester.LOCAL).isCompletedExceptionally());
-            admitted.put(bytes, !quota.propose(commit, Requester.LOCAL).isCompletedExceptionally());
+            assertTrue(quota.before(log).propose(PUT, Requester.LOCAL).isCompletedExceptionally());
+            admitted.put(
+                    bytes, !quota.before(log).propose(commit, Requester.LOCAL).isCompletedExceptionally());
         }
         assertEquals(List.of(false, true, false), List.copyOf(admitted.values()));
     }

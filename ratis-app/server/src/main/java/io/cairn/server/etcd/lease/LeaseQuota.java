@@ -21,12 +21,12 @@ import org.slf4j.LoggerFactory;
  * every deadline on its heap. Otherwise each new leader would run out of memory in turn. Each user has a share of that
  * number. Grants that are already in flight may exceed the limit. Thread-safe.
  */
-final class LeaseQuota implements Proposals {
+final class LeaseQuota {
     private static final Logger LOG = LoggerFactory.getLogger(LeaseQuota.class);
 
     private final long leasesMax;
     private final Supplier<View> views;
-    private final Proposals proposals;
+
     private final AtomicBoolean warned = new AtomicBoolean();
 
     /** The number of leases in the store. Only the apply thread writes it. */
@@ -35,14 +35,16 @@ final class LeaseQuota implements Proposals {
     /** The index of the last entry that {@link #leases} includes; -1 before the first count. Apply thread only. */
     private long counted = -1;
 
-    LeaseQuota(long leasesMax, Supplier<View> views, Proposals proposals) {
+    LeaseQuota(long leasesMax, Supplier<View> views) {
         this.leasesMax = leasesMax;
         this.views = views;
-        this.proposals = proposals;
     }
 
-    @Override
-    public CompletableFuture<Outcome> propose(Envelope sent, Requester requester) {
+    Proposals before(Proposals next) {
+        return (sent, requester) -> propose(sent, requester, next);
+    }
+
+    private CompletableFuture<Outcome> propose(Envelope sent, Requester requester, Proposals next) {
         if (isOverQuota(sent)) {
             if (warned.compareAndSet(false, true)) {
                 LOG.warn(
@@ -55,7 +57,7 @@ final class LeaseQuota implements Proposals {
             return CompletableFuture.failedFuture(
                     new UnavailableException(UnavailableException.Reason.TOO_MANY_REQUESTS));
         }
-        return proposals.propose(sent, requester);
+        return next.propose(sent, requester);
     }
 
     private boolean isOverQuota(Envelope sent) {

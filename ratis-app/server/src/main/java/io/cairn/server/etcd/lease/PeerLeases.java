@@ -51,7 +51,7 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
                 minTtl,
                 Clock.SYSTEM,
                 new PooledScheduler("lease-calls"));
-        quota = new LeaseQuota(options.memory().leases(), replicated::local, replicated);
+        quota = new LeaseQuota(options.memory().leases(), replicated::local);
         replicated.network().service().serve(CallCase.LEASE, new LeaseCallService(lessor, raft));
     }
 
@@ -64,12 +64,9 @@ public final class PeerLeases implements Consensus.Listener, AutoCloseable {
         return router;
     }
 
-    /**
-     * Returns the {@code Proposals} that rejects lease grants above the quota and passes all other commands on to the
-     * Raft log.
-     */
-    public Proposals proposals() {
-        return quota;
+    /** Returns a step that rejects lease grants above the quota. */
+    public Proposals limitLeases(Proposals next) {
+        return quota.before(next);
     }
 
     /** For tests: advances the clock by which leases expire. */

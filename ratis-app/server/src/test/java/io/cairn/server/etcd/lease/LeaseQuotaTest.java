@@ -42,7 +42,7 @@ class LeaseQuotaTest {
     @BeforeEach
     void open() throws IOException {
         live = new LiveStore(directory.resolve("store"));
-        quota = new LeaseQuota(3, live::view, (command, requester) -> new CompletableFuture<>());
+        quota = new LeaseQuota(3, live::view);
     }
 
     @AfterEach
@@ -76,7 +76,7 @@ class LeaseQuotaTest {
 
     @Test
     void shouldGiveEachUserAShareAndReserveLeasesForAdministrators() {
-        quota = new LeaseQuota(16, live::view, (command, requester) -> new CompletableFuture<>());
+        quota = new LeaseQuota(16, live::view);
         PasswordHash hash = new PasswordHash(Bytes.utf8("hash"));
         List<String> users = List.of("ana", "bob", "root");
         users.forEach(user -> apply(new AddUser(user, false, hash)));
@@ -120,6 +120,8 @@ class LeaseQuotaTest {
     }
 
     private boolean admits(Envelope sent) {
-        return !quota.propose(sent, Requester.LOCAL).isCompletedExceptionally();
+        return !quota.before((_, _) -> new CompletableFuture<>())
+                .propose(sent, Requester.LOCAL)
+                .isCompletedExceptionally();
     }
 }
