@@ -1,7 +1,8 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <project xmlns="http://maven.apache.org/POM/4.0.0"
          xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
-         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd"
+         child.project.url.inherit.append.path="false">
   <modelVersion>4.0.0</modelVersion>
 
   <groupId>io.cairn</groupId>
@@ -10,11 +11,23 @@
   <packaging>pom</packaging>
   <name>Cairn</name>
   <description>A Raft consensus log with snapshots that truncate it, and an etcd v3 key-value store on top</description>
+  <url>${repository.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>The Cairn contributors</name>
+      <url>${repository.url}</url>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${repository.url}</connection>
+    <url>${repository.url}</url>
+  </scm>
 
   <modules>
     <module>statemachine/api</module>
@@ -24,6 +37,8 @@
   </modules>
 
   <properties>
+    <!-- scripts/dev/release.sh fills this in, because the sources do not know where they are hosted. -->
+    <repository.url />
     <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-22T00:00:00Z</project.build.outputTimestamp>
@@ -73,13 +88,15 @@
     <test.forks.unit>2</test.forks.unit>
     <test.forks.integration>4</test.forks.integration>
     <!-- Test JVMs are short-lived and spend much of their time loading classes. They therefore run without the optimizing
-         compiler, without the collections that growing class metadata triggers, and without bytecode verification. The
-         peers that tests start as separate processes still verify their classes. -->
+         compiler, without the collections that growing class metadata triggers, and without bytecode verification. Modules that rewrite classes turn it back on with test.jvm.verify, and peers in separate processes always verify. -->
     <test.jvm.loading>-XX:MetaspaceSize=128m -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.jvm.loading>
     <test.jvm.small>-Xmx1g -XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=128m -XX:+UseSerialGC ${test.jvm.loading}</test.jvm.small>
     <!-- The JVM would warn about native code and Unsafe, which RocksDB and Netty use. -->
     <test.jvm.flags>${test.jvm.small} --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow</test.jvm.flags>
+    <!-- Flags that a module adds for all its tests, or only for its unit tests. -->
     <test.jvm.module />
+    <test.jvm.unit />
+    <test.jvm.verify>-XX:+UnlockDiagnosticVMOptions -XX:+BytecodeVerificationRemote</test.jvm.verify>
     <!-- Set by JaCoCo in the coverage profile. -->
     <test.jvm.agent />
     <!-- Test output is saved in target/*-reports/, in one file per class. -->
@@ -482,7 +499,7 @@
             <forkCount>${test.forks.unit}</forkCount>
             <trimStackTrace>false</trimStackTrace>
             <!-- The fork number is substituted only in argLine. In systemPropertyVariables it would be empty. -->
-            <argLine>@{test.jvm.agent} ${test.jvm.flags} ${test.jvm.module} -Dcairn.fork=${surefire.forkNumber}</argLine>
+            <argLine>@{test.jvm.agent} ${test.jvm.flags} ${test.jvm.module} ${test.jvm.unit} -Dcairn.fork=${surefire.forkNumber}</argLine>
           </configuration>
         </plugin>
         <plugin>
@@ -505,188 +522,6 @@
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-assembly-plugin</artifactId>
           <version>3.8.0</version>
-        </plugin>
-        <!-- cairn-client and cairn-embedded bundle relocated copies of their libraries. See
-             docs/internals/decisions.md. -->
-        <plugin>
-          <groupId>org.apache.maven.plugins</groupId>
-          <artifactId>maven-shade-plugin</artifactId>
-          <version>3.6.2</version>
-          <executions>
-            <execution>
-              <!-- Only installed or deployed jars need shading. This keeps "package", which the scripts run, fast. -->
-              <phase>verify</phase>
-              <goals>
-                <goal>shade</goal>
-              </goals>
-            </execution>
-          </executions>
-          <configuration>
-            <artifactSet>
-              <excludes>
-                <!-- These libraries are shared with the application. -->
-                <exclude>io.cairn:cairn-common</exclude>
-                <exclude>io.cairn:cairn-statemachine</exclude>
-                <exclude>io.dropwizard.metrics</exclude>
-                <exclude>org.jspecify</exclude>
-                <exclude>org.slf4j</exclude>
-                <!-- Not needed at run time. -->
-                <exclude>*:*annotations</exclude>
-                <exclude>com.google.code.findbugs</exclude>
-                <exclude>com.google.api.grpc</exclude>
-                <exclude>io.netty:netty-codec-compression</exclude>
-                <exclude>io.netty:netty-codec-socks</exclude>
-              </excludes>
-            </artifactSet>
-            <filters>
-              <filter>
-                <artifact>*:*</artifact>
-                <excludes>
-                  <exclude>**/*.proto</exclude>
-                  <exclude>module-info.class</exclude>
-                  <exclude>META-INF/*.*</exclude>
-                  <exclude>META-INF/LICENSE</exclude>
-                  <exclude>META-INF/NOTICE</exclude>
-                  <exclude>META-INF/maven/**/pom.xml</exclude>
-                  <exclude>META-INF/native-image/**</exclude>
-                  <exclude>META-INF/proguard/**</exclude>
-                  <exclude>META-INF/versions/**</exclude>
-                  <!-- Protocols that Cairn does not use. -->
-                  <exclude>io/netty/handler/codec/http/multipart/**</exclude>
-                  <exclude>io/netty/handler/codec/http/websocketx/**</exclude>
-                  <exclude>io/netty/handler/codec/rtsp/**</exclude>
-                  <exclude>io/netty/handler/codec/spdy/**</exclude>
-                  <!-- Classes that no code of Cairn can reach, which scripts/dev/test/class-paths.sh checks. Without them, the
-                       client stays within its documented size. -->
-                  <exclude>com/google/common/graph/**</exclude>
-                  <exclude>com/google/common/io/Files*</exclude>
-                  <exclude>com/google/common/io/TempFileCreator*</exclude>
-                  <exclude>com/google/protobuf/*V3*</exclude>
-                  <exclude>com/google/protobuf/Api*</exclude>
-                  <exclude>com/google/protobuf/Enum*</exclude>
-                  <exclude>com/google/protobuf/Field$*</exclude>
-                  <exclude>com/google/protobuf/Field.class</exclude>
-                  <exclude>com/google/protobuf/GeneratorNames*</exclude>
-                  <exclude>com/google/protobuf/Method*</exclude>
-                  <exclude>com/google/protobuf/Mixin*</exclude>
-                  <exclude>com/google/protobuf/Option*</exclude>
-                  <exclude>com/google/protobuf/SourceContext*</exclude>
-                  <exclude>com/google/protobuf/Type$*</exclude>
-                  <exclude>com/google/protobuf/Type.class</exclude>
-                  <exclude>com/google/protobuf/compiler/**</exclude>
-                  <exclude>io/grpc/internal/MigratingThreadDeframer*</exclude>
-                  <exclude>io/grpc/internal/SpiffeUtil*</exclude>
-                  <exclude>io/grpc/stub/MetadataUtils*</exclude>
-                  <exclude>io/grpc/util/AdvancedTls*</exclude>
-                  <exclude>io/grpc/util/LazyLoadBalancer*</exclude>
-                  <exclude>io/grpc/util/TransmitStatus*</exclude>
-                  <exclude>io/netty/**/*Cookie*</exclude>
-                  <exclude>io/netty/**/*Mapping*</exclude>
-                  <exclude>io/netty/**/*Substitution*</exclude>
-                  <exclude>io/netty/**/*ompressor*</exclude>
-                  <exclude>io/netty/buffer/ByteBufProcessor*</exclude>
-                  <exclude>io/netty/buffer/search/**</exclude>
-                  <exclude>io/netty/channel/**/oio/**</exclude>
-                  <exclude>io/netty/channel/ManualIoEventLoop*</exclude>
-                  <exclude>io/netty/channel/ThreadPerChannel*</exclude>
-                  <exclude>io/netty/channel/embedded/**</exclude>
-                  <exclude>io/netty/channel/local/**</exclude>
-                  <exclude>io/netty/channel/pool/**</exclude>
-                  <exclude>io/netty/channel/socket/nio/NioDatagram*</exclude>
-                  <exclude>io/netty/handler/address/**</exclude>
-                  <exclude>io/netty/handler/codec/*BasedFrameDecoder*</exclude>
-                  <exclude>io/netty/handler/codec/*ToMessageCodec*</exclude>
-                  <exclude>io/netty/handler/codec/ReplayingDecoder*</exclude>
-                  <exclude>io/netty/handler/codec/bytes/**</exclude>
-                  <exclude>io/netty/handler/codec/http/HttpContent??coder*</exclude>
-                  <exclude>io/netty/handler/codec/http/ReadOnlyHttpHeaders*</exclude>
-                  <exclude>io/netty/handler/codec/http/cors/**</exclude>
-                  <exclude>io/netty/handler/codec/http2/*ConnectionHandlerBuilder*</exclude>
-                  <exclude>io/netty/handler/codec/http2/*Http2ServerUpgrade*</exclude>
-                  <exclude>io/netty/handler/codec/http2/*HttpObjectCodec*</exclude>
-                  <exclude>io/netty/handler/codec/http2/Http2MultiplexCodec*</exclude>
-                  <exclude>io/netty/handler/codec/http2/InboundHttp2ToHttp*</exclude>
-                  <exclude>io/netty/handler/codec/json/**</exclude>
-                  <exclude>io/netty/handler/codec/serialization/**</exclude>
-                  <exclude>io/netty/handler/codec/string/**</exclude>
-                  <exclude>io/netty/handler/flow/**</exclude>
-                  <exclude>io/netty/handler/flush/**</exclude>
-                  <exclude>io/netty/handler/ipfilter/**</exclude>
-                  <exclude>io/netty/handler/pcap/**</exclude>
-                  <exclude>io/netty/handler/ssl/*SniHandler*</exclude>
-                  <exclude>io/netty/handler/ssl/util/*SelfSigned*</exclude>
-                  <exclude>io/netty/handler/ssl/util/Fingerprint*</exclude>
-                  <exclude>io/netty/handler/traffic/**</exclude>
-                  <exclude>io/netty/resolver/*HostsFile*</exclude>
-                  <exclude>io/netty/util/HashedWheelTimer*</exclude>
-                  <exclude>io/netty/util/collection/Byte*</exclude>
-                  <exclude>io/netty/util/collection/CharCollections*</exclude>
-                  <exclude>io/netty/util/collection/Long*</exclude>
-                  <exclude>io/netty/util/collection/Short*</exclude>
-                  <exclude>io/netty/util/concurrent/NonSticky*</exclude>
-                  <exclude>io/netty/util/concurrent/UnorderedThreadPool*</exclude>
-                  <!-- These service files would expose the shaded classes to the application. -->
-                  <exclude>META-INF/services/java.security.Provider</exclude>
-                  <exclude>META-INF/services/reactor.*</exclude>
-                </excludes>
-              </filter>
-            </filters>
-            <relocations>
-              <relocation>
-                <pattern>io.cairn.api.</pattern>
-                <shadedPattern>io.cairn.shaded.io.cairn.api.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>io.grpc.</pattern>
-                <shadedPattern>io.cairn.shaded.io.grpc.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>io.netty.</pattern>
-                <shadedPattern>io.cairn.shaded.io.netty.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>io.perfmark.</pattern>
-                <shadedPattern>io.cairn.shaded.io.perfmark.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>com.google.</pattern>
-                <shadedPattern>io.cairn.shaded.com.google.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>org.bouncycastle.</pattern>
-                <shadedPattern>io.cairn.shaded.org.bouncycastle.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>org.jose4j.</pattern>
-                <shadedPattern>io.cairn.shaded.org.jose4j.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>org.snakeyaml.</pattern>
-                <shadedPattern>io.cairn.shaded.org.snakeyaml.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>org.objectweb.asm.</pattern>
-                <shadedPattern>io.cairn.shaded.org.objectweb.asm.</shadedPattern>
-              </relocation>
-              <relocation>
-                <pattern>at.favre.</pattern>
-                <shadedPattern>io.cairn.shaded.at.favre.</shadedPattern>
-              </relocation>
-              <!-- Netty derives the names of its native libraries from its package. -->
-              <relocation>
-                <pattern>META-INF/native/libnetty</pattern>
-                <shadedPattern>META-INF/native/libio_cairn_shaded_netty</shadedPattern>
-              </relocation>
-            </relocations>
-            <transformers>
-              <transformer implementation="org.apache.maven.plugins.shade.resource.ServicesResourceTransformer" />
-              <transformer implementation="org.apache.maven.plugins.shade.resource.ManifestResourceTransformer" />
-              <transformer implementation="org.apache.maven.plugins.shade.resource.IncludeResourceTransformer">
-                <resource>META-INF/NOTICE</resource>
-                <file>${project.basedir}/../src/assembly/shaded-notice.txt</file>
-              </transformer>
-            </transformers>
-          </configuration>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -1001,6 +836,32 @@
             <configuration>
               <skip>${maven.deploy.skip}</skip>
             </configuration>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+    <profile>
+      <!-- Signs the artifacts with the key in MAVEN_GPG_KEY, and its passphrase in MAVEN_GPG_PASSPHRASE. -->
+      <id>sign</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <configuration>
+              <signer>bc</signer>
+              <skip>${maven.deploy.skip}</skip>
+            </configuration>
+            <executions>
+              <execution>
+                <!-- Shading, the sources and the Javadoc change the artifacts until the end of "verify". -->
+                <phase>install</phase>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
           </plugin>
         </plugins>
       </build>

@@ -27,6 +27,7 @@
     <module>protocol</module>
     <module>consensus</module>
     <module>server</module>
+    <module>shaded</module>
     <module>client</module>
     <module>tools</module>
     <module>cli</module>
@@ -267,7 +268,7 @@
             <artifactId>cyclonedx-maven-plugin</artifactId>
             <executions>
               <execution>
-                <phase>prepare-package</phase>
+                <phase>process-classes</phase>
                 <goals>
                   <goal>makeBom</goal>
                 </goals>
@@ -278,6 +279,27 @@
                   <includeProvidedScope>false</includeProvidedScope>
                   <skipNotDeployed>false</skipNotDeployed>
                   <skipAttach>true</skipAttach>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>bundled-libraries</id>
+                <phase>prepare-package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <java sourcefile="${project.basedir}/src/assembly/BundledLibraries.java" classpathref="maven.runtime.classpath"
+                          fork="true" failonerror="true">
+                      <arg file="${project.build.directory}/sbom.cdx.json"/>
+                    </java>
+                  </target>
                 </configuration>
               </execution>
             </executions>

@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Runs the tests: test.sh [--quick | --after-quick | --all | [--built] PART...]
 # Without arguments, it runs what CI runs for each push: the static checks, the build, the unit and integration tests,
-# and the README's tour. This needs root.
+# the example project and the README's tour. This needs root.
 #   --quick   run the fast unit tests and one three-peer cluster test. This needs only a JDK and Maven, and can run
 #             alongside a local cluster.
 #   --after-quick  run the default tests that --quick leaves out
@@ -32,13 +32,13 @@
 # Except with --quick, Cairn's artifacts are installed in the local Maven repository.
 # Environment variables that enable more tests:
 #   CAIRN_ETCD_BIN  a directory with etcd and etcdctl, for the comparisons with etcd
-#   OLDER_ETCD      the directory that dev/test/older-etcd.sh prints, for the migration tests with etcd 3.4 to 3.6
+#   OLDER_ETCD      the directory that dev/install/older-etcd.sh prints, for the migration tests with etcd 3.4 to 3.6
 #   WEED_BIN        a directory with weed and rclone, for the S3 backup tests
 set -euo pipefail
 # shellcheck source=lib/common.sh
 source "$(dirname "$(realpath -- "${BASH_SOURCE[0]}")")/lib/common.sh"
-# shellcheck source=dev/test/maven.sh
-source "$CAIRN_HOME/scripts/dev/test/maven.sh"
+# shellcheck source=dev/lib/maven.sh
+source "$CAIRN_HOME/scripts/dev/lib/maven.sh"
 
 readonly USAGE="usage: test.sh [--quick | --after-quick | --all | [--built] PART...]; --help lists the parts"
 readonly DEV=$CAIRN_HOME/scripts/dev
@@ -51,7 +51,7 @@ readonly SIMULATION_HANG_MINUTES=360
 readonly FIRST_GROUP=ratis-app/consensus,ratis-app/client,ratis-app/embedded,ratis-app/testing/system,ratis-app/testing/explorer
 
 # The quick tier leaves out the tests of these modules.
-readonly NOT_QUICK=ratis-app/spring,ratis-app/junit,ratis-app/testing/explorer
+readonly NOT_QUICK=ratis-app/spring,ratis-app/junit,ratis-app/testing/explorer,ratis-app/testing/simulation
 
 # section NAME: starts a new section, and records the duration of the previous one in the array "times".
 times=()
@@ -121,6 +121,7 @@ second_group() {
   test_group 2 "$NOT_QUICK,ratis-app/testing/chaos" surefire:test -DexcludedGroups=slow,thorough
   test_group 2 "!${FIRST_GROUP//,/,!},!ratis-app/testing/conformance" "${AFTER_QUICK[@]}"
   script_tests formats
+  "$DEV/test/example.sh"
 }
 
 # Tests two groups of modules concurrently. Each test JVM spends seconds on loading and compiling classes, so this needs
@@ -181,7 +182,7 @@ part_recovery() {
 
 part_migration() {
   # Build the last release outside the network namespace, because Maven may have to download dependencies.
-  "$DEV/test/last-release.sh" >/dev/null
+  "$DEV/install/last-release.sh" >/dev/null
   start_in_background script_tests upgrade last-docs
   slow_tests ratis-app/testing/system migration
   await_background
@@ -234,6 +235,7 @@ case "$*" in
     ;;
 esac
 require_maven
+[[ $* == --after-quick ]] || rm -f "$TEST_TIMES"
 
 case "$*" in
   --quick) quick; exit 0 ;;

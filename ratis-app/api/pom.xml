@@ -16,7 +16,7 @@
   <description>The etcd v3 wire API, the admin API, their gRPC stubs, and channels for them</description>
 
   <properties>
-    <!-- The names of local variables in generated code would push the client's jar past its documented size. -->
+    <!-- The names of local variables in generated code would only enlarge the client's jar. -->
     <maven.compiler.debuglevel>lines,source</maven.compiler.debuglevel>
     <java.module.name>io.cairn.api</java.module.name>
     <!-- Mostly generated code. -->

@@ -11,11 +11,28 @@
   <packaging>pom</packaging>
   <name>Cairn BOM</name>
   <description>The versions of all artifacts of Cairn that programs depend on</description>
+  <url>${repository.url}</url>
   <licenses>
     <license>
       <name>Apache-2.0</name>
+      <url>https://www.apache.org/licenses/LICENSE-2.0.txt</url>
     </license>
   </licenses>
+  <developers>
+    <developer>
+      <name>The Cairn contributors</name>
+      <url>${repository.url}</url>
+    </developer>
+  </developers>
+  <scm child.scm.connection.inherit.append.path="false" child.scm.url.inherit.append.path="false">
+    <connection>scm:git:${repository.url}</connection>
+    <url>${repository.url}</url>
+  </scm>
+
+  <properties>
+    <!-- scripts/dev/release.sh fills this in, because the sources do not know where they are hosted. -->
+    <repository.url />
+  </properties>
 
   <dependencyManagement>
     <dependencies>
@@ -114,4 +131,30 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <profile>
+      <!-- Signs the artifacts with the key in MAVEN_GPG_KEY, and its passphrase in MAVEN_GPG_PASSPHRASE. -->
+      <id>sign</id>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.apache.maven.plugins</groupId>
+            <artifactId>maven-gpg-plugin</artifactId>
+            <version>3.2.8</version>
+            <configuration>
+              <signer>bc</signer>
+            </configuration>
+            <executions>
+              <execution>
+                <goals>
+                  <goal>sign</goal>
+                </goals>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

@@ -6,9 +6,9 @@
 
   <parent>
     <groupId>io.cairn</groupId>
-    <artifactId>cairn</artifactId>
+    <artifactId>cairn-shaded</artifactId>
     <version>2.1.0</version>
-    <relativePath>../../pom.xml</relativePath>
+    <relativePath>../shaded/pom.xml</relativePath>
   </parent>
 
   <artifactId>cairn-client</artifactId>

@@ -18,6 +18,7 @@
   <properties>
     <java.module.name>io.cairn.junit</java.module.name>
     <skipJavadoc>false</skipJavadoc>
+    <test.jvm.module>${test.jvm.verify}</test.jvm.module>
   </properties>
 
   <dependencies>

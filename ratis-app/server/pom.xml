@@ -17,6 +17,7 @@
 
   <properties>
     <java.module.name>io.cairn.server</java.module.name>
+    <test.jvm.module>${test.jvm.verify}</test.jvm.module>
   </properties>
 
   <dependencies>

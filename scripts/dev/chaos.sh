@@ -20,7 +20,7 @@
 #                               etcd in CAIRN_ETCD_BIN. Reports how long clients wait.
 #   --pauses                    instead of runs, inject each lasting fault once into a cluster with a light load, and print
 #                               the longest pause of writes in milliseconds. Needs root.
-# CHAOS_BUILD=DIR runs the peers from another built checkout, such as the one that test/last-release.sh prints.
+# CHAOS_BUILD=DIR runs the peers from another built checkout, such as the one that install/last-release.sh prints.
 # CHAOS_HANDLER_OUTAGE=1m sets for how long the handlers of a consumer fail in each run (default: 8s).
 # A failed run leaves its data, logs, history and a timeline in data/chaos/, and prints the command to repeat it.
 set -euo pipefail

@@ -4,8 +4,8 @@
 set -euo pipefail
 # shellcheck source=../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../lib/common.sh"
-# shellcheck source=test/maven.sh
-source "$CAIRN_HOME/scripts/dev/test/maven.sh"
+# shellcheck source=lib/maven.sh
+source "$CAIRN_HOME/scripts/dev/lib/maven.sh"
 
 readonly PRERELEASES='(?i).*[.-](alpha|beta|rc|cr|m|ea|preview|snapshot)[.-]?[0-9]*'
 

@@ -6,6 +6,9 @@
     <fileSet>
       <directory>../conf</directory>
       <outputDirectory>conf</outputDirectory>
+      <excludes>
+        <exclude>**/target/**</exclude>
+      </excludes>
     </fileSet>
     <fileSet>
       <directory>../scripts</directory>

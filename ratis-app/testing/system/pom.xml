@@ -21,6 +21,7 @@
     <maven.deploy.skip>true</maven.deploy.skip>
     <!-- Use fewer forks, because tests that run whole clusters are mostly CPU-bound. -->
     <test.forks.integration>3</test.forks.integration>
+    <test.jvm.unit>${test.jvm.verify}</test.jvm.unit>
   </properties>
 
   <dependencies>

@@ -12,7 +12,7 @@ etcd_advertised_host=127.0.0.1
 
 # require_etcd: sets CAIRN_ETCD_BIN, if it is not set, to the current release.
 require_etcd() {
-  [[ -n ${CAIRN_ETCD_BIN:-} ]] || CAIRN_ETCD_BIN=$("$CAIRN_HOME/scripts/dev/test/etcd.sh")
+  [[ -n ${CAIRN_ETCD_BIN:-} ]] || CAIRN_ETCD_BIN=$("$CAIRN_HOME/scripts/dev/install/etcd.sh")
   [[ -n $CAIRN_ETCD_BIN ]] || die "there is no etcd to compare with: set CAIRN_ETCD_BIN to the directory that has it, or install Go"
 }
 
@@ -20,7 +20,7 @@ require_etcd() {
 require_generator() {
   [[ -z ${GENERATOR:-} ]] || return 0
   GENERATOR=$CAIRN_HOME/target/etcd-benchmark
-  CGO_ENABLED=0 go build -C "$CAIRN_HOME/scripts/dev/test/etcd" -trimpath -o "$GENERATOR" go.etcd.io/etcd/v3/tools/benchmark \
+  CGO_ENABLED=0 go build -C "$CAIRN_HOME/scripts/dev/install/etcd" -trimpath -o "$GENERATOR" go.etcd.io/etcd/v3/tools/benchmark \
     || die "there is no load generator: set GENERATOR to the path of etcd's tools/benchmark, or install Go"
 }
 

@@ -1,9 +1,12 @@
 # Prints a Markdown page with its tables filled in: awk -f tables.awk summary.tsv RESULTS PAGE
 # turns.sh describes RESULTS. A table has a row for each label and a column for each system. The table "run" says which
-# groups are from which run. summary.tsv selects the rows of further tables, which have one column for all other systems.
+# groups are from which run. summary.tsv selects the rows of further tables, which have one column for the other systems.
+# The README's tables, which have titles, name only the best of them.
 # Whatever the results lack stays as the page has it.
 BEGIN {
   FS = "\t"
+  titles["recovery"] = "Recovery (lower is better)"
+  titles["speed"] = "Speed and cost"
   split("rate:per second,p50:ms,p99:ms,cpu:µs,ms:s,mb:MB,errors:errors", pairs, ",")
   for (i in pairs) { split(pairs[i], pair, ":"); units[pair[1]] = pair[2] }
 }
@@ -18,6 +21,7 @@ FILENAME == ARGV[2] {
   figure = $3 == "cpu" && $1 !~ /-cpu$/ ? "ms" : $3
   figures[$1, $2] = figure
   medians[$1, $2, $4] = number($5, figure)
+  merits[$1, $2, $4] = figure == "rate" ? $5 + 0 : -$5
   if ($8 > 1) ranges[$1, $2, $4] = " (" number($6, figure) "–" number($7, figure) ")"
   next
 }
@@ -90,8 +94,8 @@ function print_table(table,    row, column, line, rule, label, key, unit) {
   }
 }
 
-function print_summary(table,    row, column, choice, name, unit, others) {
-  print "| Measurement | Cairn | Others |\n|---|--:|---|"
+function print_summary(table,    row, column, choice, name, unit, others, key, best) {
+  print (table in titles ? "| " titles[table] " | Cairn | Best other |" : "| Measurement | Cairn | Others |") "\n|---|--:|---|"
   for (row = 1; row <= summary_rows[table]; row++) {
     split(substr(summary[table, row], length(table) + 2), choice, "\t")
     if (!((choice[1], choice[2]) in figures)) {
@@ -102,7 +106,10 @@ function print_summary(table,    row, column, choice, name, unit, others) {
     others = ""
     for (column = 2; column <= columns[choice[1]]; column++) {
       name = systems[choice[1], column]
-      if ((choice[1], choice[2], name) in medians) others = others (others ? ", " : "") name " " medians[choice[1], choice[2], name] unit
+      key = choice[1] SUBSEP choice[2] SUBSEP name
+      if (!(key in medians)) continue
+      if (!(table in titles)) others = others (others ? ", " : "") name " " medians[key] unit
+      else if (!others || merits[key] > best) { others = name " " medians[key] unit; best = merits[key] }
     }
     print "| " choice[3] " | " medians[choice[1], choice[2], "Cairn"] unit " | " (others ? others : choice[4]) " |"
   }

@@ -3,12 +3,12 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 readonly CHART=$CAIRN_HOME/conf/helm/cairn
 
-tools=$("$CAIRN_HOME/scripts/dev/test/chart-tools.sh")
+tools=$("$CAIRN_HOME/scripts/dev/install/chart-tools.sh")
 if [[ -z $tools ]]; then
   say "NOT RUN: the Helm chart"
   exit 0

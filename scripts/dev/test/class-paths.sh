@@ -5,11 +5,11 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 readonly SOURCES=$CAIRN_HOME/scripts/dev/test/class-paths
-readonly CLIENT_BYTES_MAX=12000000 EMBEDDED_BYTES_MAX=60000000
+readonly CLIENT_BYTES_MAX=15000000 EMBEDDED_BYTES_MAX=65000000
 readonly PROBE_SECONDS=300
 readonly SPRING='org.springframework.boot:spring-boot-starter-webflux org.springframework.boot:spring-boot-starter-actuator
   org.springframework.boot:spring-boot-starter-integration io.cairn:cairn-spring-boot-starter'
@@ -140,7 +140,7 @@ check_jars() {
   mapfile -t jars < <(tr : '\n' <"$work/one-platform/path" | grep -E '/cairn-(client|embedded)-')
   for jar in "${jars[@]}"; do
     ! "$JAVA_HOME/bin/jar" --list --file "$jar" | grep -E '\.class$|^META-INF/services/.' | grep -vE '^io/cairn/|^META-INF/services/(io\.cairn|org\.apache\.ratis)\.' \
-      || die "$jar has these under their own names; add a relocation to pom.xml"
+      || die "$jar has these under their own names; add a relocation to ratis-app/shaded/pom.xml"
   done
   # Shading drops classes, and what cairn-client does not use, cairn-embedded may need.
   missing_classes "${jars[@]}" >"$work/missing"

@@ -12,7 +12,7 @@ readonly DIR=$CAIRN_HOME/target/etcd-tests
 # Multiplier for the tests' own timeouts.
 readonly PATIENCE=4
 
-etcd=$("$CAIRN_HOME/scripts/dev/test/etcd.sh")
+etcd=$("$CAIRN_HOME/scripts/dev/install/etcd.sh")
 [[ -n $etcd ]] || die "needs Go, which builds these tests"
 build_if_needed
 find_java java
@@ -34,7 +34,7 @@ exec "$CAIRN_HOME/scripts/start-peer.sh" "\$@"
 SCRIPT
 chmod +x "$DIR/etcd"
 
-cd "$CAIRN_HOME/scripts/dev/test/etcd"
+cd "$CAIRN_HOME/scripts/dev/install/etcd"
 source=$(go list -f '{{.Dir}}' "$PACKAGE")
 # Many tests allow 10 s including cluster startup. Three JVMs on two cores may need most of that, so raise the timeouts
 # in a scratch copy.

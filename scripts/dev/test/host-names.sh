@@ -4,8 +4,8 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 dir=$(realpath "$(mktemp -d)")
 readonly CERTS=$dir/tls

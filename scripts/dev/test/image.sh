@@ -5,10 +5,10 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
-# shellcheck source=bank.sh
-source "$CAIRN_HOME/scripts/dev/test/bank.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
+# shellcheck source=../lib/bank.sh
+source "$CAIRN_HOME/scripts/dev/lib/bank.sh"
 
 readonly SELF=$CAIRN_HOME/scripts/dev/test/image.sh
 readonly DOMAIN=cairn-peers.test.svc

@@ -11,8 +11,8 @@ source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 source "$CAIRN_HOME/scripts/dev/lib/oci.sh"
 # shellcheck source=../../lib/ports.sh
 source "$CAIRN_HOME/scripts/lib/ports.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 # shellcheck source=kubernetes/isolate.sh
 source "$CAIRN_HOME/scripts/dev/test/kubernetes/isolate.sh"
 # shellcheck source=kubernetes/node.sh
@@ -34,7 +34,7 @@ outside() {
         ;;
     esac
   done
-  tools=$("$CAIRN_HOME/scripts/dev/test/kubernetes-tools.sh")
+  tools=$("$CAIRN_HOME/scripts/dev/install/kubernetes-tools.sh")
   if [[ -z $tools || ! -d /sys/fs/cgroup/memory ]]; then
     say "NOT RUN: Kubernetes; that needs cgroup v1 and what kubernetes-tools.sh fetches"
     return

@@ -4,8 +4,8 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=transcript.sh
-source "$CAIRN_HOME/scripts/dev/test/transcript.sh"
+# shellcheck source=../lib/transcript.sh
+source "$CAIRN_HOME/scripts/dev/lib/transcript.sh"
 
 readonly GUIDE=$CAIRN_HOME/docs/guides/go-and-python.md
 require_build

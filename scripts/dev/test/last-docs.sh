@@ -8,17 +8,17 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
-# shellcheck source=transcript.sh
-source "$CAIRN_HOME/scripts/dev/test/transcript.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
+# shellcheck source=../lib/transcript.sh
+source "$CAIRN_HOME/scripts/dev/lib/transcript.sh"
 
 readonly TEMPLATES=$CAIRN_HOME/scripts/dev/test/last-docs
 readonly REPOSITORY=$HOME/.m2/repository
 
 require_build
 find_java javac
-RELEASE=$("$CAIRN_HOME/scripts/dev/test/last-release.sh")
+RELEASE=$("$CAIRN_HOME/scripts/dev/install/last-release.sh")
 readonly RELEASE
 declare -A home=([release]=$RELEASE [current]=$CAIRN_DIST)
 declare -A jars=([release]="$RELEASE/ratis-app/target/cairn/lib/*" [current]="$CAIRN_DIST/lib/*")

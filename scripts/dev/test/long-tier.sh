@@ -3,8 +3,8 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT

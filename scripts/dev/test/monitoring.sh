@@ -5,8 +5,8 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 readonly ALERTS=$CAIRN_HOME/conf/monitoring/alerts.yml DASHBOARD=$CAIRN_HOME/conf/monitoring/dashboard.json
 readonly TESTS=$CAIRN_HOME/scripts/dev/test/monitoring/alerts-test.yml

@@ -7,14 +7,14 @@ set -euo pipefail
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 # shellcheck source=../../lib/ports.sh
 source "$CAIRN_HOME/scripts/lib/ports.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 readonly SCRIPTS=$CAIRN_HOME/scripts
 
 chrome=${CHROME_BIN:-$(command -v chromium || command -v google-chrome || true)}
 [[ -n $chrome ]] || die "needs Chromium, Node.js and npm (Debian: apt-get install chromium npm)"
-playwright=$("$SCRIPTS/dev/test/playwright.sh")
+playwright=$("$SCRIPTS/dev/install/playwright.sh")
 
 # The partition changes the firewall, which must never be that of the host.
 if [[ ${1:-} != --isolated ]]; then

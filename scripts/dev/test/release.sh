@@ -4,8 +4,8 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 work=$(mktemp -d)
 trap 'rm -rf "$work"' EXIT
@@ -33,6 +33,14 @@ done
 contains "repository/io/cairn/cairn-rocksdb/$version/cairn-rocksdb-$version-linux-x86_64.jar" '^librocksdbjni-linux64\.so$'
 contains "repository/io/cairn/cairn-rocksdb/$version/cairn-rocksdb-$version-linux-aarch_64.jar" '^librocksdbjni-linux-aarch64\.so$'
 [[ -s repository/io/cairn/cairn/$version/cairn-$version.pom ]] || die "the parent POM is missing"
+[[ -s repository/io/cairn/cairn-shaded/$version/cairn-shaded-$version.pom ]] || die "the parent of the shaded modules is missing"
+
+if [[ -n ${MAVEN_GPG_KEY:-} ]]; then
+  step "every artifact is signed"
+  while read -r file; do
+    [[ -s $file.asc ]] || die "$file has no signature"
+  done < <(find repository -name '*.jar' -o -name '*.pom')
+fi
 
 step "the client and embedded peers are published shaded"
 for artifact in cairn-client cairn-embedded; do
@@ -64,6 +72,8 @@ def jar_of(component):
 
 listed = {jar_of(component) for component in components}
 assert jars and listed == jars, f"only in the SBOM: {listed - jars}; only in lib: {jars - listed}"
+bundled = {inner["name"] for component in components for inner in component.get("components", [])}
+assert {"grpc-core", "protobuf-java", "netty-codec-http2", "jctools-core"} <= bundled, f"the shaded libraries are only {bundled}"
 libraries = {"{group}:{name}:{version}".format(**component) for component in components if component["group"] != "io.cairn"}
 notices = set(re.findall(r"(?m)^(\S+:\S+:\S+)\n(?:  http.*\n)?  License: \S", (home / "THIRD-PARTY.txt").read_text()))
 assert notices == libraries, f"only in the notices: {notices - libraries}; without a license: {libraries - notices}"

@@ -4,10 +4,10 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
-# shellcheck source=transcript.sh
-source "$CAIRN_HOME/scripts/dev/test/transcript.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
+# shellcheck source=../lib/transcript.sh
+source "$CAIRN_HOME/scripts/dev/lib/transcript.sh"
 
 work=$(mktemp -d)
 export CAIRN_DATA=$work/data CAIRN_MEMORY_LIMIT=256MiB PATH=$CAIRN_HOME/scripts:$PATH
@@ -40,7 +40,7 @@ expect "the wiped peer" '"balance":4' cairn --endpoints=127.0.0.1:32379 query --
 purge
 
 if [[ -z ${CAIRN_ETCD_BIN:-} ]]; then
-  say "NOT RUN: --from-etcd; set CAIRN_ETCD_BIN=\$(scripts/dev/test/etcd.sh)"
+  say "NOT RUN: --from-etcd; set CAIRN_ETCD_BIN=\$(scripts/dev/install/etcd.sh)"
   exit 0
 fi
 

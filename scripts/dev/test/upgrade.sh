@@ -5,8 +5,8 @@
 set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
-# shellcheck source=expect.sh
-source "$CAIRN_HOME/scripts/dev/test/expect.sh"
+# shellcheck source=../lib/expect.sh
+source "$CAIRN_HOME/scripts/dev/lib/expect.sh"
 
 readonly FROM=9 TO=10
 readonly PROGRAMS=$CAIRN_HOME/scripts/dev/test/upgrade
@@ -19,7 +19,7 @@ require_build
 find_java javac
 readonly JAVA=("$JAVA_HOME/bin/java" -XX:TieredStopAtLevel=1 "-Dlogback.configurationFile=$CAIRN_HOME/conf/logback.xml")
 
-RELEASE=$("$CAIRN_HOME/scripts/dev/test/last-release.sh")
+RELEASE=$("$CAIRN_HOME/scripts/dev/install/last-release.sh")
 readonly RELEASE
 
 work=$(realpath "$(mktemp -d)")

@@ -16,10 +16,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Peers group entries into runs differently, so the grouping must have no effect on the state or on any outcome. */
+@Tag("thorough")
 class EntryRunTest {
     private static final int ENTRIES = 1500;
 

@@ -41,6 +41,7 @@ import java.util.Random;
 import java.util.Set;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -48,6 +49,7 @@ import org.junit.jupiter.api.io.TempDir;
  * Tests how logs, timers and the state machine's keys affect the store's size, hash and snapshots, and how they behave
  * under the CORRUPT alarm.
  */
+@Tag("thorough")
 class UserDataTest {
     private static final int RECORD_BYTES = 100_000;
 

@@ -15,8 +15,10 @@ import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("thorough")
 class TxnParserTest {
     private static final int[] LETTERS =
             "ab1 \t\"'`\\()=-\u0007\b\f\n\u00fc\uD83D\uDE00".codePoints().toArray();

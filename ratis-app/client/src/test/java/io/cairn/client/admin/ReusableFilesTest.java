@@ -10,10 +10,12 @@ import io.cairn.common.snapshot.SnapshotInfo;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Backups with more files than a request can list. */
+@Tag("thorough")
 class ReusableFilesTest {
     private static final int FILES = 30_001;
 

@@ -9,6 +9,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * the preceding command. With {@code -Dcairn.transcripts.rewrite}, the files get the actual output instead.
  */
 @ExtendWith(QuietLog.class)
+@Tag("thorough")
 class TranscriptTest {
     static List<Path> transcripts() throws IOException {
         try (Stream<Path> files = Files.list(Path.of("src/test/resources/transcripts"))) {

@@ -48,10 +48,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A leader (peer 2) with a snapshot at index 4, and a peer that fetches it over a link the test can cut. */
+@Tag("thorough")
 class SnapshotTransferTest {
     private static final List<Participant> TWO = List.of(new Participant(1, "1", true), new Participant(2, "2", true));
 

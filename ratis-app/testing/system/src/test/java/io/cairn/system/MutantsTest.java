@@ -2,16 +2,21 @@ package io.cairn.system;
 
 import static org.junit.jupiter.api.Assertions.assertFalse;
 import static org.junit.jupiter.api.Assertions.assertNotNull;
+import static org.junit.jupiter.api.Assertions.assertThrows;
 
 import io.cairn.chaos.mutant.Mutant;
 import io.cairn.chaos.mutant.Mutants;
 import io.cairn.chaos.mutant.Rewriting;
 import java.io.IOException;
 import java.io.InputStream;
+import java.lang.classfile.ClassFile;
+import java.lang.constant.ClassDesc;
+import java.lang.constant.ConstantDescs;
 import java.util.List;
 import java.util.Map;
 import org.junit.jupiter.api.DynamicTest;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
 
 /** The chaos tool finds the methods that it mutates by name. This test fails if one of them is renamed. */
@@ -22,6 +27,22 @@ class MutantsTest {
         return Mutants.all().stream()
                 .map(mutant -> DynamicTest.dynamicTest(mutant.name(), () -> check(mutant)))
                 .toList();
+    }
+
+    /** Most test JVMs verify no bytecode, and would accept any mutant. */
+    @Test
+    void shouldRunInAJvmThatRejectsInvalidBytecode() {
+        String name = "io.cairn.store.Invalid";
+        byte[] invalid = ClassFile.of(ClassFile.StackMapsOption.DROP_STACK_MAPS)
+                .build(
+                        ClassDesc.of(name),
+                        type -> type.withMethodBody(
+                                "returnsAnInt",
+                                ConstantDescs.MTD_void,
+                                ClassFile.ACC_STATIC,
+                                code -> code.iconst_0().ireturn()));
+
+        assertThrows(VerifyError.class, () -> Class.forName(name, true, new Broken(Map.of(name, invalid))));
     }
 
     private static void check(Mutant mutant) throws ClassNotFoundException {

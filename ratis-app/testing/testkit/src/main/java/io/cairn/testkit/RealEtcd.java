@@ -20,7 +20,7 @@ public final class RealEtcd implements AutoCloseable {
     public static final String BIN = "cairn.etcd.bin";
 
     /**
-     * The system property that names the directory of the older etcd releases from scripts/dev/test/older-etcd.sh. Only
+     * The system property that names the directory of the older etcd releases from scripts/dev/install/older-etcd.sh. Only
      * the long tier sets it.
      */
     private static final String OLDER = "cairn.etcd.older";

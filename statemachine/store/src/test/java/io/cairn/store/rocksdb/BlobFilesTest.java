@@ -27,6 +27,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -37,7 +38,10 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
+@Tag("thorough")
 class BlobFilesTest {
     private static final int RECORD_BYTES = 4096;
     private static final int LOGS = 16;
@@ -187,6 +191,29 @@ class BlobFilesTest {
         }
     }
 
+    /** Large records are in blob files, and small ones in tables. */
+    @ParameterizedTest
+    @CsvSource({"4096, .blob", "256, .sst"})
+    void shouldNotReadARecordWithAFlippedBit(int bytes, String suffix) throws IOException {
+        List<Bytes> records = Stream.generate(() -> Bytes.unsafeWrap(Arrays.copyOf(record().unsafeArray(), bytes)))
+                .limit(500)
+                .toList();
+        try (Fixture peer = open()) {
+            records.forEach(record -> peer.apply(new Append("log", Records.of(List.of(record)), 0)));
+        }
+        Path file = DurableFiles.list(Inspection.live(directory.resolve("store"))).stream()
+                .filter(path -> path.toString().endsWith(suffix))
+                .max(Comparator.comparingLong(path -> path.toFile().length()))
+                .orElseThrow();
+        byte[] content = Files.readAllBytes(file);
+        content[content.length / 2] ^= 4;
+        Files.write(file, content);
+
+        try (Fixture peer = open()) {
+            assertCorrupt(() -> peer.read("log", 1));
+        }
+    }
+
     @Test
     void shouldFindAFlippedBitAtEitherEndOfAFileThatIsOpen() throws IOException {
         try (Fixture peer = open()) {
@@ -294,7 +321,6 @@ class BlobFilesTest {
     }
 
     @Test
-    @Tag("thorough")
     void shouldReachGarbageBehindLiveRecordsWithASmallBudget() throws IOException {
         try (Fixture peer = open()) {
             for (int i = 0; i < 3; i++) { // Each round appends 8 MiB.

@@ -5,7 +5,7 @@ set -euo pipefail
 # shellcheck source=../../lib/common.sh
 source "$(dirname "${BASH_SOURCE[0]}")/../../lib/common.sh"
 
-readonly MODULE=$CAIRN_HOME/scripts/dev/test/etcd
+readonly MODULE=$CAIRN_HOME/scripts/dev/install/etcd
 
 version=$(sed -n 's|^\tgo.etcd.io/etcd/server/v3 \(v[^ ]*\).*|\1|p' "$MODULE/go.mod")
 readonly dir=$CAIRN_HOME/target/etcd-$version

@@ -4,6 +4,8 @@
 # Each concurrent run of Maven overrides this with a local variable.
 maven_log=$CAIRN_HOME/target/maven.log
 readonly SLOWEST_CLASSES=10
+# The seconds that each test class has taken. Start with the slowest when the tests take too long.
+readonly TEST_TIMES=$CAIRN_HOME/target/test-times.tsv
 # The timeout of one test. When it expires, JUnit prints a thread dump and interrupts the test.
 readonly TEST_MINUTES=12
 # The timeout after which a test JVM or a group of script tests is killed.
@@ -44,6 +46,7 @@ maven_tests() {
     report_failure
     die "the build or its tests failed; Maven's output is in ${maven_log#"$CAIRN_HOME/"}"
   fi
+  class_times >>"$TEST_TIMES"
   count_tests $((SECONDS - began))
 }
 
@@ -64,11 +67,11 @@ count_tests() {
     END { printf "%d tests passed and %d were skipped, in %d s\n", run - skipped, skipped, seconds; exit run == skipped }' "$maven_log"
 }
 
-# Prints the slowest test classes. Start with these when the tests take too long.
+class_times() { sed -nE 's/.* Time elapsed: ([0-9.,]+) s.* -- in (.*)/\1\t\2/p' "$maven_log" | tr -d , | sort -rn; }
+
 slowest_classes() {
   say "the slowest classes:"
-  sed -nE 's/.* Time elapsed: ([0-9.,]+) s.* -- in (.*)/\1 \2/p' "$maven_log" | tr -d , | sort -rn \
-    | awk -v most="$SLOWEST_CLASSES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
+  class_times | awk -v most="$SLOWEST_CLASSES" 'NR <= most { printf "%5d s  %s\n", $1, $2 }'
 }
 
 # Prints each module's line coverage from the tests of all modules. Peers in separate processes are not measured.
