@@ -87,7 +87,7 @@ public final class EstimateService {
         boolean lagging =
                 previousLastIndex.getAndSet(request.getLastIndex()) > raft.appendedIndex() && !local.isCutOff();
         response.setProposalBytes(Math.max(local.proposalBytes(), lagging ? LEADER_PING_BYTES_MAX : 0));
-        if (missing > MISSING_ENTRIES_MAX || local.isCutOff()) {
+        if (missing > MISSING_ENTRIES_MAX || local.isCutOff() || monitor.isStale()) {
             return CompletableFuture.completedFuture(response.setCatchingUp(true));
         }
         long entryBytes = missing > 0 ? request.getEntryBytes() : 0;

@@ -64,6 +64,11 @@ public final class HealthMonitor {
         return last.health();
     }
 
+    /** Returns whether the control loop has stopped. Such a peer can follow, but as the leader it would send no heartbeats. */
+    boolean isStale() {
+        return clock.nanoTime() - last.clockNanos() > limits.silenceMax().plus(limits.idleTick()).toNanos();
+    }
+
     /** Returns this peer's own condition. */
     public Condition condition() {
         return condition(latest().local());

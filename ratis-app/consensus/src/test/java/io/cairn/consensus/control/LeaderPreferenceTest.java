@@ -45,6 +45,7 @@ class LeaderPreferenceTest {
                 "disk=700ms",
                 "apply=hung",
                 "event-loop=hung",
+                "control-loop=hung",
                 "space=low",
                 "quota=exceeded",
                 "firewall=on"
