@@ -396,6 +396,9 @@ public final class RatisLog implements MemberChanges, LeaderRaftLog, PurgeableRa
     /** Transfers leadership. With a null target, steps down without choosing a successor. */
     @Override
     public CompletableFuture<?> transfer(@Nullable Long target, Duration timeout) {
+        if (target == null) {
+            running().timer().resigned();
+        }
         RaftPeerId newLeader = target == null ? null : RaftIds.peerId(target);
         return submit(
                 "leader-transfer",

@@ -140,6 +140,9 @@ abstract class HostedRaft extends ModelRaft {
     @Override
     public CompletableFuture<?> transfer(Long target, Duration timeout) {
         cluster.events.add("n" + host.id + (target == null ? " steps down" : " transfers leadership to n" + target));
+        if (target == null) {
+            timer.real().resigned();
+        }
         CompletableFuture<Void> locked = new CompletableFuture<>();
         host.ratis.use(process, () -> locked.complete(null));
         return locked.thenCompose(now -> super.transfer(target, timeout));

@@ -30,6 +30,9 @@ public final class ElectionTimer {
      */
     private static final int DOUBLINGS_MAX = 4;
 
+    /** How many election timeouts a peer stays reluctant after it has resigned. That covers the terms of several more unfit leaders. */
+    private static final int RELUCTANT_TIMEOUTS = 30;
+
     private static final long NO_TERM = -1;
 
     private final long timeoutNanos;
@@ -40,6 +43,9 @@ public final class ElectionTimer {
     private long deadlineNanos;
     private long polledNanos;
     private boolean leading;
+
+    /** Until when this peer lets the others campaign first after a leader has fallen silent. */
+    private long reluctantUntilNanos;
 
     /** The term in which this peer was a candidate at the last poll, or {@link #NO_TERM}, and since when. */
     private long candidateTerm = NO_TERM;
@@ -63,6 +69,7 @@ public final class ElectionTimer {
         this.timeoutNanos = electionTimeout.toNanos();
         this.term = term;
         this.clock = clock;
+        this.reluctantUntilNanos = clock.nanoTime();
     }
 
     /**
@@ -109,8 +116,16 @@ public final class ElectionTimer {
             starting = false;
             heard = true;
             heardNanos = clock.nanoTime();
-            restart();
+            deadlineNanos = heardNanos + (heardNanos - reluctantUntilNanos < 0 ? 2 : 1) * randomWait();
         }
+    }
+
+    /**
+     * Records that this peer is stepping down because it is unfit to lead. It then also waits longer after the next leaders.
+     * Otherwise two unfit peers could succeed each other again and again.
+     */
+    public synchronized void resigned() {
+        reluctantUntilNanos = clock.nanoTime() + RELUCTANT_TIMEOUTS * timeoutNanos;
     }
 
     /** Returns whether the leader of the current term has sent a request within the election timeout. */

@@ -52,6 +52,18 @@ class ElectionTimerTest {
         }
     }
 
+    @Test
+    void shouldLetOthersSucceedTheNextLeadersForAWhileAfterItHasResigned() {
+        timer.resigned();
+        timer.leaderHeard(++term);
+        assertCampaignsBetween(2500, 3550);
+
+        time.advance(TIMEOUT.multipliedBy(30));
+        timer.poll(Role.FOLLOWER);
+        timer.leaderHeard(++term);
+        assertCampaignsBetween(1250, 1800);
+    }
+
     /** All followers notice the exit at the same time, so campaigns at fixed intervals after it would often split the vote. */
     @Test
     void shouldSpreadTheCampaignsAfterTheLeadersExit() {
