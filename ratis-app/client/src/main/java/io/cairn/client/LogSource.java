@@ -200,8 +200,8 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
 
     /**
      * Starts a worker of a work queue, in which each record is a {@link Job} for one of any number of workers. Jobs begin in
-     * commit order, but a slow or failing job delays no other. The operations that the handler returns commit exactly once,
-     * together with the completion of the job. Needs cluster version 9.
+     * commit order, but none waits for a slow or failing job while a worker is free. The operations that the handler returns
+     * commit exactly once, together with the completion of the job. Needs cluster version 9.
      *
      * <pre>{@code
      * client.log("mails").work("senders", ConsumerOptions.DEFAULTS.concurrency(8), job -> List.of(Op.append("sent", send(job))));
@@ -209,8 +209,8 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      *
      * <p>Retries, dead letters and closing follow the rules of a {@link CursorConsumer}. Among the options, the concurrency
      * is the number of jobs that run at a time, each on a thread. A job is interrupted at the handler timeout, and returns
-     * after the takeover timeout if its worker has died. Both count as failed attempts. A job that was lost twice runs
-     * alone, so that only the one that kills its worker becomes a dead letter. Shards and the batch size do not apply.
+     * after the takeover timeout if its worker has died. Both count as failed attempts. A job that was lost runs alone from
+     * its third attempt on, so that only the one that kills its worker becomes a dead letter. Shards and the batch size do not apply.
      *
      * @param queue the name of the queue's cursor, which is created if it does not exist
      * @throws IllegalArgumentException if the dead-letter log is one of these logs, as for a consumer

@@ -38,7 +38,7 @@ class DocsTest {
             "io\\.cairn\\.shaded.*|Test[A-Z]\\w*|WithRequireLeader|PeerAutoTLS|InitialCorruptCheck|CompactHashCheck"
                     + "|Error|OutOfMemoryError|TypeNotPresentException|RuntimeException|System|VirtualMachineError|NullPointerException|IllegalStateException|OnRevokedEvent|MetricFilter|FollowerInfoImpl|EventSource");
 
-    /** For all pages, including code and tables, as {@code wc -w} counts. */
+    /** For all Markdown files, including code and tables, as {@code wc -w} counts. */
     private static final int WORDS_MAX = 75_000;
 
     private static final Pattern WORD = Pattern.compile("\\S+");
@@ -124,7 +124,27 @@ class DocsTest {
         for (Path page : pages()) {
             words += words(page);
         }
+        for (String directory : List.of("conf", "findings", "ratis-app", "scripts", "statemachine")) {
+            for (Path page : pagesAmongTheSources(Checkout.ROOT.resolve(directory))) {
+                words += words(page);
+            }
+        }
         assertThat(words).isLessThanOrEqualTo(WORDS_MAX);
+    }
+
+    /** Does not enter the directories of builds, whose files change while other modules are tested. */
+    private static List<Path> pagesAmongTheSources(Path directory) throws IOException {
+        List<Path> pages = new ArrayList<>();
+        try (Stream<Path> children = Files.list(directory)) {
+            for (Path child : children.toList()) {
+                if (child.toString().endsWith(".md")) {
+                    pages.add(child);
+                } else if (Files.isDirectory(child) && !child.endsWith("target")) {
+                    pages.addAll(pagesAmongTheSources(child));
+                }
+            }
+        }
+        return pages;
     }
 
     private static long words(Path page) throws IOException {
