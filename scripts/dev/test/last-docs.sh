@@ -49,16 +49,19 @@ sessions() {
   local PATH=${home[$1]}/scripts:$PATH page
   step "the sessions on logs and state machines, with the $1 command line"
   scripts/start-cluster.sh --state-machine=conf/examples/Bank.java >/dev/null
-  # An HTTP error has two more fields. That is compatible, because a client must ignore fields that it does not know.
-  sed '/^{"code":11,.* is 2"}$/s/}$/,"reason":"TRIMMED","position":"2"}/' "$RELEASE"/docs/{guides,reference}/logs.md >logs.md
-  diff_transcript logs.md
+  diff_transcript "$RELEASE"/docs/{guides,reference}/logs.md
   run_transcript "$RELEASE/docs/guides/state-machines.md"
   purge
+  for page in records queues; do
+    step "the session of $page.md, with the $1 command line"
+    scripts/start-cluster.sh >/dev/null
+    diff_transcript "$RELEASE/docs/guides/$page.md"
+    purge
+  done
   for page in README.md docs/tutorial.md; do
     step "the session of $page, with the $1 command line"
     # Backups stay with this build's command line; see backups below.
-    # start-cluster.sh starts n4 before it adds n5, which only reorders its progress messages.
-    sed '/cairn backup /!s|scripts/cairn|cairn|g; /^added n4 to the cluster$/a ...' "$RELEASE/$page" >"${page##*/}"
+    sed '/cairn backup /!s|scripts/cairn|cairn|g' "$RELEASE/$page" >"${page##*/}"
     run_transcript "${page##*/}"
     purge
   done
@@ -67,7 +70,7 @@ sessions() {
 part_sessions() {
   # go-and-python.md is left out, because it runs neither Cairn's client nor its command line, and needs Go and Python.
   ! (cd "$RELEASE" && grep -rl '^ *```console' README.md docs) \
-    | grep -vxE 'README.md|docs/(tutorial|(guides|reference)/logs|guides/(state-machines|go-and-python)).md' \
+    | grep -vxE 'README.md|docs/(tutorial|(guides|reference)/logs|guides/(records|queues|state-machines|go-and-python)).md' \
     || die "the sessions of these pages do not run"
   sessions release
   sessions current
@@ -186,18 +189,6 @@ in_changelog() {
   done
 }
 
-# The format of dead letters is a documented break. This needs the dead letter of a consumer of this build.
-new_dead_letters() {
-  step "the readers of new dead letters need the steps of the changelog"
-  in_changelog DeadLetter.of 'log read -w json'
-  expect_failure "the release's client" 'is not a dead letter' run "release:${jars[release]}" docs.DeadLetters
-  expect "the upgraded client" '^tea$' run "release:${jars[current]}" docs.DeadLetters
-  expect "the text" '^tea$' scripts/cairn log read dead-letter/billing
-  "$RELEASE/scripts/cairn" log read -w json dead-letter/billing >old.json
-  ! grep cairn-origin-log old.json || die "the release's command line shows headers, so the changelog need not mention it"
-  expect "the JSON" 'cairn-origin-log' scripts/cairn log read -w json dead-letter/billing
-}
-
 # The release cannot open a store of this cluster version, which is a documented break. This needs a running cluster.
 backups() {
   local restore=(Restore.java backups http://127.0.0.1:2380)
@@ -220,9 +211,6 @@ part_java() {
   spring=$(spring_path)
   libraries=$spring$junit$(printf '%s:' "$CAIRN_HOME"/ratis-app/{embedded,junit,spring}/target/classes)${jars[current]}
 
-  # The templates take these steps.
-  in_changelog 'maxAttempts(10)' 'cairn.listener.max-attempts=10'
-
   for build in release current; do
     compile "$build" "$junit${jars[$build]}" src/docs/{ClientExamples,DeadLetters}.java
     mkdir -p "$build/META-INF/services"
@@ -233,7 +221,7 @@ part_java() {
   expect "an old dead letter" '^tea$' run "release:${jars[current]}" docs.DeadLetters
   client_examples release current
   client_examples current current
-  new_dead_letters
+  expect "a new dead letter" '^tea$' run "release:${jars[release]}" docs.DeadLetters
   backups
 
   step "the examples of embedded peers, JUnit and Spring"
