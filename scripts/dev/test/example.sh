@@ -18,6 +18,10 @@ if [[ -z ${EXAMPLE_WORK:-} ]]; then
   exit 0
 fi
 
+# Netty warns on a host without a hardware address.
+ip link add example type veth peer name unused
+ip address add 192.0.2.1/32 dev example
+
 # As in readme.sh, a read-only installation skips the class archives, which take over a minute to create.
 archives=("$CAIRN_HOME"/ratis-app/target/cairn-*.tar.gz)
 tar -xzf "${archives[-1]}" -C "$EXAMPLE_WORK"

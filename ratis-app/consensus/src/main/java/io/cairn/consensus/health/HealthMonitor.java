@@ -66,7 +66,8 @@ public final class HealthMonitor {
 
     /** Returns whether the control loop has stopped. Such a peer can follow, but as the leader it would send no heartbeats. */
     boolean isStale() {
-        return clock.nanoTime() - last.clockNanos() > limits.silenceMax().plus(limits.idleTick()).toNanos();
+        return clock.nanoTime() - last.clockNanos()
+                > limits.silenceMax().plus(limits.idleTick()).toNanos();
     }
 
     /** Returns this peer's own condition. */

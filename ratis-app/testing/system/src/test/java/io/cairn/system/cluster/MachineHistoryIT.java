@@ -115,6 +115,10 @@ class MachineHistoryIT {
                 CairnClient root = client("root")) {
             shell.start("--user=root:secret backup schedule --continuous " + backups)
                     .awaitOutput("archiving the Raft log");
+            Await.until(
+                    "the first backup, with which the history begins",
+                    () -> root.backups().schedules().stream()
+                            .anyMatch(schedule -> schedule.backupAge().isPresent()));
             keepTenantsApart(ana, bo);
             ana.machine().submit(add("acme", 7, 300));
             root.log("orders").append(Bytes.utf8("first"));
