@@ -69,6 +69,13 @@ has_jobs() {
   expect "a delayed append" 'reminders .*2100-01-01' cairn log delayed list
 }
 
+has_erased_and_imported_data() {
+  expect "a kept tag" '"redacted":true' cairn log read coupons --tag=coupon:A7 -w json
+  [[ -z $(cairn log read coupons --tag=name:cy -w json) ]] || die "an erased tag has a record"
+  CAIRN_USER=ana:word expect "an imported key, and the permission for a command" '^8$' cairn submit '{"Deposit":{"account":"cy","amount":1}}'
+  CAIRN_USER=ana:word expect_failure "another command" 'permission denied' cairn submit '{"Audit":{"account":"cy"}}'
+}
+
 has_machine() {
   expect "the stored code" '^151$' cairn submit '{"Deposit":{"account":"ana","amount":1}}'
   expect "a pending timer" '^2100-.*"Check":\{"account":"ana"' cairn machine timers
@@ -83,6 +90,8 @@ has_all_data() {
   since 2.0.0 || return 0
   has_labelled_records
   has_jobs
+  since 2.1.0 || return 0
+  has_erased_and_imported_data
 }
 
 has_members() {

@@ -49,13 +49,18 @@ sessions() {
   local PATH=${home[$1]}/scripts:$PATH page
   step "the sessions on logs and state machines, with the $1 command line"
   scripts/start-cluster.sh --state-machine=conf/examples/Bank.java >/dev/null
-  diff_transcript "$RELEASE"/docs/{guides,reference}/logs.md
+  # A cursor has one more field. That is compatible, because a client must ignore fields that it does not know.
+  sed 's/"shards":1}/"shards":1,"state":"CAUGHT_UP"}/' "$RELEASE"/docs/{guides,reference}/logs.md >logs.md
+  diff_transcript logs.md
   run_transcript "$RELEASE/docs/guides/state-machines.md"
   purge
   for page in records queues; do
     step "the session of $page.md, with the $1 command line"
     scripts/start-cluster.sh >/dev/null
-    diff_transcript "$RELEASE/docs/guides/$page.md"
+    cp "$RELEASE/docs/guides/$page.md" .
+    # This build's purge says what it has not checked.
+    [[ $1 == release ]] || sed -i "/^n3: clear$/a Not checked: the data directories of removed members, and the peers' log files" "$page.md"
+    diff_transcript "$page.md"
     purge
   done
   for page in README.md docs/tutorial.md; do
@@ -194,10 +199,10 @@ backups() {
   local restore=(Restore.java backups http://127.0.0.1:2380)
   step "backups, and the program of tools.md, need the step of the changelog"
   in_changelog 'cairn backup' cairn-tools
-  expect_failure "the release's command line" 'newer build' "$RELEASE/scripts/cairn" backup save rejected
+  expect_failure "the release's command line" 'has format 10' "$RELEASE/scripts/cairn" backup save rejected
   scripts/cairn backup save backups >/dev/null
   purge
-  expect_failure "the release's library" 'newer build' run "${jars[release]}" "${restore[@]}" rejected/n1
+  expect_failure "the release's library" 'has format 10' run "${jars[release]}" "${restore[@]}" rejected/n1
   expect "the upgraded library" '^restored revision [0-9]+$' run "${jars[current]}" "${restore[@]}" data/n1
   scripts/start-cluster.sh 1 >/dev/null
   expect "the restored key" '^hello$' scripts/cairn get greeting

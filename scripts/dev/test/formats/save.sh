@@ -119,6 +119,19 @@ write_delayed_appends() {
   eventually prints soon cairn log read reminders
 }
 
+# Sends each command that cluster version 10 adds. Work.java causes the new takes of a queue.
+erase_and_import() {
+  cairn log append coupons redeemed --tag=name:cy --tag=coupon:A7
+  cairn log append coupons later --tag=name:cy --at=2100-01-01T00:00Z
+  cairn log redact coupons --tag=name:cy --keep-tag='coupon:*' --yes
+  await_archive
+  cairn log purge
+  cairn log retain parcels --records=100 --wait-for-cursors
+  cairn log cursor reserve parcels shipping
+  printf '{"key":"%s","value":"%s"}\n' "$(printf account/cy | base64)" "$(printf '{"balance":7}' | base64)" >keys.jsonl
+  cairn machine import keys.jsonl
+}
+
 # use_machine ACCOUNT: sends a command that is applied, one that is rejected, one that throws and one that stalls. Then
 # lets one timer fire and another one fail.
 use_machine() {
@@ -175,6 +188,10 @@ write_users() {
   cairn role grant-permission clerk readwrite --prefix desk/
   cairn role grant-permission clerk read color
   cairn role revoke-permission clerk color
+  if since 2.1.0; then
+    cairn role grant-permission clerk write cairn:machine/Deposit
+    cairn role add cairn:backup
+  fi
   cairn user grant-role ana clerk
   cairn user add guest --no-password
   cairn role add visitor
@@ -208,6 +225,7 @@ write_everything() {
   start n1 data --state-machine=Ledger.java
   eventually prints '"state":"running"' cairn machine status -w json
   ! since 1.1.0 || cairn idempotency-keys --retention=23h
+  ! since 2.1.0 || erase_and_import
   write_keys
   write_logs
   write_machine_data

@@ -58,7 +58,9 @@ class SavedReleasesTest {
                     "a queue", "default Q",
                     "a job that waits", "default J",
                     "a delayed append", "default D",
-                    "the timer of a delayed append", "default T"));
+                    "the timer of a delayed append", "default T"),
+            "2.1.0",
+            Map.of("an imported key", "default kaccount/cy", "a reserved cursor", "default ulparcels"));
 
     @TempDir
     Path directory;
