@@ -51,6 +51,10 @@ sessions() {
   scripts/start-cluster.sh --state-machine=conf/examples/Bank.java >/dev/null
   # A cursor has one more field. That is compatible, because a client must ignore fields that it does not know.
   sed 's/"shards":1}/"shards":1,"state":"CAUGHT_UP"}/' "$RELEASE"/docs/{guides,reference}/logs.md >logs.md
+  if [[ $1 == current ]]; then
+    in_changelog --skip-removed
+    sed -i 's/mailer --since=-1h$/& --skip-removed/' logs.md
+  fi
   diff_transcript logs.md
   run_transcript "$RELEASE/docs/guides/state-machines.md"
   purge
