@@ -9,6 +9,9 @@ source "$CAIRN_HOME/scripts/dev/lib/transcript.sh"
 
 if [[ -z ${EXAMPLE_WORK:-} ]]; then
   require_maven
+  for jar in "$CAIRN_HOME"/ratis-app/client/target/cairn-client-*[0-9T].jar; do
+    [[ $(stat --format=%h "$jar") == 1 ]] || die "$jar is linked to the installed jar, which the next build would overwrite"
+  done
   EXAMPLE_WORK=$(mktemp -d)
   export EXAMPLE_WORK
   trap 'rm -rf "$EXAMPLE_WORK"' EXIT
