@@ -13,7 +13,6 @@ import java.util.Optional;
 final class LogSubscriber implements Follower {
     private final FollowStream.Subscription subscription;
     private final String log;
-
     private PageRecords page = PageRecords.NONE;
     private long checked;
 
@@ -23,7 +22,6 @@ final class LogSubscriber implements Follower {
     private volatile boolean closed;
 
     LogSubscriber(FollowStream.Subscription subscription, String log) {
-
         this.subscription = subscription;
         this.log = log;
     }
