@@ -20,6 +20,8 @@ import io.cairn.store.row.RowOverlay;
 import io.cairn.store.row.RowTable;
 import io.cairn.store.row.UserDataRows;
 import java.io.IOException;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Objects;
@@ -27,6 +29,7 @@ import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import java.util.zip.CRC32C;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -115,6 +118,37 @@ class RowCacheTest {
                 assertEquals(0, lookups(fixture, command));
             }
         }
+    }
+
+    @Test
+    void shouldTellRowsWithTheSameHashApart() throws IOException {
+        List<Bytes> keys = IntStream.range(0, 100)
+                .mapToObj(RowCacheTest::withConstantChecksum)
+                .toList();
+        RowCache cache = new RowCache(1 << 20);
+        try (Fixture fixture = open("store", 0);
+                PinnedView view = (PinnedView) fixture.store.view()) {
+            RowOverlay written = new RowOverlay(cache.over(view.rows()));
+            for (Bytes key : keys) {
+                assertNull(written.meta().row(key));
+                written.meta().put(key, key.unsafeArray());
+            }
+            cache.follow(written);
+
+            keys.forEach(key -> assertArrayEquals(
+                    key.unsafeArray(), cache.over(view.rows()).meta().row(key)));
+            assertEquals(keys.size(), cache.misses());
+        }
+    }
+
+    /** All data that ends with its own CRC has the same CRC. */
+    private static Bytes withConstantChecksum(int number) {
+        ByteBuffer key = ByteBuffer.allocate(2 * Integer.BYTES)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .putInt(number);
+        CRC32C checksum = new CRC32C();
+        checksum.update(key.array(), 0, Integer.BYTES);
+        return Bytes.unsafeWrap(key.putInt((int) checksum.getValue()).array());
     }
 
     @Test

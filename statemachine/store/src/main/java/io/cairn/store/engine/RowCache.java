@@ -16,6 +16,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.BiPredicate;
+import java.util.zip.CRC32C;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,9 +38,10 @@ public final class RowCache {
     private static final long FOUND_BYTES_MAX = 1 << 20;
 
     /** A row, which is also its own key in the maps. A lookup then follows few references, and a write changes no map. */
-    private static final class Slot {
+    private static final class Slot implements Comparable<Slot> {
         private final Family family;
         private final byte[] key;
+        private final int hash;
 
         /** Null if the row is missing. */
         private volatile byte @Nullable [] value;
@@ -47,6 +49,14 @@ public final class RowCache {
         Slot(Family family, Bytes key) {
             this.family = family;
             this.key = key.unsafeArray();
+            this.hash = hash(this.key);
+        }
+
+        /** {@link Arrays#hashCode} has fewer than 10,000 values for the first 100,000 numbers in binary form. */
+        private static int hash(byte[] key) {
+            CRC32C checksum = new CRC32C();
+            checksum.update(key);
+            return (int) checksum.getValue();
         }
 
         long bytes() {
@@ -64,7 +74,13 @@ public final class RowCache {
 
         @Override
         public int hashCode() {
-            return Arrays.hashCode(key);
+            return hash;
+        }
+
+        /** Keeps a lookup logarithmic if clients choose keys with the same hash. */
+        @Override
+        public int compareTo(Slot other) {
+            return family == other.family ? Arrays.compare(key, other.key) : family.compareTo(other.family);
         }
     }
 

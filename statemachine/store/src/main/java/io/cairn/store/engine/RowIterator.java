@@ -52,10 +52,12 @@ public final class RowIterator implements AutoCloseable {
         this.database = database;
         this.family = family;
 
+        // RocksDB's CRC of blob files takes a fifth of a replay. The only option that skips it also skips the checks of
+        // table blocks, and of the indexes that stay in memory for other readers, so no checksum of our own can replace
+        // it.
         options = new ReadOptions().setMaxSkippableInternalKeys(skipsMax);
         // A scan of the history or of the commit order needs few rows of a block, or reads the block only once, so the
-        // block cache is left to
-        // point lookups.
+        // block cache is left to point lookups.
         options.setFillCache(cached && family != Family.HISTORY && family != Family.COMMIT_ORDER);
         if (snapshot != null) {
             options.setSnapshot(snapshot);
