@@ -5,7 +5,6 @@ import io.cairn.api.log.CursorName;
 import io.cairn.api.log.CursorResponse;
 import io.cairn.api.log.FollowRequest;
 import io.cairn.api.log.FollowResponse;
-import io.cairn.api.log.LogGrpc;
 import io.cairn.api.log.ReadRequest;
 import io.cairn.api.log.StoredRecord;
 import io.cairn.client.CairnException;
@@ -460,7 +459,7 @@ public final class FollowStream implements AutoCloseable {
 
         Call(Endpoint endpoint) {
             this.endpoint = endpoint;
-            this.stream = connections.to(endpoint).newCall(LogGrpc.getFollowMethod(), CallOptions.DEFAULT);
+            this.stream = connections.to(endpoint).newCall(FollowMethod.DESCRIPTOR, CallOptions.DEFAULT);
         }
 
         void start() {

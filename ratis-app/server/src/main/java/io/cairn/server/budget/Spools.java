@@ -72,6 +72,11 @@ public final class Spools {
         return memory.used() > memory.limit() + memory.limit() / 2;
     }
 
+    /** Returns whether at least half of the memory is unused. */
+    public boolean isHalfFree() {
+        return memory.used() <= memory.limit() / 2;
+    }
+
     /** Returns the memory limit for one spool; a larger spool moves to a file. */
     public long memoryBytesOfOne() {
         return memory.limit() / SHARE_OF_ONE;

@@ -77,8 +77,20 @@ final class MeteredCall extends SimpleForwardingServerCall<InputStream, InputStr
     @Override
     public boolean isReady() {
         return super.isReady()
-                && spooled.get() == 0
+                && takesAnotherSpool()
                 && (outbound == null || outbound.accepts(isKeepAlive() || isCallStream(), resume));
+    }
+
+    /** A subscriber's next page is read while the last one is sent, unless other clients may need that memory. */
+    private boolean takesAnotherSpool() {
+        int unsent = spooled.get();
+        return unsent == 0 || (unsent == 1 && isSubscription() && spools.isHalfFree());
+    }
+
+    private boolean isSubscription() {
+        return getMethodDescriptor()
+                .getFullMethodName()
+                .equals(LogGrpc.getFollowMethod().getFullMethodName());
     }
 
     private boolean isKeepAlive() {
