@@ -2,7 +2,6 @@ package io.cairn.client;
 
 import io.cairn.common.Bytes;
 import io.cairn.common.NewRecord;
-import io.cairn.common.Preview;
 import io.cairn.common.TagCondition;
 import java.time.Duration;
 import java.time.Instant;
@@ -35,7 +34,6 @@ import java.util.stream.Stream;
  * @param delay see {@link #delay(Duration)}
  * @param due see {@link #notBefore}
  */
-@Preview
 public record Append(
         List<NewRecord> records,
         long position,

@@ -170,7 +170,6 @@ public final class Cursor implements Follower {
      * @param inFlight the number of jobs that workers hold
      * @param waiting the number of jobs that wait for another attempt
      */
-    @Preview
     public record Jobs(long inFlight, long waiting) {}
 
     /** A cursor move within a transaction. It reports the transaction's outcome to the cursor. */

@@ -5,7 +5,6 @@ import io.cairn.api.log.ListDelayedRequest;
 import io.cairn.api.log.ListDelayedResponse;
 import io.cairn.client.internal.Wire;
 import io.cairn.common.NewRecord;
-import io.cairn.common.Preview;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
@@ -21,7 +20,6 @@ import org.jspecify.annotations.Nullable;
  * @param due the time before which it is not appended
  * @param records its records
  */
-@Preview
 public record DelayedAppend(String log, long id, Instant due, List<NewRecord> records) {
     /** Creates a description with a copy of the list. */
     public DelayedAppend {

@@ -4,13 +4,11 @@ import io.cairn.client.internal.Calls;
 import io.cairn.client.internal.engine.Failure;
 import io.cairn.client.internal.engine.HandlerCalls;
 import io.cairn.common.Codec;
-import io.cairn.common.Preview;
 import java.time.Duration;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 
 /** One attempt of a worker to process a record of a work queue. See {@link LogSource#work}. Thread-safe. */
-@Preview
 public final class Job {
     /** Processes jobs. With a concurrency above 1, it must be thread-safe. */
     @FunctionalInterface

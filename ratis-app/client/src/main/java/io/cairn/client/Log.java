@@ -215,25 +215,21 @@ public final class Log extends LogSource {
     }
 
     /** Appends one record with its headers and tags, and returns its position. */
-    @Preview
     public long append(NewRecord record) {
         return append(Append.of(record)).value();
     }
 
     /** Appends records under conditions, and returns the position of the first and the sequence number of the last. */
-    @Preview
     public Sequenced<Long> append(Append append) {
         return Calls.await(calls.append(name(), append, true, Function.identity()));
     }
 
     /** Appends a record after a delay, and returns the ID of the delayed append. See {@link Append#delay(Duration)}. */
-    @Preview
     public long appendLater(NewRecord record, Duration delay) {
         return append(Append.of(record).delay(delay)).sequence();
     }
 
     /** Removes a delayed append. Returns false if it has already been appended or cancelled. Needs read and write permission. */
-    @Preview
     public boolean cancel(long id) {
         try {
             Calls.await(calls.change(
@@ -352,13 +348,11 @@ public final class Log extends LogSource {
         }
 
         /** See {@link Log#append(NewRecord)}. */
-        @Preview
         public CompletableFuture<Long> append(NewRecord record) {
             return calls.append(name(), Append.of(record), false);
         }
 
         /** See {@link Log#append(Append)}. */
-        @Preview
         public CompletableFuture<Sequenced<Long>> append(Append append) {
             return calls.append(name(), append, false, Function.identity());
         }

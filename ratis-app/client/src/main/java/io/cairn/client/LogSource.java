@@ -77,7 +77,6 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      * @throws IllegalArgumentException if the tag is invalid; see {@link io.cairn.common.NewRecord#tags}
      * @throws IllegalStateException if this source already has a tag
      */
-    @Preview
     public final TaggedLogs tagged(String selected) {
         if (!tag.isEmpty()) {
             throw new IllegalStateException("a source can have only one tag; filter its records for a second");
@@ -215,7 +214,6 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      * @param queue the name of the queue's cursor, which is created if it does not exist
      * @throws IllegalArgumentException if the dead-letter log is one of these logs, as for a consumer
      */
-    @Preview
     public final CursorConsumer work(String queue, ConsumerOptions options, Job.Handler handler) {
         requireOtherDeadLetterLog(queue, options);
         return calls.consumers()
@@ -229,7 +227,6 @@ public abstract sealed class LogSource permits Log, Logs, TaggedLogs {
      * Lists the appends to these logs that wait for their time, by log and then by ID. The stream fetches pages as it is
      * consumed, and is not thread-safe. See {@link Append#delay}.
      */
-    @Preview
     public final Stream<DelayedAppend> delayed() {
         return DelayedAppend.of(this);
     }

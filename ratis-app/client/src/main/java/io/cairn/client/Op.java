@@ -114,13 +114,11 @@ public final class Op {
     }
 
     /** Appends one record with its headers and tags. The result is a {@link Kv.AppendResult}. */
-    @Preview
     public static Op append(String log, NewRecord record) {
         return append(log, Append.of(record));
     }
 
     /** Like {@link Log#append(Append)}. If a condition fails, the whole transaction fails. The result is a {@link Kv.AppendResult}. */
-    @Preview
     public static Op append(String log, Append append) {
         return new Op(
                 RequestOp.newBuilder().setRequestAppend(AppendWire.request(log, List.of(append))),
@@ -187,7 +185,6 @@ public final class Op {
      * Removes a delayed append, as {@link Log#cancel} does. The whole transaction fails with REJECTED if it has been appended or
      * cancelled. The result is a {@link Kv.TrimResult}.
      */
-    @Preview
     public static Op cancel(String log, long id) {
         return new Op(RequestOp.newBuilder()
                 .setRequestCancelAppend(

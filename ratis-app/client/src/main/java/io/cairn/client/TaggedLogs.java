@@ -20,7 +20,6 @@ import java.util.function.Consumer;
  * and removals stop it, only as far as records with the tag are concerned. A read or a subscriber without a cursor fails
  * like any other if records after its start were removed, even if they lacked the tag.
  */
-@Preview
 public final class TaggedLogs extends LogSource {
     TaggedLogs(LogSource source, String tag) {
         super(source.calls, source.text(), source.isPrefix(), NewRecord.checkTag(tag));
@@ -52,9 +51,11 @@ public final class TaggedLogs extends LogSource {
      * @param deadLetters their copies in other logs
      * @param delayed those in delayed appends
      */
+    @Preview
     public record Erased(long records, long deadLetters, long delayed) {}
 
     /** Like {@link #erase(Set, Consumer)}, without keeping any tag. */
+    @Preview
     public Erased erase() {
         return erase(Set.of(), _ -> {});
     }
@@ -69,6 +70,7 @@ public final class TaggedLogs extends LogSource {
      *     for all tags with that prefix, except the erased one.
      * @param progress receives the numbers so far after each write, on the calling thread
      */
+    @Preview
     public Erased erase(Set<String> keptTags, Consumer<Erased> progress) {
         EraseRequest.Builder request = EraseRequest.newBuilder().setTag(tag()).addAllKeepTags(keptTags);
         if (isPrefix()) {

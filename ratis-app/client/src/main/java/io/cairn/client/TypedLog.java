@@ -66,7 +66,6 @@ public final class TypedLog<V> {
     }
 
     /** Appends one record after a delay, and returns the ID of the delayed append. See {@link Log#appendLater}. */
-    @Preview
     public long appendLater(V record, Duration delay) {
         return log.appendLater(record(record), delay);
     }
@@ -78,7 +77,6 @@ public final class TypedLog<V> {
     }
 
     /** Appends one record with headers and tags, and returns its position. */
-    @Preview
     public long append(V record, Map<String, String> headers, Set<String> tags) {
         return log.append(new NewRecord(codec.encode(record), headers, tags));
     }
@@ -95,7 +93,6 @@ public final class TypedLog<V> {
     }
 
     /** Like {@link #read(Start)}, for the records with a tag. */
-    @Preview
     public Stream<V> read(String tag, Start start) {
         return decoded(log.tagged(tag).read(start));
     }

@@ -24,7 +24,6 @@ import java.util.TreeSet;
  * @param tags indexed labels by which readers can select records, sorted. A record has at most {@value #TAGS_MAX}. A
  *     tag has 1 to 255 bytes of UTF-8 and no control character.
  */
-@Preview
 public record NewRecord(Bytes value, Map<String, String> headers, Set<String> tags) {
     /** The maximum number of headers. */
     public static final int HEADERS_MAX = 32;

@@ -12,7 +12,6 @@ import java.util.Objects;
  * @param tag see {@link NewRecord#tags}
  * @param after a sequence number, or 0 to require that no record has the tag
  */
-@Preview
 public record TagCondition(String logs, boolean isPrefix, String tag, long after) {
     /** The maximum number of conditions of one append. */
     public static final int COUNT_MAX = 16;

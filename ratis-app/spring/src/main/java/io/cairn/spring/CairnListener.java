@@ -6,7 +6,6 @@ import io.cairn.client.Delivery;
 import io.cairn.client.LogRecord;
 import io.cairn.client.Op;
 import io.cairn.common.Codec;
-import io.cairn.common.Preview;
 import java.lang.annotation.Documented;
 import java.lang.annotation.ElementType;
 import java.lang.annotation.Retention;
@@ -36,7 +35,6 @@ public @interface CairnListener {
     String cursor() default "";
 
     /** The name of a work queue. The method then takes a {@link io.cairn.client.Job}, or a record or value that a job may follow. */
-    @Preview
     String queue() default "";
 
     /** The name of the log to consume. Set either this attribute or {@link #prefix}. */
@@ -46,7 +44,6 @@ public @interface CairnListener {
     String prefix() default "";
 
     /** The tag of the records to consume, or empty for all records. */
-    @Preview
     String tag() default "";
 
     /** The name of a bean of type {@link ConsumerOptions}, or empty for the default options. The properties {@code cairn.listener.*} and {@code cairn.listeners.CURSOR.*} override them. */

@@ -45,7 +45,6 @@ public interface Transaction extends MutableKeys {
      *
      * @throws Rejection also if the record has any, and the upgrade to Cairn 2.0 is not finalized
      */
-    @Preview
     default long append(String log, NewRecord record) {
         throw new UnsupportedOperationException("this transaction has no headers and tags");
     }
@@ -56,13 +55,11 @@ public interface Transaction extends MutableKeys {
      * @throws Rejection if the record is larger than 1 MiB or than the log's retention allows, the cluster has ten million
      *     delayed appends, or the upgrade to Cairn 2.0 is not finalized
      */
-    @Preview
     default long appendLater(String log, NewRecord record, Instant at) {
         throw new UnsupportedOperationException("this transaction cannot delay appends");
     }
 
     /** Removes a delayed append, unless it has been appended or cancelled. */
-    @Preview
     default void cancelAppend(String log, long id) {
         throw new UnsupportedOperationException("this transaction cannot delay appends");
     }
@@ -73,7 +70,6 @@ public interface Transaction extends MutableKeys {
      * @throws IllegalArgumentException if the condition has an invalid name of a log
      * @throws Rejection if the upgrade to Cairn 2.0 is not finalized
      */
-    @Preview
     default boolean holds(TagCondition condition) {
         throw new UnsupportedOperationException("this transaction has no tags");
     }
