@@ -197,6 +197,10 @@ public final class ConnectionMemory {
         return tenant;
     }
 
+    public SendTurns turns() {
+        return budgets.turns();
+    }
+
     InetAddress host() {
         return host;
     }

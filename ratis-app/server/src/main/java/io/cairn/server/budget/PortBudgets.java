@@ -42,6 +42,7 @@ public final class PortBudgets {
     private final Budget responses;
     private final Spools spools;
     private final TenantShares shares;
+    private final SendTurns turns = new SendTurns();
     private volatile BooleanSupplier loginRequired = () -> false;
     private final Set<ConnectionMemory> open = ConcurrentHashMap.newKeySet();
 
@@ -127,6 +128,10 @@ public final class PortBudgets {
 
     public Spools spools() {
         return spools;
+    }
+
+    public SendTurns turns() {
+        return turns;
     }
 
     public List<Budget> all() {

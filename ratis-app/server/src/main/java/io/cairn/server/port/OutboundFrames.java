@@ -59,9 +59,6 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
 
     private static final int SCARCE_SMALL_MESSAGES = 128;
 
-    /** How much of its spooled messages a connection sends before it yields to the other connections. */
-    private static final int TURN_BYTES = 256 << 10;
-
     /** The index of this handler's user-defined writability flag. Netty's traffic shapers use 1 to 3. */
     private static final int WRITABILITY_INDEX = 4;
 
@@ -79,12 +76,13 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     private final AtomicInteger unwritten = new AtomicInteger();
     private final Set<Runnable> paused = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean resumeScheduled = new AtomicBoolean();
-    private int bytesThisTurn;
+    private int bytesLeftInTurn;
 
     OutboundFrames(Http2ConnectionHandler http2, Channel channel, ConnectionMemory memory) {
         this.http2 = http2;
         this.channel = channel;
         this.memory = memory;
+        this.bytesLeftInTurn = memory.turns().turnBytes();
         channel.closeFuture().addListener(closed -> dropPending());
     }
 
@@ -184,6 +182,9 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
      * of the same stream.
      */
     private IntConsumer time(int streamId, ConnectionMemory.Transfer transfer, ChannelPromise written) {
+        if (transfers.isEmpty()) {
+            memory.turns().join();
+        }
         List<ConnectionMemory.Transfer> ofStream = transfers.computeIfAbsent(streamId, id -> new ArrayList<>(1));
 
         ofStream.add(transfer);
@@ -193,6 +194,9 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
             if (ofStream.isEmpty()) {
                 transfers.remove(streamId);
             }
+            if (transfers.isEmpty()) {
+                memory.turns().leave();
+            }
         });
         return bytes -> {
             ofStream.forEach(each -> each.moved(bytes));
@@ -201,21 +205,21 @@ final class OutboundFrames extends ChannelOutboundHandlerAdapter {
     }
 
     /**
-     * Lets other connections write once this connection has sent {@link #TURN_BYTES}. Netty writes for as long as a
+     * Lets other connections write once this connection has used up its turn. Netty writes for as long as a
      * socket takes data, which for a fast reader is megabytes. This connection resumes in a scheduled task, because
      * such a task runs only after the event loop has read its sockets again.
      */
     private void endTurnAfter(int bytes) {
-        boolean hadTurn = bytesThisTurn < TURN_BYTES;
-        bytesThisTurn += bytes;
-        if (hadTurn && bytesThisTurn >= TURN_BYTES) {
+        boolean hadTurn = bytesLeftInTurn > 0;
+        bytesLeftInTurn -= bytes;
+        if (hadTurn && bytesLeftInTurn <= 0) {
             setWritable(false);
             channel.eventLoop().schedule(this::beginTurn, 0, TimeUnit.NANOSECONDS);
         }
     }
 
     private void beginTurn() {
-        bytesThisTurn = 0;
+        bytesLeftInTurn = memory.turns().turnBytes();
         setWritable(true);
     }
 

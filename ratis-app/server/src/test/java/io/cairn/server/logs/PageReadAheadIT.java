@@ -24,11 +24,12 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Counts the pages that a peer holds for a subscriber that reads nothing. */
+/** Observes what a peer holds for subscribers that read nothing. */
 class PageReadAheadIT {
     private static final int PAGE_BYTES = 1 << 20;
     private static final int RECORD_BYTES = 32 << 10;
     private static final int PAGES = 4;
+    private static final int WINDOW_BYTES = 64 << 10;
 
     @TempDir
     Path directory;
@@ -40,7 +41,7 @@ class PageReadAheadIT {
     @BeforeEach
     void fill() throws IOException {
         run = new StoreServer(directory, new TestServer(budgets, Integer.MAX_VALUE));
-        stalled = run.server.channel(1 << 16);
+        stalled = run.server.channel(WINDOW_BYTES);
         for (int bytes = 0; bytes < PAGES * PAGE_BYTES; bytes += RECORD_BYTES) {
             run.server
                     .logs()
@@ -74,6 +75,24 @@ class PageReadAheadIT {
         subscribe();
 
         awaitPages(1, taken);
+    }
+
+    @Test
+    void shouldShortenTheTurnsWhileSeveralConnectionsSend() {
+        int alone = budgets.turns().turnBytes();
+        subscribe();
+        awaitPages(2, 0);
+        assertEquals(alone, budgets.turns().turnBytes());
+
+        ManagedChannel first = stalled;
+        try {
+            stalled = run.server.channel(WINDOW_BYTES);
+            subscribe();
+            Await.until("two share the round", () -> budgets.turns().turnBytes() == alone / 2);
+        } finally {
+            first.shutdownNow();
+        }
+        Await.until("the second is alone", () -> budgets.turns().turnBytes() == alone);
     }
 
     private void subscribe() {
