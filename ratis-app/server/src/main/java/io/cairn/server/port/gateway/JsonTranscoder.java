@@ -46,13 +46,14 @@ final class JsonTranscoder {
         out.append('{');
         for (int tag = in.readTag(); tag != 0; tag = in.readTag()) {
             FieldDescriptor field = type.getDescriptorForType().findFieldByNumber(WireFormat.getTagFieldNumber(tag));
-            if (field != null && field.getType() == FieldDescriptor.Type.MESSAGE) {
+            if (field != null && field.getType() == FieldDescriptor.Type.MESSAGE && !field.isMapField()) {
                 beginValue(field);
                 nested(type.newBuilderForField(field));
             } else if (field != null && field.getType() == FieldDescriptor.Type.BYTES) {
                 beginValue(field);
                 base64();
             } else {
+                // A map is left to the printer too, because it is an object in JSON. No response has a large one.
                 endField();
                 scalars.mergeFieldFrom(tag, in);
             }
